@@ -43,7 +43,7 @@ def credentials_in(text: str) -> list[Credential]:
         (detector, (0, len(text)) if detector.is_multiline else line)
         for keyword in table
         if keyword in lower
-        for line in _lines_with(keyword, lower)
+        for line in _lines_with_keyword(keyword, lower)
         for detector in table[keyword]
     }
     found = [
@@ -76,7 +76,7 @@ def is_flag_credential(flag: object, value: object) -> bool:
     """Return whether a list item is a credential because of the flag before it."""
     return (
         isinstance(flag, str)
-        and bool(re.fullmatch(_password_flag(), flag.lower()))
+        and bool(re.fullmatch(_password_flag_pattern(), flag.lower()))
         and type(value) in (str, int, float)
         and not str(value).startswith("-")
         and is_credential(flag, str(value))
@@ -86,28 +86,28 @@ def is_flag_credential(flag: object, value: object) -> bool:
 def may_have_password_flag(text: str) -> bool:
     """Check cheaply whether YAML or JSON text may have a list item such as `--password`."""
     lower = _lower_same_length(text)
-    pattern = regex(rf"(?m)[\s'\"\[,]{_password_flag()}['\"]?[ \t\r]{{0,99}}(?:[,#]|$)")
+    pattern = regex(rf"(?m)[\s'\"\[,]{_password_flag_pattern()}['\"]?[ \t\r]{{0,99}}(?:[,#]|$)")
     return any(
         pattern.search(lower, *line)
-        for keyword in _name_search()[0]
-        for line in _lines_with(keyword, lower)
+        for keyword in _credential_name_search()[0]
+        for line in _lines_with_keyword(keyword, lower)
     )
 
 
-def _password_flag() -> str:
+def _password_flag_pattern() -> str:
     return rf"-[\w.-]{{0,99}}{password_names()}"
 
 
 def may_name_credential(text: str) -> bool:
     """Check cheaply whether YAML or JSON text may have a key or variable with such a name."""
     lower = _lower_same_length(text)
-    keywords, pattern = _name_search()
+    keywords, pattern = _credential_name_search()
     # The end of a name may be followed by its `:` or `value` on the next line.
     return any(
         pattern.search(lower, start, end + 120)
         for keyword in keywords
         if keyword in lower
-        for start, end in _lines_with(keyword, lower)
+        for start, end in _lines_with_keyword(keyword, lower)
     )
 
 
@@ -133,7 +133,7 @@ def _profile_rows_for(name: str) -> tuple[Row, ...]:
 
 
 @cache
-def _name_search() -> tuple[set[str], re.Pattern[str]]:
+def _credential_name_search() -> tuple[set[str], re.Pattern[str]]:
     names = rows("credentials", "name")
     return {keyword for row in names for keyword in row["keywords"]}, regex(
         rf"{password_names()}['\"\\]{{0,9}}\s{{0,9}}(?:[:,}}\n]|\Z)"
@@ -171,7 +171,7 @@ def _lower_same_length(text: str) -> str:
     return text.encode("ascii", "replace").decode().lower()
 
 
-def _lines_with(keyword: str, text: str) -> Iterator[tuple[int, int]]:
+def _lines_with_keyword(keyword: str, text: str) -> Iterator[tuple[int, int]]:
     """Yield the range of each line that contains the keyword."""
     end = 0
     while (position := text.find(keyword, end)) >= 0:

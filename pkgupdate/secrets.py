@@ -124,16 +124,16 @@ def is_hidden(path: Path, places: Places, values: Iterable[Any] = ()) -> bool:
 
 
 def _flag_place(steps: _Steps, value: Any) -> _Steps:
-    return steps, str(_untyped(value)) if not isinstance(value, dict | list) else None
+    return steps, str(_unwrap_typed_value(value)) if not isinstance(value, dict | list) else None
 
 
-def _untyped(value: Any) -> Any:
+def _unwrap_typed_value(value: Any) -> Any:
     return value.value if isinstance(value, Typed) else value
 
 
 def _item_contexts(part: _Context, items: Iterable[Any]) -> Iterator[_Context]:
     """Yield the context of each list item, which is hidden after a flag such as `--password`."""
-    for before, item in pairwise([None, *map(_untyped, items)]):
+    for before, item in pairwise([None, *map(_unwrap_typed_value, items)]):
         yield _Context.HIDDEN if is_flag_credential(before, item) else _child_context(part, None)
 
 
@@ -158,7 +158,7 @@ def may_be_redacted(text: str) -> bool:
     """Check cheaply whether reports could hide any part of a YAML or JSON text."""
     plain = _unescape_text(text)
     return (
-        _names_secret(plain)
+        _mentions_secret_kind(plain)
         or _PACKED in plain
         or may_name_credential(plain)
         or may_have_password_flag(plain)
@@ -168,7 +168,7 @@ def may_be_redacted(text: str) -> bool:
 
 def may_hold_secret(text: str) -> bool:
     """Check cheaply whether the text could contain a Secret."""
-    return _names_secret(_unescape_text(text))
+    return _mentions_secret_kind(_unescape_text(text))
 
 
 def may_have_places(text: str) -> bool:
@@ -237,11 +237,11 @@ class _Redactor:
         if isinstance(value, dict):
             shown = {
                 self._redact_key(key): self.value(
-                    item, _below_map(part, key, value), (*steps, _segment_key(key)), places
+                    item, _map_value_context(part, key, value), (*steps, _segment_key(key)), places
                 )
                 for key, item in value.items()
             }
-            return value if all(map(_is_same, value.items(), shown.items())) else shown
+            return value if all(map(_is_same_object_pair, value.items(), shown.items())) else shown
         if part is _Context.HIDDEN or (isinstance(value, list) and part is _Context.SECRET):
             return value if value in _NULLS else self._label(value)
         if isinstance(value, list):
@@ -280,7 +280,11 @@ class _Redactor:
 
     def _needs_parsing(self, text: str) -> bool:
         plain = _unescape_text(text)
-        if _names_secret(plain) or may_name_credential(plain) or may_have_password_flag(plain):
+        if (
+            _mentions_secret_kind(plain)
+            or may_name_credential(plain)
+            or may_have_password_flag(plain)
+        ):
             return True
         shown = plain if plain is text else redact(plain)
         return shown != plain and shown != _unescape_text(redact(text))  # escapes hide some
@@ -366,7 +370,7 @@ class _Spans:
         before, is_closed = node.start, part is _Context.HIDDEN
         data = dict(pairs)
         for (entry, next_start), (key, _) in zip(_entries_with_ends(node, end), pairs, strict=True):
-            below = _below_map(part, key, data)
+            below = _map_value_context(part, key, data)
             assert entry.key is not None
             # Comments may contain previous values.
             if _child_context(part, key) is _Context.HIDDEN and not is_closed:
@@ -435,7 +439,7 @@ def _entries_with_ends(collection: Collection, end: int) -> Iterator[tuple[Entry
 
 
 def _find(value: Any, steps: _Steps, found: dict[_Steps, _Context]) -> None:
-    value = _untyped(value)
+    value = _unwrap_typed_value(value)
     if isinstance(value, dict):
         part = _map_context(_Context.ORDINARY, _declared_kinds(value.items()))
         if part is not _Context.ORDINARY:
@@ -506,7 +510,7 @@ def _child_context(part: _Context, step: object) -> _Context:
     return part
 
 
-def _below_map(part: _Context, key: Any, data: Mapping[Any, Any]) -> _Context:
+def _map_value_context(part: _Context, key: Any, data: Mapping[Any, Any]) -> _Context:
     """Return the context of a map's value, also considering password-like names."""
     is_password = _is_password(_value_name(key, data), data[key], data)
     return _Context.HIDDEN if is_password else _child_context(part, key)
@@ -518,7 +522,7 @@ def _value_name(key: Any, others: Mapping[Any, Any]) -> Any:
 
 
 def _is_password(name: Any, value: Any, siblings: Container[object] = ()) -> bool:
-    plain = _untyped(value)
+    plain = _unwrap_typed_value(value)
     is_scalar = isinstance(plain, str | int | float) and not isinstance(plain, bool)
     return is_scalar and isinstance(name, str) and is_credential(name, str(plain), siblings)
 
@@ -538,14 +542,14 @@ def _declared_kinds(entries: Iterable[tuple[Any, Any]]) -> Iterator[str]:
                 if isinstance(merged, dict):
                     yield from _declared_kinds(merged.items())
         elif key == "kind":
-            yield str(_untyped(value)).strip()
+            yield str(_unwrap_typed_value(value)).strip()
 
 
-def _is_same(one: tuple[Value, Value], other: tuple[Value, Value]) -> bool:
+def _is_same_object_pair(one: tuple[Value, Value], other: tuple[Value, Value]) -> bool:
     return one[0] is other[0] and one[1] is other[1]
 
 
-def _names_secret(text: str) -> bool:
+def _mentions_secret_kind(text: str) -> bool:
     return ("Secret" in text and "kind" in text) or _GENERATOR in text
 
 

@@ -104,7 +104,7 @@ class BaseFinder:
         revisions = self._candidate_revisions(until)
         is_file = self._upstream.is_file(revisions[-1].commit, revisions[-1].path)
         is_whole = is_file or coverage is Coverage.WHOLE
-        part = None if is_whole else self._copied_part(revisions, coverage)
+        part = None if is_whole else self._score_copied_files(revisions, coverage)
         return part or self._rank_candidates(revisions)[0]
 
     def _candidate_revisions(self, until: float) -> list[Revision]:
@@ -138,15 +138,19 @@ class BaseFinder:
         found.named = [version.tag for version in releases.named] if releases else []
         return found, ranking
 
-    def _copied_part(self, revisions: Sequence[Revision], coverage: Coverage) -> FoundBase | None:
+    def _score_copied_files(
+        self, revisions: Sequence[Revision], coverage: Coverage
+    ) -> FoundBase | None:
         """Score only the copied files of a folder. Returns None if the folder is tracked whole."""
 
-        def is_selection(copied: Collection[CopiedFile], revision: Revision) -> bool:
-            return bool(copied) and (coverage is Coverage.COPIED or _is_selection(copied, revision))
+        def is_file_selection(copied: Collection[CopiedFile], revision: Revision) -> bool:
+            return bool(copied) and (
+                coverage is Coverage.COPIED or _is_file_selection(copied, revision)
+            )
 
         likely = self._search.guess_without_reading(revisions)
         copied = self._search.copied_from(likely)
-        if copied and not is_selection(copied, likely):
+        if copied and not is_file_selection(copied, likely):
             return None
         samples = map(self._search.copied_from, revisions[:: -1 - len(revisions) // SAMPLES])
         if not (copied := max((copied, *samples), key=coverage_score)):
@@ -161,13 +165,13 @@ class BaseFinder:
         at_base = self._search.copied_from(folder)
         covered = {path for each in at_base for path in each.local}
         copied = at_base + [each for each in copied if covered.isdisjoint(each.local)]
-        if not is_selection(copied, folder):
+        if not is_file_selection(copied, folder):
             return None
-        found.parts = [self._file_base(each, revisions, folder, base) for each in copied]
+        found.parts = [self._find_base_for_file(each, revisions, folder, base) for each in copied]
         found.omitted = len(set(filter(is_manifest, folder.blobs)) - {c.name for c in copied})
         return found
 
-    def _file_base(
+    def _find_base_for_file(
         self, copied: CopiedFile, revisions: Sequence[Revision], folder: Revision, base: Candidate
     ) -> FileBase:
         """Give a file its own base if it was copied at a different time than the others."""
@@ -195,7 +199,7 @@ class BaseFinder:
         )
 
 
-def _is_selection(copied: Collection[CopiedFile], folder: Revision) -> bool:
+def _is_file_selection(copied: Collection[CopiedFile], folder: Revision) -> bool:
     """Return whether a copy is a few files of a folder, rather than a kpt package or subfolder."""
     inner = common_folder(copied)
     names = (name for name in folder.blobs if name.startswith(inner))

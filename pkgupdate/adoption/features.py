@@ -49,7 +49,7 @@ class FeatureReader:
     def __init__(self, *, parses: bool = False) -> None:
         self._parses = parses
         self._documents: dict[int, Features] = {}
-        self._normalize = cache(_normalize)
+        self._normalize = cache(_normalize_line)
 
     def read(self, content: bytes) -> list[Features]:
         """Return the non-empty documents of a file; a binary file has none."""
@@ -65,7 +65,7 @@ class FeatureReader:
         if self._parses:
             with suppress(DocumentError):
                 if isinstance(data := Document(text).data, dict):
-                    lines = list(_flatten("", data))
+                    lines = list(_flatten_to_labels("", data))
         for raw, number in Counter(lines).items():
             line, masked, comment = self._normalize(raw)
             if line:
@@ -101,21 +101,21 @@ def is_manifest(path: str) -> bool:
     return route_of(path) is Route.RESOURCES and not is_kustomization(path)
 
 
-def _normalize(raw: str) -> tuple[str, str, str]:
+def _normalize_line(raw: str) -> tuple[str, str, str]:
     comment = _COMMENT.search(raw) if "#" in raw else None
     line = (raw[: comment.start()] if comment else raw).translate(_QUOTES)
     line = " ".join(line.lstrip(" \t-").split())
     return line, _VERSION.sub("*", line), comment[0].strip() if comment else ""
 
 
-def _flatten(label: str, value: Value) -> Iterator[str]:
+def _flatten_to_labels(label: str, value: Value) -> Iterator[str]:
     if isinstance(value, dict):
         yield label
         for key, child in value.items():
-            yield from _flatten(f"{key_text(key)}: ", child)
+            yield from _flatten_to_labels(f"{key_text(key)}: ", child)
     elif isinstance(value, list):
         yield label
         for child in value:
-            yield from _flatten("", child)
+            yield from _flatten_to_labels("", child)
     else:
         yield from f"{label}{key_text(value)}".split("\n")

@@ -63,10 +63,14 @@ class Releases:
         """
         best = ranked[0]
         for index in map(ranked.index, self.named_among(ranked)):
-            if not index or self._was_copied(ranked[index], ranked[:index], scorer, versions):
+            if not index or self._was_release_copied(
+                ranked[index], ranked[:index], scorer, versions
+            ):
                 named = versions[ranked[index]]
                 better = (
-                    i for i in range(index) if _supersedes(scorer, versions[ranked[i]], named)
+                    i
+                    for i in range(index)
+                    if _matches_better_than_release(scorer, versions[ranked[i]], named)
                 )
                 return next(better, index)
         for index, release in enumerate(() if self.of(best) else ranked):
@@ -76,7 +80,7 @@ class Releases:
                     return index
         return 0
 
-    def _was_copied(
+    def _was_release_copied(
         self,
         release: Revision,
         closer: Sequence[Revision],
@@ -114,7 +118,7 @@ class Releases:
         return tuple(self._upstream.content_id(commit, each) for each in paths)
 
 
-def _supersedes(scorer: Scorer, version: Documents, release: Documents) -> bool:
+def _matches_better_than_release(scorer: Scorer, version: Documents, release: Documents) -> bool:
     """Return whether the copy sides with a version wherever that differs from a release.
 
     Many projects keep a release's image on their branch, so the tag alone is no evidence.

@@ -37,7 +37,7 @@ def revisions_of(upstream: Upstream, path: str, until: float = float("inf")) -> 
         if not name or name in changes:
             break
         changes[name] = upstream.changes_to(name)
-    for name in _later_paths(upstream, path, changes[path], until):
+    for name in _later_path_names(upstream, path, changes[path], until):
         changes[name] = changes.get(name) or upstream.changes_to(name)
     commits = [(time, c, name) for name, times in changes.items() for c, time in times.items()]
     if len(changes) > 1:
@@ -49,7 +49,9 @@ def revisions_of(upstream: Upstream, path: str, until: float = float("inf")) -> 
     return list(found.values())
 
 
-def _later_paths(upstream: Upstream, path: str, commits: Iterable[str], until: float) -> list[str]:
+def _later_path_names(
+    upstream: Upstream, path: str, commits: Iterable[str], until: float
+) -> list[str]:
     """List the names that the default branch gave a path up to a time, as far as they are clear."""
     with suppress(UpstreamError, StopIteration):
         known = next(commit for commit in commits if upstream.content_id(commit, path))

@@ -88,7 +88,7 @@ class BaseSearch:
         @cache
         def sort_key(revision: Revision, scorer: Scorer = scorer) -> tuple[float, ...]:
             distance = scorer.distance(versions[revision], by_name=by_name)
-            return *distance, -self._equal_files(revision), age[revision]
+            return *distance, -self._count_identical_files(revision), age[revision]
 
         for _ in range(MAX_ROUNDS):
             nearby = _nearby_revisions(min(versions, key=sort_key), revisions)
@@ -119,7 +119,7 @@ class BaseSearch:
 
     def guess_without_reading(self, revisions: Sequence[Revision]) -> Revision:
         """Guess the base without reading any file: the newest with the most identical files."""
-        return max(reversed(revisions), key=self._equal_files)
+        return max(reversed(revisions), key=self._count_identical_files)
 
     def distance(self, revision: Revision, paths: Collection[str]) -> tuple[float, ...]:
         """Return the distance of some local files from a revision, ignoring comments."""
@@ -137,11 +137,11 @@ class BaseSearch:
         blobs = {oid for revision in revisions for oid in revision.blobs.values()}
         if size * len(blobs) <= MAX_EXHAUSTIVE_BYTES and len(blobs) <= MAX_EXHAUSTIVE_FILES:
             return revisions
-        likely = sorted(revisions, key=self._equal_files, reverse=True)[:SHORTLIST]
-        is_reliable = 2 * self._equal_files(likely[0]) >= len(paths)
+        likely = sorted(revisions, key=self._count_identical_files, reverse=True)[:SHORTLIST]
+        is_reliable = 2 * self._count_identical_files(likely[0]) >= len(paths)
         return likely if is_reliable else [*likely, *_sample_evenly(revisions)]
 
-    def _equal_files(self, revision: Revision) -> int:
+    def _count_identical_files(self, revision: Revision) -> int:
         return len(self._ids.intersection(revision.blobs.values()))
 
     def _read(

@@ -109,14 +109,14 @@ class _BuildCheck:
         targets = (
             _Target(
                 (inputs_of(folder, update.before), inputs_of(folder, update.after)),
-                is_outside=not self._is_inside(folder),
+                is_outside=not self._is_inside_package(folder),
             )
             for folder in folders
         )
         self._targets = [target for target in targets if self._uses_package(target)]
 
     def run(self, *, is_enabled: bool) -> BuildReport:
-        self._add_new_findings(self._unlisted_additions())
+        self._add_new_findings(self._report_unlisted_new_files())
         affected = [t for t in self._targets if t.inputs[0].files != t.inputs[1].files]
         if self._targets and self._changed_crds[1]:  # any build may have custom resources
             affected += [target for target in self._targets if target not in affected]
@@ -124,7 +124,7 @@ class _BuildCheck:
             why = "neither kustomize nor kubectl is on PATH" if is_enabled else "`build` is off"
             self._report.notes.append(f"builds were skipped: {why}")
         elif affected:
-            self._build_all(affected)
+            self._build_all_targets(affected)
         self._report.warnings = list(map(self._with_other_builds, self._report.warnings))
         return self._report
 
@@ -134,13 +134,17 @@ class _BuildCheck:
         suffix = f" (this also affects {others})" if others else ""
         return warning._replace(message=warning.message + suffix)
 
-    def _is_inside(self, path: str) -> bool:
+    def _is_inside_package(self, path: str) -> bool:
         return is_below(f"{path}/", self._update.package)
 
     def _uses_package(self, target: _Target) -> bool:
         before, after = target.inputs
         paths = (target.folder, *before.named, *after.named)
-        return bool(after.folders) and not after.is_component and any(map(self._is_inside, paths))
+        return (
+            bool(after.folders)
+            and not after.is_component
+            and any(map(self._is_inside_package, paths))
+        )
 
     def _included_bases(self, target: _Target, side: int) -> list[_Target]:
         """Return the kustomizations that one version of a build includes, the nearest first."""
@@ -148,7 +152,7 @@ class _BuildCheck:
         bases = (base for base in self._targets if base.folder in folders)
         return sorted(bases, key=lambda base: -len(base.inputs[side].folders))
 
-    def _build_all(self, affected: Sequence[_Target]) -> None:
+    def _build_all_targets(self, affected: Sequence[_Target]) -> None:
         # Local overlays have priority under the limit. Each one follows the bases that it needs.
         ordered: dict[_Target, None] = {}
         for target in sorted(affected, key=lambda target: not target.is_outside):
@@ -171,7 +175,7 @@ class _BuildCheck:
         limit = f"the limit of {MAX_BUILDS} builds is reached"
         builds += (Build(target.name, "skipped", limit) for target in targets[MAX_BUILDS:])
         builds.sort()
-        self._report.notes += _skipped_note(builds)
+        self._report.notes += _skipped_builds_note(builds)
 
     def _build_both_versions(self, target: _Target) -> tuple[BuildOutput | None, BuildOutput]:
         """Build both versions. There is no earlier output if the kustomization is new."""
@@ -188,7 +192,7 @@ class _BuildCheck:
             built_resources(output.text, inputs) if output and not output.error else None
             for output, inputs in zip((old, new), target.inputs, strict=True)
         ]
-        before = self._build_version(target, 0) if old else self._plain_files(target)
+        before = self._build_version(target, 0) if old else self._files_outside_builds(target)
         if new.error and before and (old or not new.needs_plugins):
             message = f"the build of {target.name} now fails: {new.error}"
             self._add_new_findings([MergeWarning("build-failed", "", "", (), message)], target)
@@ -199,7 +203,7 @@ class _BuildCheck:
             return Build(target.name, "broken", new.error)
         if before is None:
             return Build(target.name, "changed", "nothing to compare with")
-        count = self._compare(target, before)
+        count = self._compare_build_outputs(target, before)
         message = f"{count} resource{'s' * (count > 1)} changed" if count else ""
         return Build(target.name, "changed" if count else "unchanged", message)
 
@@ -210,14 +214,14 @@ class _BuildCheck:
         bases = (base.built[side] or () for base in self._included_bases(target, side))
         return BuildVersion(built, Layers([*bases, files]), Layers([files]))
 
-    def _plain_files(self, target: _Target) -> BuildVersion | None:
+    def _files_outside_builds(self, target: _Target) -> BuildVersion | None:
         """Return what was deployed before a new kustomization: the files that no build had."""
         used = {path for other in self._targets for path in other.inputs[0].resources}
         paths = sorted(target.inputs[1].resources - used)
         files = [m for path in paths for m in _read_resources(self._update.before, path)]
         return BuildVersion(files, Layers([files]), Layers([files])) if files else None
 
-    def _compare(self, target: _Target, before: BuildVersion) -> int:
+    def _compare_build_outputs(self, target: _Target, before: BuildVersion) -> int:
         """Add the findings of a working build, and return the number of changed resources."""
         after, update = self._build_version(target, 1), self._update
         assert after
@@ -229,7 +233,11 @@ class _BuildCheck:
             lambda path: _read_resources(update.original, path),
         )
         old, new = (
-            {path: inputs.files[path] for path in inputs.configuration if not self._is_inside(path)}
+            {
+                path: inputs.files[path]
+                for path in inputs.configuration
+                if not self._is_inside_package(path)
+            }
             for inputs in target.inputs
         )
         # A Git merge can also edit an overlay. The change of an override is then deliberate.
@@ -267,7 +275,9 @@ class _BuildCheck:
         inputs, update = target.inputs[0], self._update
         bases = (base.inputs[0] for base in self._included_bases(target, 0) if not base.is_outside)
         paths = inputs.configuration.difference(*(base.files for base in bases))
-        old = {p for p in paths if self._is_inside(p) and update.after(p) != inputs.files[p]}
+        old = {
+            p for p in paths if self._is_inside_package(p) and update.after(p) != inputs.files[p]
+        }
         return (lambda p: inputs.files[p] if p in old else update.after(p)) if old else None
 
     def _without_local_overlays(self, target: _Target, before: BuildVersion) -> Iterable[Manifest]:
@@ -288,10 +298,10 @@ class _BuildCheck:
             for read in (update.before, update.after)
         ]
 
-    def _unlisted_additions(self) -> Iterator[MergeWarning]:
+    def _report_unlisted_new_files(self) -> Iterator[MergeWarning]:
         """Report new files that overlays miss because they list the package's files one by one."""
         update, outside = self._update, [t.inputs for t in self._targets if t.is_outside]
-        direct = (old for old, _ in outside if not any(map(self._is_inside, old.folders)))
+        direct = (old for old, _ in outside if not any(map(self._is_inside_package, old.folders)))
         listed = {relative_path(path, update.package) for old in direct for path in old.resources}
         reached = {path for _, new in outside for path in new.named}
         paths = {path: join_path(update.package, path) for path in update.changed if listed}
@@ -325,10 +335,10 @@ class _BuildCheck:
         new = under_policy(new, self._policy)
         self._report.warnings += new
         if target:
-            self._drop_predictions(target, new)
-            self._report.notes += _hidden_note(target.name, hidden)
+            self._drop_predicted_warnings(target, new)
+            self._report.notes += _hidden_changes_note(target.name, hidden)
 
-    def _drop_predictions(self, target: _Target, shown: Sequence[MergeWarning]) -> None:
+    def _drop_predicted_warnings(self, target: _Target, shown: Sequence[MergeWarning]) -> None:
         """Drop the warnings about a build's kustomizations and patches that the build confirms."""
         files = {
             relative_path(path, self._update.package) for path in target.inputs[1].configuration
@@ -351,12 +361,12 @@ def _abbreviate_names(names: Sequence[str]) -> str:
     return printable(", ".join(names[:_MAX_NAMED]) + more)
 
 
-def _hidden_note(name: str, hidden: Sequence[MergeWarning]) -> Iterator[str]:
+def _hidden_changes_note(name: str, hidden: Sequence[MergeWarning]) -> Iterator[str]:
     if fields := [warning.text.removesuffix(f": {warning.message}") for warning in hidden]:
         yield f"{printable(name)} hides upstream's change to {_abbreviate_names(fields)}"
 
 
-def _skipped_note(builds: Iterable[Build]) -> Iterator[str]:
+def _skipped_builds_note(builds: Iterable[Build]) -> Iterator[str]:
     by_reason = defaultdict(list)
     for build in builds:
         if build.status == "skipped":

@@ -75,7 +75,7 @@ class BuildComparison:
         for new, old in self.pairs.items():
             yield from self._local_overrides(old, new)
             yield from self._hidden_edits(old, new)
-        yield from self._returning_resources()
+        yield from self._report_undeleted_resources()
 
     def _local_overrides(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
         versions = self.before.bases.source_of(old), self.after.bases.source_of(new), old, new
@@ -109,7 +109,7 @@ class BuildComparison:
                     hint=_HIDES_EDIT
                 )
 
-    def _returning_resources(self) -> Iterator[MergeWarning]:
+    def _report_undeleted_resources(self) -> Iterator[MergeWarning]:
         """Report resources that a local patch used to delete."""
         added = [new for new in self.after.built if new not in self.pairs]
         if not added:

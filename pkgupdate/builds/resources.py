@@ -40,7 +40,9 @@ def _source_file(text: str, inputs: BuildInputs) -> str:
         return GENERATED
     # A JSON patch that sets all of `metadata.annotations` becomes the origin itself.
     built = _built_resource(text, GENERATED)
-    source = _best_named((m for m in source_resources(inputs) if m.kind == built.kind), built)
+    source = _best_source_by_name(
+        (m for m in source_resources(inputs) if m.kind == built.kind), built
+    )
     return source.file if source and not _HASH.search(built.name) else GENERATED
 
 
@@ -50,7 +52,7 @@ def _built_resource(text: str, file: str) -> Manifest:
     return Manifest(part, identity_of_part(part))
 
 
-def _best_named(sources: Iterable[Manifest], built: Manifest) -> Manifest | None:
+def _best_source_by_name(sources: Iterable[Manifest], built: Manifest) -> Manifest | None:
     """Return the first source with the longest name that a prefix or suffix turns into `built`."""
     return max(
         (m for m in sources if _name_without_hash(m) in _name_without_hash(built)),
@@ -121,7 +123,7 @@ class Layers:
     def source_of(self, built: Manifest) -> Manifest | None:
         """Return the nearest input of a resource, whose name may have got a prefix or suffix."""
         layers = list(self._by_file.get((built.kind, built.file), {}).values())
-        if named := [m for layer in layers if (m := _best_named(layer, built))]:
+        if named := [m for layer in layers if (m := _best_source_by_name(layer, built))]:
             return max(named, key=lambda m: len(_name_without_hash(m)))
         is_unique = all(len(layer) == 1 for layer in layers)  # a patch renamed it
         return layers[0][0] if layers and is_unique and built.file else None

@@ -39,20 +39,20 @@ def disk_reader(top: Path) -> Reader:
     disk = DiskTree(top)
 
     @cache
-    def read(path: str) -> RepositoryFile | None:
+    def read_from_disk(path: str) -> RepositoryFile | None:
         try:
             return RepositoryFile(disk.read(path), Path(disk.full_path(path)).is_symlink())
         except (OSError, ValueError, PkgUpdateError):
             return None
 
-    return read
+    return read_from_disk
 
 
 def reader_with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
     """Replace a directory of a repository with a tree."""
 
     @cache
-    def read(path: str) -> RepositoryFile | None:
+    def read_from_tree(path: str) -> RepositoryFile | None:
         if not is_below(path, directory):
             return outer(path)
         inner = path.removeprefix(path_in(directory, ""))
@@ -61,7 +61,7 @@ def reader_with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
             return None
         return RepositoryFile(tree.read(inner), entry.kind is FileKind.LINK)
 
-    return read
+    return read_from_tree
 
 
 def parse_ls_files(listing: str) -> list[str]:

@@ -202,7 +202,7 @@ def _require_command(context: typer.Context) -> None:
 def _build_command(name: str) -> Any:
     """Build a command from its function, with the options that it shares with others."""
     entry = COMMANDS[name]
-    command = _build(_load(entry.target), name.split(" ")[-1])
+    command = _build(_import_function(entry.target), name.split(" ")[-1])
     command.shared = (*entry.options, "common")
     return command
 
@@ -210,14 +210,14 @@ def _build_command(name: str) -> Any:
 def _shared_options(group: str) -> Iterator[Any]:
     """Yield a group of shared options. Its function's docstring is the heading in the help."""
     module = "source_options" if group == "source" else "options"
-    function = _load(f"pkgupdate.cli.{module}:{group}_options")
+    function = _import_function(f"pkgupdate.cli.{module}:{group}_options")
     for parameter in _build(function, group).params:
         if not parameter.expose_value:
             parameter.rich_help_panel = (function.__doc__ or "").rstrip(".")
             yield parameter
 
 
-def _load(target: str) -> Callable[..., None]:
+def _import_function(target: str) -> Callable[..., None]:
     module, _, function = target.partition(":")
     loaded: Callable[..., None] = getattr(import_module(module), function)
     return loaded

@@ -259,7 +259,7 @@ class _DecisionList:
         listed = [
             one
             for one, message in zip(candidates, self._messages, strict=True)
-            if self._words.lower() in _search_text(one[1], names) and message not in self._seen
+            if self._words.lower() in _searchable_text(one[1], names) and message not in self._seen
         ]
         if self._words and not (listed or self._seen):
             hint = "" if self._has_all else f"; *{self._words} searches all"
@@ -306,7 +306,7 @@ def revise_decisions(
     See `ask` for the parameters and errors.
     """
 
-    def revise(decision: Decision) -> Choices:
+    def revise_decision(decision: Decision) -> Choices:
         places: list[Target] = []
         wanted = None if protected is None else places
         given = ask([decision], dialog, wanted, read=read, begin_with=begin_with, is_done=is_done)
@@ -329,7 +329,7 @@ def revise_decisions(
             continue
         listing.restart(word)
         if word.isdecimal() and 0 < int(word) <= len(questions):
-            answers |= revise(questions[int(word) - 1][0])
+            answers |= revise_decision(questions[int(word) - 1][0])
             outcome = merge(answers)
         elif word == "?":
             dialog.write(_REVISE_HELP)
@@ -338,7 +338,7 @@ def revise_decisions(
     return outcome, answers
 
 
-def _search_text(item: Item, names: Names) -> str:
+def _searchable_text(item: Item, names: Names) -> str:
     """Return the searchable text of an item: its location and message."""
     shown = f"{names.of(item.decision)} {short_place(item.decision)}"
     return f"{shown}\n{item.message}".lower()

@@ -61,10 +61,10 @@ def run_guarded(run: Callable[[], int]) -> int:  # noqa: C901
     except (KeyboardInterrupt, Interrupted) as e:
         return _report_interruption(e)
     except BrokenPipeError:
-        return _pipe_closed()
+        return _handle_closed_pipe()
     except SystemExit as e:
         if isinstance(e.__context__, BrokenPipeError):  # Typer ends the program by itself then
-            return _pipe_closed()
+            return _handle_closed_pipe()
         raise
     except Exception as e:
         if isinstance(e, OSError) and e.errno in _ENVIRONMENT_ERRORS:
@@ -112,7 +112,7 @@ def _open_closed_streams() -> None:
             setattr(sys, name, os.fdopen(os.open(os.devnull, os.O_RDWR), mode))
 
 
-def _pipe_closed() -> int:
+def _handle_closed_pipe() -> int:
     os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
     return _PIPE_CLOSED
 

@@ -254,7 +254,7 @@ def write_options(command: Any, context: Any, formatter: Any) -> None:
     sections: dict[str, list[tuple[str, str]]] = {"Arguments": [], "Options": []}
     for parameter in command.get_params(context):
         record = parameter.get_help_record(context)
-        if not record or (command.is_brief and not _is_common(parameter)):
+        if not record or (command.is_brief and not _is_common_option(parameter)):
             continue
         title = _EVERYWHERE if parameter.name == "help" else parameter.rich_help_panel
         name, text = format_parameter(parameter, context), record[1]
@@ -275,7 +275,7 @@ def write_options(command: Any, context: Any, formatter: Any) -> None:
         formatter.write_text(f"`{context.command_path} --help` lists everything.")
 
 
-def _is_common(parameter: Any) -> bool:
+def _is_common_option(parameter: Any) -> bool:
     flag = parameter.opts[0]
     return flag in _COMMON_SHARED if parameter.rich_help_panel else flag not in _RARE
 

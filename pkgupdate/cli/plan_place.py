@@ -19,7 +19,7 @@ def named_plan(path: Path) -> Path:
     return default_plan_path() or path if path == PLAN_FILE and not path.exists() else path
 
 
-def _new_plan(context: typer.Context, param: typer.CallbackParam, value: Path) -> Path:
+def _resolve_plan_output(context: typer.Context, param: typer.CallbackParam, value: Path) -> Path:
     """Resolve `--output`. Reject a format name, which is what `-o` takes in other commands."""
     if str(value) in list(Format):
         raise UsageError(
@@ -42,6 +42,6 @@ PlanOutputOption = Annotated[
         "-o",
         metavar="FILE",
         help="The plan file. Inside a package, the default is stored outside the working tree.",
-        callback=_new_plan,
+        callback=_resolve_plan_output,
     ),
 ]

@@ -194,10 +194,10 @@ class Geometry:
         """Return the end (after the newline) of all lines that a block entry owns."""
         key = id(collection), index
         if key not in self._tails:
-            self._tails[key] = self._compute_tail(collection, index)
+            self._tails[key] = self._find_trailing_comments_end(collection, index)
         return self._tails[key]
 
-    def _compute_tail(self, collection: Collection, index: int) -> int:
+    def _find_trailing_comments_end(self, collection: Collection, index: int) -> int:
         end = position = self.content_end(collection, index)
         column = self.column(self.start(collection, index))
         while position < len(self.text):

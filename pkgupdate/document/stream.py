@@ -163,7 +163,7 @@ class Stream:
         """
         texts: list[str | None] = [part.text for part in self.parts]
         for i, new in replacements.items():
-            texts[i] = None if new is None else self._fit_replacement(i, new)
+            texts[i] = None if new is None else self._match_document_prefix(i, new)
         added = [
             (after, self._with_start_marker(self._with_file_line_endings(text)))
             for after, text in additions
@@ -181,7 +181,7 @@ class Stream:
                     mark = "..." if has_directives(after) else "" if has_marker(after) else "---"
                     texts[i + 1] = (mark + self.newline if mark else "") + after
             return "".join(text for text in texts if text is not None)
-        header, texts[0] = self._cut_header(texts[0])
+        header, texts[0] = self._split_file_header(texts[0])
         pieces: list[str] = []
         following = self._additions_by_predecessor(added, sequence)
         for i, position in enumerate([-1, *sequence]):
@@ -191,7 +191,7 @@ class Stream:
             pieces += following[position]
         return self._join_documents(header, pieces) if pieces else ""
 
-    def _fit_replacement(self, index: int, new: str) -> str:
+    def _match_document_prefix(self, index: int, new: str) -> str:
         """New text for a part, with the same byte order mark and ``---`` line as the old."""
         old = self.parts[index].text
         text = new.removeprefix(BOM)
@@ -215,7 +215,7 @@ class Stream:
             following[parts[place - 1] if place else -1].append(text)
         return following
 
-    def _cut_header(self, text: str | None) -> tuple[str, str | None]:
+    def _split_file_header(self, text: str | None) -> tuple[str, str | None]:
         """Comments at the top of the file belong to it, not to its first document.
 
         `text` is the new text of the first part, None if that is deleted.

@@ -45,11 +45,11 @@ def pure_python_parser() -> EventParser:
     from ruamel.yaml import YAML, events
     from ruamel.yaml.error import YAMLError
 
-    def read(text: str) -> Callable[[], Any]:
+    def read_events(text: str) -> Callable[[], Any]:
         iterator = iter(YAML(typ="safe", pure=True).parse(text))
         return lambda: next(iterator, None)
 
-    return EventParser(read, _event_codes(events), YAMLError)
+    return EventParser(read_events, _event_codes(events), YAMLError)
 
 
 def _event_codes(events: Any) -> dict[type, int]:

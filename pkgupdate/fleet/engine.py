@@ -65,9 +65,9 @@ class Engine(AbstractContextManager["Engine"]):
     def __exit__(self, *_: object) -> None:
         """Wait for running work, even after an error."""
         with _ignore_signal(signal.SIGINT):  # a second Ctrl-C would leave the workers hanging
-            self._stop()
+            self._stop_executor()
 
-    def _stop(self) -> None:
+    def _stop_executor(self) -> None:
         if self._executor:
             self._executor.shutdown(wait=True)
             self._executor = None
@@ -87,7 +87,7 @@ class Engine(AbstractContextManager["Engine"]):
         with self._defer_signals(only_reads=only_reads) as interrupted:
             while running or (waiting and not interrupted):
                 if is_broken and not running:
-                    self._stop()
+                    self._stop_executor()
                     is_broken = False
                 if self._executor is None:
                     self._executor, self._workers = self._start(self._stack)

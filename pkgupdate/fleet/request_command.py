@@ -89,8 +89,10 @@ class RequestCommand(NamedTuple):
     def _run_rate_limited(self, command: Sequence[str]) -> tuple[bool, str]:
         """Run a command when its turn comes, and retry while it is rate-limited."""
         waited = 0
-        while self._await_turn():
-            failed, output = _execute([fill_placeholders(word, self.values) for word in command])
+        while self._wait_for_rate_limit():
+            failed, output = _run_request_command(
+                [fill_placeholders(word, self.values) for word in command]
+            )
             if not failed or _EXISTS.search(output) or not _RATE_LIMITED.search(output):
                 return failed, output
             delay = min(waited + _FIRST_WAIT, self.settings.max_wait - waited)
@@ -102,7 +104,7 @@ class RequestCommand(NamedTuple):
                     return failed, output
         return True, "not tried, because the host's rate limit lasted longer than maxWait"
 
-    def _await_turn(self) -> bool:
+    def _wait_for_rate_limit(self) -> bool:
         """Wait for the host's next slot. Return False if this run has given up on the host."""
         longest = max(self.settings.interval, self.settings.max_wait)
         while True:
@@ -116,7 +118,7 @@ class RequestCommand(NamedTuple):
             time.sleep(delay)
 
 
-def _execute(command: Sequence[str]) -> tuple[bool, str]:
+def _run_request_command(command: Sequence[str]) -> tuple[bool, str]:
     """Return whether a command failed, and its output."""
     try:
         done = subprocess.run(

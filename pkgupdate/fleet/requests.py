@@ -101,7 +101,7 @@ def with_trailers(message: str, purpose: RequestPurpose, plan: str) -> str:
 def sealed_message(repository: Downstream, commit: str) -> str:
     """Return a commit's message with the seal, for recreating that commit."""
     head, text = repository.message(commit)
-    return f"{text}Pkgupdate-Seal: {_compute_seal(head, text)}\n"
+    return f"{text}Pkgupdate-Seal: {_compute_message_checksum(head, text)}\n"
 
 
 def change_id(*words: str) -> str:
@@ -144,7 +144,7 @@ def _read(repository: Downstream, ref: str, commit: str, tip: str) -> Request:
     """Parse a sealed request. Its `has_landed` is provisional if true."""
     head, message = repository.message(commit)
     found = _TRAILERS.search(message)
-    if found and _compute_seal(head, message[: found.start("last")]) == found["seal"]:
+    if found and _compute_message_checksum(head, message[: found.start("last")]) == found["seal"]:
         change = _CHANGE.search(message)
         return Request(
             ref,
@@ -170,7 +170,7 @@ def _complete_from_messages(request: Request, messages: Sequence[str]) -> Reques
     )
 
 
-def _compute_seal(head: str, text: str) -> str:
+def _compute_message_checksum(head: str, text: str) -> str:
     digest = hashlib.sha256(f"{head}\n\n{text}".encode("utf-8", "surrogateescape"))
     return digest.hexdigest()[:_SEAL_LENGTH]
 

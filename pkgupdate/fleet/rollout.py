@@ -105,7 +105,7 @@ class Rollout:
                 outcome = replace(_package_outcome(package), state=UpdateState.CURRENT)
             else:
                 try:
-                    order = self._make_order(number)
+                    order = self._make_update_order(number)
                 except PkgUpdateError as error:  # from a subpackage's upstream
                     self.outcomes[number] = replace(_package_outcome(package), error=error)
                     continue
@@ -134,7 +134,7 @@ class Rollout:
             numbers = [n for n in self._orders if self.packages[n].wave == wave]
             groups = {self.packages[n].group for n in numbers}
             empty = {group: self._empty_wave_error(group, wave) for group in groups}
-            blocked = {group: self._why_blocked(group, wave) for group in groups}
+            blocked = {group: self._why_wave_blocked(group, wave) for group in groups}
             for group, why in blocked.items():
                 if why and group:
                     name = printable(group.name)
@@ -152,7 +152,7 @@ class Rollout:
                 )
                 self.outcomes[number] = waiting
                 yield waiting
-            for number, outcome in self._execute(engine, ready, dry_run=dry_run):
+            for number, outcome in self._run_orders(engine, ready, dry_run=dry_run):
                 if outcome.state is UpdateState.WAITING:
                     self.notes.setdefault(PENDING, _CONCURRENT_RUN)
                 if outcome.state is UpdateState.PLANNED:
@@ -169,7 +169,7 @@ class Rollout:
         """After a run, return the documents of the first package with each distinct report."""
         self.detail = Detail.DOCUMENTS
         first = {n: details for details, n in self._first_with_details.items() if details}
-        done = self._execute(engine, sorted(first)[:_MAX_PAGES], dry_run=True)
+        done = self._run_orders(engine, sorted(first)[:_MAX_PAGES], dry_run=True)
         return {first[number]: outcome.page for number, outcome in done if outcome.page}
 
     def obsolete_refs(self, surveys: Sequence[Survey]) -> dict[Member, list[RefChange]]:
@@ -204,7 +204,7 @@ class Rollout:
                     found[survey.member].append(RefChange(PENDING + name, "", commit))
         return found
 
-    def _execute(
+    def _run_orders(
         self, engine: Engine, numbers: Iterable[int], *, dry_run: bool
     ) -> Iterator[tuple[int, PackageOutcome]]:
         groups: dict[Member, list[int]] = defaultdict(list)
@@ -247,7 +247,7 @@ class Rollout:
                     )
                     yield order.number, _with_branch_details(outcome, package, tuple(taken))
 
-    def _make_order(self, number: int) -> Order:
+    def _make_update_order(self, number: int) -> Order:
         package = self.packages[number]
         survey, fork, group, target = package.survey, package.fork, package.group, package.target
         assert group and target
@@ -303,7 +303,7 @@ class Rollout:
                 needs[follows.repo][lock.commit, normal_directory(lock.directory)] = None
         return {repo: sorted(places) for repo, places in needs.items()}
 
-    def _why_blocked(self, group: PackageGroup | None, wave: int) -> str:
+    def _why_wave_blocked(self, group: PackageGroup | None, wave: int) -> str:
         """Return why a wave has to wait; empty if it may start."""
         assert group
         members = [n for n, package in enumerate(self.packages) if package.group == group]

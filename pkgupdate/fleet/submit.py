@@ -65,13 +65,13 @@ def submit(batch: Batch, repository: Downstream, prepared: list[Prepared]) -> li
     for number, order in [(number, prepared[number].order) for number in tips]:
         if not order.present or not order.is_open:
             continue
-        if _is_unchanged(batch, repository, order, tips[number]):
+        if _is_request_unchanged(batch, repository, order, tips[number]):
             tips[number] = order.present.commit
-            if not _needs_command(order):
+            if not _needs_request_command(order):
                 outcomes[number] = replace(outcomes[number], state=UpdateState.IN_REVIEW)
                 del tips[number]
                 continue
-        refreshes = _needs_refresh(repository, order)
+        refreshes = _needs_request_refresh(repository, order)
         prepared[number] = replace(prepared[number], order=order._replace(refreshes=refreshes))
     if batch.dry_run:
         return outcomes
@@ -89,7 +89,7 @@ def _push_and_open_requests(
     tips: Mapping[int, str],
 ) -> list[PackageOutcome]:
     """Push the branches with their markers, then open or refresh the pull requests."""
-    markers = _make_markers(batch, repository, prepared, tips)
+    markers = _make_pending_markers(batch, repository, prepared, tips)
     unopened: dict[int, str] = {}
     for options, numbers in _group_by_push_options(batch, prepared, tips):
         changes = [
@@ -125,7 +125,7 @@ def _pushed_concurrently(
     Runs that start in the same second make identical commits, so a push cannot detect this. Markers
     left by a lost worker of this run are adopted into `prepared`.
     """
-    orders = {n: prepared[n].order for n in tips if _needs_command(prepared[n].order)}
+    orders = {n: prepared[n].order for n in tips if _needs_request_command(prepared[n].order)}
     if not orders:
         return {}
     names = [name for order in orders.values() for name in (order.branch, _pending_ref(order))]
@@ -149,7 +149,7 @@ def _marker_message(repository: Downstream, marker: str) -> str:
         return ""
 
 
-def _needs_refresh(repository: Downstream, order: Order) -> bool:
+def _needs_request_refresh(repository: Downstream, order: Order) -> bool:
     """Return whether an existing branch needs `updateCommand` instead of `command`."""
     if order.pending:
         return _marker_message(repository, order.pending).startswith(_REFRESH)
@@ -175,11 +175,11 @@ def _retry_ref_change(
     return RefChange(_pending_ref(order), tip, marker)
 
 
-def _make_markers(
+def _make_pending_markers(
     batch: Batch, repository: Downstream, prepared: Sequence[Prepared], tips: Mapping[int, str]
 ) -> dict[int, str]:
     """Create the commits of `PENDING` markers, dated after the expected end of the commands."""
-    numbers = [number for number in tips if _needs_command(prepared[number].order)]
+    numbers = [number for number in tips if _needs_request_command(prepared[number].order)]
     if not numbers:
         return {}
     author = f"pkgupdate <> {int(time.time()) + TIMEOUT + _COMMAND_SECONDS * len(numbers)} +0000"
@@ -206,7 +206,7 @@ def _make_commits(
     return {number: commits[end] for number, end in ends.items()}
 
 
-def _is_unchanged(batch: Batch, repository: Downstream, order: Order, tip: str) -> bool:
+def _is_request_unchanged(batch: Batch, repository: Downstream, order: Order, tip: str) -> bool:
     """Return whether the open request makes the same change, so that its approvals can stay."""
     if not order.is_replacing or order.present is None:
         return True
@@ -261,7 +261,7 @@ def _replaces_pull_request(order: Order) -> bool:
     return order.is_open and order.present is not None and "/pull/" in order.present.ref
 
 
-def _needs_command(order: Order) -> bool:
+def _needs_request_command(order: Order) -> bool:
     """Return whether a pull request has to be opened or refreshed."""
     return bool(order.hand_in.command) and (
         not order.is_open or bool(order.pending) or order.refreshes

@@ -155,7 +155,7 @@ def _update(
     )
     if batch.detail is Detail.DOCUMENTS:
         outcome = replace(outcome, page=_render_package_page(report, plan, tree, upstreams))
-    if refusal := _why_refused(plan, config):
+    if refusal := _refusal_error(plan, config):
         return Prepared(order, replace(outcome, state=UpdateState.REFUSED, error=refusal), report)
     if batch.dry_run and not order.is_replacing:
         return Prepared(order, outcome, report)
@@ -188,7 +188,7 @@ def _render_package_page(
     return page._replace(sections=[(replace(s, items=()), c) for s, c in page.sections])
 
 
-def _why_refused(plan: Plan, config: Config) -> PkgUpdateError | None:
+def _refusal_error(plan: Plan, config: Config) -> PkgUpdateError | None:
     """Return the error for undecided collisions or fatal warnings, if there are any."""
     fails = config["on_conflict"] in ("fail", "ask")
     if any(decision.keeps_from_writing(collisions_fail=fails) for decision in plan.decisions):
@@ -214,7 +214,7 @@ def _prepare_walk(
 
     def decide_step(merge: Callable[[Policy], Plan]) -> UpdateResult:
         plan = merge(options.policy)
-        return UpdateResult(plan, _why_refused(plan, config))
+        return UpdateResult(plan, _refusal_error(plan, config))
 
     kptfile = read_kptfile(tree.read(KPTFILE))
     way = find_route(kptfile, None, order.target.ref, Pace(config["walk"]), upstreams, options)

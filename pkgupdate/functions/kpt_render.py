@@ -64,7 +64,7 @@ def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
         return None
     options = ["--allow-exec"] if allow_exec else []
 
-    def run(tree: Tree, name: str) -> Mapping[str, bytes | None]:
+    def run_kpt_render(tree: Tree, name: str) -> Mapping[str, bytes | None]:
         with tempfile.TemporaryDirectory(prefix="pkgupdate-") as folder:
             copy = Path(folder) / "package"
             write_tree(tree, copy)
@@ -104,4 +104,4 @@ def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
                 if tree.entries.get(path) != after.entries.get(path)
             }
 
-    return run
+    return run_kpt_render

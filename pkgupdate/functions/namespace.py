@@ -59,7 +59,7 @@ def set_namespace_v041(resources: Sequence[Map], config: Map) -> None:
         for own in map(identifiers, moved)
         for namespace in old
     }
-    _move_dependencies(moved, targets, new)
+    _update_depends_on_namespaces(moved, targets, new)
 
 
 def set_namespace_v043(resources: Sequence[Map], config: Map) -> None:
@@ -80,7 +80,7 @@ def set_namespace_v043(resources: Sequence[Map], config: Map) -> None:
             is_subject = resource["kind"] == "RoleBinding" and parent is not resource["metadata"]
             if is_subject and parent[key] != old:
                 raise Unsupported("releases of v0.4 differ in whether RoleBinding subjects move")
-    _move_dependencies(deployable, targets, new)
+    _update_depends_on_namespaces(deployable, targets, new)
 
 
 def _require_independent_of_origin(resources: Sequence[Map], *, has_matcher: bool) -> None:
@@ -117,7 +117,7 @@ def _namespace_fields(resource: Map) -> Iterator[tuple[Map, str]]:
     yield from ((s, "namespace") for s in _binding_subjects(resource) if "namespace" in s)
 
 
-def _move_dependencies(
+def _update_depends_on_namespaces(
     resources: Sequence[Map], targets: set[tuple[str, str, str, str]], new: str
 ) -> None:
     for resource in resources:

@@ -93,7 +93,7 @@ def _source_value(resources: Sequence[Map], source: Map) -> Any:
     parts = _scalar_to_string(value).split(options.delimiter)
     if not 0 <= options.part < len(parts):
         raise InvalidConfig(f"options.index {options.part} is out of range for {path}")
-    return _typed_like(value, parts[options.part])
+    return _convert_to_type_of(value, parts[options.part])
 
 
 def _selected_resources(resources: Sequence[Map], target: Map) -> Iterator[Map]:
@@ -146,15 +146,15 @@ def _new_value(old: Any, value: Any, options: _Options) -> Any:
         parts = _scalar_to_string(old).split(options.delimiter)
         # An index before the start adds a prefix, and one past the end a suffix.
         parts[max(options.part, 0) : max(options.part + 1, 0)] = [_scalar_to_string(value)]
-        return _typed_like(old if keeps_type else value, options.delimiter.join(parts))
+        return _convert_to_type_of(old if keeps_type else value, options.delimiter.join(parts))
     if not isinstance(value, dict | list):
-        return _typed_like(old, _scalar_to_string(value)) if keeps_type else value
+        return _convert_to_type_of(old, _scalar_to_string(value)) if keeps_type else value
     if keeps_type and old is not None:
         raise Unsupported("a map or list would replace a scalar")
     return deepcopy(value)
 
 
-def _typed_like(model: Any, text: str) -> Any:
+def _convert_to_type_of(model: Any, text: str) -> Any:
     return text if isinstance(model, str) else kubernetes_data(resolve_plain(text))
 
 
@@ -225,6 +225,6 @@ def _matching_items(items: list[Any], key: str, wanted: str, options: _Options) 
         raise Unsupported(f"[{key}={wanted}] is a regular expression")
     if found or not options.create:
         return found
-    value = _typed_like(None, wanted)
+    value = _convert_to_type_of(None, wanted)
     items.append({key: value} if key else value)
     return [len(items) - 1]

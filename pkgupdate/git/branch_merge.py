@@ -100,10 +100,10 @@ def branch_rules(rules: Sequence[PolicyRule]) -> tuple[PolicyRule, ...]:
     that cannot be evaluated applies.
     """
 
-    def guard(rule: PolicyRule, earlier: Sequence[PolicyRule]) -> PolicyRule:
+    def guard_rule(rule: PolicyRule, earlier: Sequence[PolicyRule]) -> PolicyRule:
         exemptions = [r for r in earlier if r.then is Then.UPSTREAM and not r.asks_history]
 
-        def holds(asked: Asked) -> bool:
+        def guard_applies(asked: Asked) -> bool:
             try:
                 is_exempt = any(r.holds(asked) for r in exemptions)
                 return not is_exempt and (rule.asks_history or rule.holds(asked))
@@ -111,9 +111,11 @@ def branch_rules(rules: Sequence[PolicyRule]) -> tuple[PolicyRule, ...]:
                 return True
 
         name = rule.name + " (it reads history, which a merge cannot evaluate)" * rule.asks_history
-        return PolicyRule(name, holds, Then.WITHHOLD)
+        return PolicyRule(name, guard_applies, Then.WITHHOLD)
 
-    return tuple(guard(r, rules[:i]) for i, r in enumerate(rules) if r.then is not Then.UPSTREAM)
+    return tuple(
+        guard_rule(r, rules[:i]) for i, r in enumerate(rules) if r.then is not Then.UPSTREAM
+    )
 
 
 def merge_file(
@@ -130,7 +132,7 @@ def merge_file(
     name = path.rpartition("/")[2]
     try:
         if name == BASE_FILE:
-            return _merge_base(texts)
+            return _choose_stored_base(texts)
         if name == KPTFILE:
             return _merge_kptfile(texts, path, is_ancestor, policy)
         return TwoWays(*merge_twice(partial(_merge_resources, texts, path), policy))
@@ -216,7 +218,7 @@ def _merge_resources(texts: Sides[str], path: str, policy: Policy) -> tuple[str,
     return state.content.decode() if state else "", merged.decisions
 
 
-def _merge_base(texts: Sides[str]) -> TwoWays:
+def _choose_stored_base(texts: Sides[str]) -> TwoWays:
     """Take one side's stored base whole: a mixture would match neither lock.
 
     The higher version wins if it has all changes of the other, which Git merges into the files.
@@ -255,7 +257,7 @@ def _merge_kptfile(
     winner = lock.later_side(documents, is_ancestor)
     pins = documents.map(lock.pin_of)
     are_both_new = pins.original != pins.upstream != pins.local != pins.original
-    mixes = _leaves_leftovers(texts, winner) if winner and are_both_new else False
+    mixes = _drops_upstream_changes(texts, winner) if winner and are_both_new else False
     if winner and not mixes:
         return replace(
             _merge_with_fixed_lock(documents, winner, winner, policy), may_mix=mixes is None
@@ -269,7 +271,7 @@ def _merge_kptfile(
     )
 
 
-def _leaves_leftovers(kptfiles: Sides[str], winner: Winner) -> bool | None:
+def _drops_upstream_changes(kptfiles: Sides[str], winner: Winner) -> bool | None:
     """Compare the locked commits; None if they are not cached. A stored base is judged apart."""
     from pkgupdate.git.leftovers import both_updated, drops_changes, locked_versions
     from pkgupdate.package.model.subpackages import kptfile_in
@@ -293,7 +295,7 @@ def _merge_with_fixed_lock(
     from pkgupdate.kptfile.merge import decide_kptfile
     from pkgupdate.merge.decisions import Place
 
-    def merge(policy: Policy) -> tuple[str, list[Decision]]:
+    def merge_kptfile_fields(policy: Policy) -> tuple[str, list[Decision]]:
         winner = if_upstream if policy.on_conflict is OnConflict.UPSTREAM else if_local
         source = documents.upstream if winner == "upstream" else documents.local
         sides = documents.map(lambda d: Document(lock.with_pin_of(d, source), name=d.name))
@@ -309,4 +311,4 @@ def _merge_with_fixed_lock(
         text = apply_edits(sides.local, edits) if edits else sides.local.text
         return bom + text.removeprefix(BOM), decisions
 
-    return TwoWays(*merge_twice(merge, base, surely_differ=if_upstream != if_local))
+    return TwoWays(*merge_twice(merge_kptfile_fields, base, surely_differ=if_upstream != if_local))

@@ -83,7 +83,7 @@ def check_merge(tree: Tree, base: Tree, parents: Sequence[Tree]) -> list[Package
     documents = [kptfile_in(version) for version in (tree, base, *parents)]
     if documents[0] is not None and len(parents) > 1:
         merged, origin, *sides = documents
-        findings += _check_lost(merged, origin, sides)
+        findings += _check_lost_functions(merged, origin, sides)
         findings += _check_mixed_lock(merged, sides, findings)
     return findings
 
@@ -234,7 +234,7 @@ def _check_mixed_lock(
         yield PackageProblem(Code.LOCK, KPTFILE, merged.line_of("upstreamLock"), text, hint)
 
 
-def _check_lost(
+def _check_lost_functions(
     merged: Kptfile | None, origin: Kptfile | None, sides: Sequence[Kptfile | None]
 ) -> Iterator[PackageProblem]:
     """Report pipeline functions that are missing although neither side removed them."""

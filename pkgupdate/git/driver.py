@@ -89,7 +89,7 @@ def main(words: Sequence[str]) -> int:
         is_large or _may_be_protected(arguments.path, contents.local, policy)
     )
     if by_lines is not None and not is_guarded:
-        _write(arguments.files.local, by_lines)
+        _write_atomically(arguments.files.local, by_lines)
     reason = f"its versions have {size:,} bytes"
     try:
         if not is_large:
@@ -117,11 +117,11 @@ def _check_line_merge(path: str, contents: Sides[bytes], result: bytes) -> None:
     from pkgupdate.package.package_merge import check_result
     from pkgupdate.package.tree import MemoryTree, Tree
 
-    def tree(content: bytes) -> Tree:
+    def single_file_tree(content: bytes) -> Tree:
         return MemoryTree({path: content})
 
     policy = Policy(warning_rules=only_checks("broken-file"))
-    for warning in check_result(contents.map(tree), tree(result), policy):
+    for warning in check_result(contents.map(single_file_tree), single_file_tree(result), policy):
         _print_message(f"{path}: {warning.check}: {warning.message}")
 
 
@@ -164,7 +164,7 @@ def _mark_all_as_conflicts(git: Git, arguments: Arguments, settings: Settings, r
         marked, _ = write_markers(
             texts, MarkerForm(settings.style, arguments.size, arguments.labels)
         )
-        _write(ours, marked.encode(errors="surrogateescape"))
+        _write_atomically(ours, marked.encode(errors="surrogateescape"))
     return CONFLICT
 
 
@@ -269,7 +269,7 @@ def _merge_structurally(
     result, merged = merge_contents(
         contents, arguments.path, form, settings.winner, policy=policy, by_lines=by_lines
     )
-    _write(arguments.files.local, result)
+    _write_atomically(arguments.files.local, result)
     winner = "" if merged.protected else settings.winner
     _print_warnings(arguments.path, merged, winner)
     for decision in merged.collisions:
@@ -347,7 +347,7 @@ def _merge_as_git(git: Git, arguments: Arguments, *options: str) -> tuple[bytes 
     return result.stdout, CONFLICT if result.status else CLEAN
 
 
-def _write(path: Path, content: bytes) -> None:
+def _write_atomically(path: Path, content: bytes) -> None:
     """Replace the file atomically, keeping its mode."""
     with atomic_replacement(path) as new:
         new.write_bytes(content)
@@ -358,10 +358,10 @@ def _write(path: Path, content: bytes) -> None:
 def _time_limit(seconds: float) -> Iterator[None]:
     """Raise _OutOfTime in the block after `seconds` (0: never)."""
 
-    def stop(*_: object) -> None:
+    def raise_timeout(*_: object) -> None:
         raise _OutOfTime
 
-    before = signal.signal(signal.SIGALRM, stop)
+    before = signal.signal(signal.SIGALRM, raise_timeout)
     signal.setitimer(signal.ITIMER_REAL, max(seconds, 0.0))
     try:
         yield

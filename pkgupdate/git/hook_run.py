@@ -55,7 +55,7 @@ def run_hook(
         )
     outcome = HookOutcome()
     for package, inner in state.packages().items():
-        findings = _check(state, package, inner)
+        findings = _check_merged_package(state, package, inner)
         if findings and fix:
             _remerge_and_stage(git, root, state, package, inner)
             outcome.fixed.append(package)
@@ -86,7 +86,7 @@ def run_hook(
     return outcome
 
 
-def _check(state: MergeState, package: str, inner: set[str]) -> list[PackageProblem]:
+def _check_merged_package(state: MergeState, package: str, inner: set[str]) -> list[PackageProblem]:
     merged, base, ours, *theirs = (
         tree.below(package, without=inner)
         for tree in (state.index, state.base, state.ours, *state.theirs)

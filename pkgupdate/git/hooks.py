@@ -85,10 +85,10 @@ def hook_states(directory: Path) -> list[HookState]:
         text = _read(place)
         others = (
             place != hook
-            or _without_block(text, name)
+            or _without_managed_block(text, name)
             or _exists_or_is_symlink(_backup_path(hook, name))
         )
-        is_ours = _has_block(text, name)
+        is_ours = _has_managed_block(text, name)
         found.append(HookState(name, hook, is_ours, is_ours and bool(others)))
     return found
 
@@ -107,7 +107,7 @@ def install(directory: Path) -> None:
                     _remove_block(path, name)
             _install_block(place, name)
     except OSError as error:
-        raise _not_writable(directory, error) from error
+        raise _not_writable_error(directory, error) from error
 
 
 def uninstall(directory: Path) -> None:
@@ -117,17 +117,19 @@ def uninstall(directory: Path) -> None:
             for path in _files_with_block(directory, name):
                 _remove_block(path, name)
     except OSError as error:
-        raise _not_writable(directory, error) from error
+        raise _not_writable_error(directory, error) from error
 
 
 def _hook_file(directory: Path, name: str) -> Path:
     """Return the file for our block: the hook, or pre-commit's `.legacy` copy if it has it."""
     legacy = directory / (name + _LEGACY)
-    return legacy if _has_block(_read(legacy), name) else directory / name
+    return legacy if _has_managed_block(_read(legacy), name) else directory / name
 
 
 def _files_with_block(directory: Path, name: str) -> list[Path]:
-    return [path for path in sorted(directory.glob(name + "*")) if _has_block(_read(path), name)]
+    return [
+        path for path in sorted(directory.glob(name + "*")) if _has_managed_block(_read(path), name)
+    ]
 
 
 def _read(path: Path) -> str:
@@ -137,16 +139,16 @@ def _read(path: Path) -> str:
     return path.read_bytes().decode("utf-8", "surrogateescape")
 
 
-def _has_block(text: str, name: str) -> bool:
+def _has_managed_block(text: str, name: str) -> bool:
     return f"\n{_BEGIN}{name}:" in text or bool(re.search(_OLD_FORM.format(name=name), text))
 
 
-def _without_block(text: str, name: str) -> str:
+def _without_managed_block(text: str, name: str) -> str:
     """Return a hook's text without our block; empty if we created the file."""
-    if not _has_block(text, name):
+    if not _has_managed_block(text, name):
         return text
     text = re.sub(_OLD_FORM.format(name=name), "", text)
-    if not _has_block(text, name):
+    if not _has_managed_block(text, name):
         return "" if text == _SHEBANG else text
     before, _, rest = text.partition(f"{_BEGIN}{name}:")
     end, _, after = rest.partition(f"\n{_END}")[2].partition("\n")
@@ -168,27 +170,27 @@ def _hook_block(name: str, *, made: bool) -> str:
 
 def _install_block(path: Path, name: str) -> None:
     text, aside = _read(path), _backup_path(path, name)
-    is_new = _exists_or_is_symlink(path) and not _has_block(text, name)
-    if is_new and _exists_or_is_symlink(aside) and not _are_identical(path, aside):
+    is_new = _exists_or_is_symlink(path) and not _has_managed_block(text, name)
+    if is_new and _exists_or_is_symlink(aside) and not _are_hooks_identical(path, aside):
         raise ApplyError(
             "hook-aside-exists",
             f"the hook {name} was replaced, but a backup of an earlier hook still exists",
             where=Location(str(aside)),
             hint=f"move {aside.name} away, or merge it into {name}, and try again",
         )
-    others = _without_block(text, name)
+    others = _without_managed_block(text, name)
     first = _SHELL.match(others)
     if _exists_or_is_symlink(aside):
         _link_under_own_name(aside, name)
     if first and os.access(path, os.X_OK):
         end = first.end()
         lines = _hook_block(name, made=_exists_or_is_symlink(aside))
-        _write(path, others[:end] + lines + others[end:], path.stat().st_mode)
+        _write_hook_file(path, others[:end] + lines + others[end:], path.stat().st_mode)
         return
     if is_new:
         path.replace(aside)
         _link_under_own_name(aside, name)
-    _write(path, _SHEBANG + _hook_block(name, made=True), 0o755)
+    _write_hook_file(path, _SHEBANG + _hook_block(name, made=True), 0o755)
 
 
 def _link_under_own_name(aside: Path, name: str) -> None:
@@ -199,9 +201,9 @@ def _link_under_own_name(aside: Path, name: str) -> None:
 
 
 def _remove_block(path: Path, name: str) -> None:
-    rest, aside = _without_block(_read(path), name), _backup_path(path, name)
+    rest, aside = _without_managed_block(_read(path), name), _backup_path(path, name)
     if rest:
-        _write(path, rest, path.stat().st_mode)
+        _write_hook_file(path, rest, path.stat().st_mode)
     elif _exists_or_is_symlink(aside):
         aside.replace(path)
         link = path.with_name(_OWN_NAMES) / name
@@ -216,7 +218,7 @@ def _backup_path(path: Path, name: str) -> Path:
     return path.with_name(name + _ASIDE)
 
 
-def _are_identical(one: Path, other: Path) -> bool:
+def _are_hooks_identical(one: Path, other: Path) -> bool:
     """Return whether two hooks are identical, as after a hook manager reinstalls its file."""
     if one.is_symlink() or other.is_symlink():
         return one.is_symlink() and other.is_symlink() and one.readlink() == other.readlink()
@@ -227,13 +229,13 @@ def _exists_or_is_symlink(path: Path) -> bool:
     return path.exists() or path.is_symlink()
 
 
-def _write(path: Path, text: str, mode: int) -> None:
+def _write_hook_file(path: Path, text: str, mode: int) -> None:
     with atomic_replacement(path) as new:
         new.write_bytes(text.encode("utf-8", "surrogateescape"))
         new.chmod(mode)
 
 
-def _not_writable(directory: Path, error: OSError) -> ApplyError:
+def _not_writable_error(directory: Path, error: OSError) -> ApplyError:
     return ApplyError(
         "hooks-not-writable",
         "the hooks directory cannot be changed",

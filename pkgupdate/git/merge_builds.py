@@ -35,7 +35,7 @@ def check_merged_builds(
         """Prefer the work tree, since every blob costs a process. Only it has ignored files."""
 
         @cache
-        def read(path: str) -> RepositoryFile | None:
+        def read_merged_file(path: str) -> RepositoryFile | None:
             entry, file = tree.entries.get(path), disk(path)
             if entry is None or entry.kind is FileKind.SUBMODULE:
                 return None if path in entries else file
@@ -44,7 +44,7 @@ def check_merged_builds(
             content = Git(root).read_blobs([entry.oid])[entry.oid]
             return RepositoryFile(content, entry.kind is FileKind.LINK)
 
-        return read
+        return read_merged_file
 
     before, after = make_reader(state.ours), make_reader(state.index)
     paths = (

@@ -256,7 +256,7 @@ def open_files(directory: Path | None = None) -> list[OpenFile]:
             texts = [decode(content) for content in base.values()]
             known = texts[0] if texts else None
             found.append(OpenFile(path, text, stages.get(path, {}), known, names))
-        elif path in stages and _is_undecided(root / path, stages[path]):
+        elif path in stages and _is_file_unresolved(root / path, stages[path]):
             found.append(OpenFile(path, None, stages[path], names=names))
     return found
 
@@ -318,7 +318,7 @@ def _check_out_side(git: Git, root: Path, file: OpenFile, choice: Choice) -> Non
         (root / file.path).unlink(missing_ok=True)
 
 
-def _is_undecided(path: Path, stages: Mapping[int, str]) -> bool:
+def _is_file_unresolved(path: Path, stages: Mapping[int, str]) -> bool:
     """Return whether the work tree still has the version that Git left there."""
     from pkgupdate.package.tree import blob_id
 

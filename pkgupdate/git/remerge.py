@@ -40,7 +40,7 @@ def remerge(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO_POLICY)
         lambda tree: FilteredTree(tree, lambda path: path not in (KPTFILE, BASE_FILE))
     )
 
-    def merge(policy: Policy) -> tuple[_Files, list[Decision]]:
+    def merge_remaining_files(policy: Policy) -> tuple[_Files, list[Decision]]:
         merged = merge_trees(rest, policy=policy, is_root=False)
         files = {path: _file_state(rest.local, path) for path in rest.local.entries}
         for change in merged.changes:
@@ -51,7 +51,7 @@ def remerge(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO_POLICY)
                 files[change.path] = change.after
         return files, merged.decisions
 
-    upstream, local, _ = merge_twice(merge, policy)
+    upstream, local, _ = merge_twice(merge_remaining_files, policy)
     for path in {*upstream, *local, *rest.upstream.entries, *rest.local.entries}:
         theirs, ours = upstream.get(path), local.get(path)
         if theirs == ours:
@@ -69,7 +69,7 @@ def stage(git: Git, root: Path, directory: str, result: Remerge) -> None:
     """Write the files of a package and stage those that are merged."""
     start = f"{directory}/" if directory else ""
     for path, state in result.files.items():
-        _write(root / (start + path), state)
+        _write_file_state(root / (start + path), state)
     git.stage(start + path for path in result.files if path not in result.colliding)
 
 
@@ -91,7 +91,7 @@ def _file_state(tree: Tree, path: str) -> FileState:
     return FileState(entry.kind, tree.read(path), entry.oid)
 
 
-def _write(path: Path, state: FileState | None) -> None:
+def _write_file_state(path: Path, state: FileState | None) -> None:
     if state is None:
         path.unlink(missing_ok=True)
         return

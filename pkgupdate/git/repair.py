@@ -52,7 +52,7 @@ def leftover_problems(
 
     staged: a hook's files, which replace the work tree. A hook fetches nothing.
     """
-    for change in _leftovers(root, staged):
+    for change in _leftover_file_changes(root, staged):
         yield PackageProblem(
             Code.LEFTOVER,
             path_in(shown_as, change.path),
@@ -67,8 +67,8 @@ def repair(root: Path) -> list[str]:
     from pkgupdate.journal.journal import apply_changes
     from pkgupdate.planning.plan import exclusive
 
-    base = _locked_base(root)
-    if not (changes := [*base, *_leftovers(root)]):
+    base = _restore_stored_base(root)
+    if not (changes := [*base, *_leftover_file_changes(root)]):
         return []
     with exclusive(root):
         apply_changes(root, changes)
@@ -79,11 +79,11 @@ def repair(root: Path) -> list[str]:
     return notes
 
 
-def _leftovers(root: Path, staged: Tree | None = None) -> list[FileChange]:
+def _leftover_file_changes(root: Path, staged: Tree | None = None) -> list[FileChange]:
     checkout = Checkout(root)
     local = staged or DiskTree(root)
     kptfile = kptfile_in(local)
-    packages = _two_updates(root, locked_commit(kptfile), in_history=staged is None)
+    packages = _find_merged_updates(root, locked_commit(kptfile), in_history=staged is None)
     versions = packages and locked_versions(packages, [local, *packages], offline=bool(staged))
     # The dropped version wins, because a conflict that was resolved its way is a leftover too.
     if not (kptfile and versions and (mixed := mixture(*versions, OnConflict.UPSTREAM))):
@@ -103,16 +103,16 @@ def _leftovers(root: Path, staged: Tree | None = None) -> list[FileChange]:
     return changes if staged else checkout.on_disk(changes)
 
 
-def _two_updates(root: Path, commit: str, *, in_history: bool) -> Sides[Tree] | None:
+def _find_merged_updates(root: Path, commit: str, *, in_history: bool) -> Sides[Tree] | None:
     """Find the merge of two updates that led to the locked commit.
 
     Returns the package at the merge base, on the side whose lock lost, and on the side that won.
     """
     if not commit or not (found := find_repository(root)):
         return None
-    git, folder = Git(found[0]), _folder_of(root, found[0])
+    git, folder = Git(found[0]), _repository_relative_path(root, found[0])
     path = path_in(folder, KPTFILE)
-    for merge in _merges(git, path, commit, in_history=in_history):
+    for merge in _recent_merges(git, path, commit, in_history=in_history):
         blobs = git.read_blobs(f"{side}:{path}" for side in merge)
         texts = (blobs.get(f"{side}:{path}", b"") for side in merge)
         kptfiles = Sides(*(kptfile_in(MemoryTree({KPTFILE: text})) for text in texts))
@@ -124,7 +124,7 @@ def _two_updates(root: Path, commit: str, *, in_history: bool) -> Sides[Tree] | 
     return None
 
 
-def _merges(git: Git, path: str, commit: str, *, in_history: bool) -> Iterator[Sides[str]]:
+def _recent_merges(git: Git, path: str, commit: str, *, in_history: bool) -> Iterator[Sides[str]]:
     """Yield the merge in progress, the merge commits since `commit` was locked, then rebases."""
     if merging := merged_commits(git):
         yield merging
@@ -136,10 +136,10 @@ def _merges(git: Git, path: str, commit: str, *, in_history: bool) -> Iterator[S
             ours, theirs, *_ = (*line.split(), "", "")
             if theirs and (base := git.run("merge-base", ours, theirs).text):
                 yield Sides(base, theirs, ours)
-        yield from _rebases(git)
+        yield from _recent_rebases(git)
 
 
-def _rebases(git: Git) -> Iterator[Sides[str]]:
+def _recent_rebases(git: Git) -> Iterator[Sides[str]]:
     """Yield the recent rebases of this branch as merges. Only the reflog has their old commits."""
     log = git.run("log", "--walk-reflogs", "--no-show-signature", "--format=%H %gs", "-200").text
     for entry, previous in pairwise(log.split("\n")):
@@ -150,7 +150,7 @@ def _rebases(git: Git) -> Iterator[Sides[str]]:
             yield Sides(base, theirs, onto)
 
 
-def _locked_base(root: Path) -> list[FileChange]:
+def _restore_stored_base(root: Path) -> list[FileChange]:
     """Return the change that replaces a damaged base by the committed one that the lock names."""
     from pkgupdate.sources.base_file import parse_base
 
@@ -159,22 +159,22 @@ def _locked_base(root: Path) -> list[FileChange]:
     if not (kptfile and kptfile.stores_base and found):
         return []
 
-    def is_locked(content: bytes) -> bool:
+    def matches_lock(content: bytes) -> bool:
         with suppress(PkgUpdateError):
             return parse_base(lenient_text(content)).id == locked_commit(kptfile)
         return False
 
     before = state_in(local, BASE_FILE)
-    if before and is_locked(before.content):
+    if before and matches_lock(before.content):
         return []
-    git, path = Git(found[0]), path_in(_folder_of(root, found[0]), BASE_FILE)
+    git, path = Git(found[0]), path_in(_repository_relative_path(root, found[0]), BASE_FILE)
     heads = [side for side in merged_commits(git) or ["HEAD"] if side]
     listing = git.run("--literal-pathspecs", "rev-list", "--full-history", *heads, "--", path)
     for commit in listing.text.split():
-        if is_locked(content := git.run("cat-file", "blob", f"{commit}:{path}").stdout):
+        if matches_lock(content := git.run("cat-file", "blob", f"{commit}:{path}").stdout):
             return [FileChange(BASE_FILE, before, FileState.whole(FileKind.FILE, content))]
     return []
 
 
-def _folder_of(root: Path, top: Path) -> str:
+def _repository_relative_path(root: Path, top: Path) -> str:
     return "/".join(root.resolve().relative_to(top).parts)

@@ -211,13 +211,13 @@ def _uninstall_hooks(git: Git, scope: Scope, *, but: Path | None = None) -> None
     """Remove our hooks from both `core.hooksPath` and the default hooks directory."""
     found = {_hooks_directory(git, scope)}
     if scope == "local":
-        found.add(_common_directory(git) / "hooks")
+        found.add(_git_common_directory(git) / "hooks")
     for directory in found - {but, None}:
         if directory and directory.is_dir():
             hooks.uninstall(directory)
 
 
-def _common_directory(git: Git) -> Path:
+def _git_common_directory(git: Git) -> Path:
     """Return the Git directory that all work trees share."""
     return (git.directory or Path()) / git.run_checked("rev-parse", "--git-common-dir").text
 
@@ -225,7 +225,7 @@ def _common_directory(git: Git) -> Path:
 def _config_file(git: Git, scope: Scope) -> Path:
     """Return the file that `git config --local` or `--global` writes."""
     if scope == "local":
-        return _common_directory(git) / "config"
+        return _git_common_directory(git) / "config"
     if named := os.environ.get("GIT_CONFIG_GLOBAL"):
         return Path(named)
     usual, other = Path.home() / ".gitconfig", _user_directory() / "config"
@@ -240,7 +240,7 @@ def _settings_file(git: Git, scope: Scope) -> Path:
     """Return the path of our included config file."""
     if scope == "global":
         return user_folder("config") / "gitconfig"
-    return _common_directory(git) / "pkgupdate" / "gitconfig"
+    return _git_common_directory(git) / "pkgupdate" / "gitconfig"
 
 
 def _include_path(settings: Path, scope: Scope) -> str:
@@ -356,7 +356,7 @@ def _patterns_using_driver(git: Git, driver: str) -> dict[str, bool]:
 def _setup_notes(
     git: Git, driver: str, scope: Scope, hooks_directory: Path | None
 ) -> Iterator[str]:
-    if driver and not _can_start(program_of(driver)):
+    if driver and not _can_start_program(program_of(driver)):
         yield f"the driver's program cannot be started: {program_of(driver)}"
     if scope == "global" and hooks_directory is None:
         yield "hooks belong to a repository: run `pkgupdate git enable` in each"
@@ -366,7 +366,7 @@ def _setup_notes(
             yield f"core.hooksPath is a {where} setting: these hooks serve other repositories too"
 
 
-def _can_start(program: str) -> bool:
+def _can_start_program(program: str) -> bool:
     try:
         words = shlex.split(program)
     except ValueError:

@@ -113,7 +113,7 @@ class Walk:
             git = Git(top_level(self.root))
             staged, edited = (
                 git.run_checked("write-tree").text,
-                _changed_since(git, "HEAD", self.root),
+                _paths_changed_since(git, "HEAD", self.root),
             )
             self.state = self.state._replace(staged=staged, edited=sorted(edited))
         for number, step in enumerate(steps):
@@ -127,7 +127,7 @@ class Walk:
             if self._replay.invocations:
                 options = options._replace(after_merge=self._replay.extend)
             try:
-                result = self.decide(partial(self._plan, options))
+                result = self.decide(partial(self._plan_step, options))
             except PkgUpdateError as error:
                 if error.code in FAILURES:
                     self._record_step(step, StepOutcome.RENDER_FAILED, Plan(self.root))
@@ -138,7 +138,7 @@ class Walk:
                 self.state = self.state._replace(has_collided=True)
                 self._save_state(left=len(steps) - number, at=step)
                 return False
-            has_effect = _has_effect(plan.changes)
+            has_effect = _changes_more_than_lock(plan.changes)
             outcome = self._merged_outcome(plan) if has_effect else StepOutcome.NO_EFFECT
             if skipped:
                 outcome = StepOutcome.SKIPPED
@@ -158,7 +158,7 @@ class Walk:
             StepOutcome.RENDERED if has_run and not plan.skipped_functions else StepOutcome.MERGED
         )
 
-    def _plan(self, options: UpdateOptions, policy: Policy) -> Plan:
+    def _plan_step(self, options: UpdateOptions, policy: Policy) -> Plan:
         options = options._replace(policy=policy, root=self.root)
         if not self.dry_run:
             return plan_update(self.root, options, self.repositories)
@@ -319,14 +319,14 @@ def abort_walk(root: Path) -> AbortResult:
         ).text
     )
     walked = {path_in(place, change.path) for change in _reverting_changes(root)}
-    reverted = walked | _changed_since(git, start, root) - set(walk.edited)
+    reverted = walked | _paths_changed_since(git, start, root) - set(walk.edited)
     last = head
-    if edits := reverted & _changed_since(git, head, root):
+    if edits := reverted & _paths_changed_since(git, head, root):
         last = _save_dangling_commit(git, head, edits, f"Edit {place or 'files'} during a walk")
         git.run_checked("update-ref", "-m", "pkgupdate: edits during a walk", "HEAD", last, head)
     if walked:
         undo(root, whole_walk=True, edited_too=True)
-    if others := _changed_since(git, start, root) - set(walk.edited):
+    if others := _paths_changed_since(git, start, root) - set(walk.edited):
         restore = ("restore", f"--source={start}", "--worktree", *PATHS_FROM_STDIN)
         listed = b"\0".join(map(os.fsencode, sorted(others)))
         git.run_checked("--literal-pathspecs", *restore, stdin=listed)
@@ -350,7 +350,7 @@ def _reverting_changes(root: Path) -> list[FileChange]:
         return []
 
 
-def _changed_since(git: Git, commit: str, root: Path) -> set[str]:
+def _paths_changed_since(git: Git, commit: str, root: Path) -> set[str]:
     """Return the repository paths of the package's files that differ from a commit."""
     diff = ("-c", "diff.autoRefreshIndex=true", "--literal-pathspecs", "diff", "--no-ext-diff")
     only = ("--no-renames", "--name-only", "-z", commit, "--", str(root.resolve()))
@@ -379,11 +379,11 @@ def differences_from_squash(
     options = options._replace(root=root)
     before = changed_tree(now, _reverting_changes(root))
     squashed = changed_tree(before, plan_tree(before, options, repositories=repositories).changes)
-    edited = set(_edited_between(root, walk))
+    edited = set(_user_edits_during_walk(root, walk))
     return (place for place in differing_locations(squashed, now) if place not in edited)
 
 
-def _edited_between(root: Path, walk: StoppedWalk) -> Iterator[str]:
+def _user_edits_during_walk(root: Path, walk: StoppedWalk) -> Iterator[str]:
     """Yield the locations that the user's own commits changed during the walk."""
     git, place = Git(top_level(root)), place_in_repository(root)
     since = ("log", "--first-parent", "--format=%H", f"{walk.start}..{walk.head}")
@@ -406,7 +406,7 @@ def differing_locations(squashed: Tree, walked: Tree) -> Iterator[str]:
     yield from map(printable, sorted(files))  # only their formatting differs
 
 
-def _has_effect(changes: Iterable[FileChange]) -> bool:
+def _changes_more_than_lock(changes: Iterable[FileChange]) -> bool:
     """Return whether anything changes besides the upstream and lock of Kptfiles."""
     return any(
         not is_kptfile(change.path)

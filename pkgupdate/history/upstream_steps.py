@@ -108,7 +108,7 @@ def find_route(
         fetched.commit, resolved.commit, directory, first_parents=pace is not Pace.ALL
     )[::-1]
     fork = upstream.merge_base(fetched.commit, resolved.commit) if pace is Pace.ALL else ""
-    if fork and not _is_same(upstream, fetched.commit, fork, directory):
+    if fork and not _is_package_identical(upstream, fetched.commit, fork, directory):
         commits[:0] = upstream.commits_named([fork])  # reverts the release branch's own changes
     refs = upstream.refs() if not options.offline or resolved.kind != "commit" else Refs({}, {}, {})
     if pace is Pace.TAGS:
@@ -117,8 +117,10 @@ def find_route(
         commits = upstream.commits_named([refs.tags[tag] for tag in tags])
         names = dict(zip((commit.commit for commit in commits), tags, strict=True))
     else:
-        names = {refs.tags[v.tag]: v.tag for v in _family_versions(refs, directory, fetched)}
-    is_at_end = bool(commits) and _is_same(upstream, commits[-1].commit, resolved.commit, directory)
+        names = {refs.tags[v.tag]: v.tag for v in _versions_in_tag_family(refs, directory, fetched)}
+    is_at_end = bool(commits) and _is_package_identical(
+        upstream, commits[-1].commit, resolved.commit, directory
+    )
     if not is_at_end:
         commits += upstream.commits_named([resolved.commit])
     is_branch = resolved.kind == "branch"
@@ -140,7 +142,9 @@ def find_route(
         }
         upstream.ensure(bases.values(), directory)
         first = _commit_if_has_package(upstream, bases.get(ids[0]), directory)
-        if ids[0] == fork or (first and _is_same(upstream, first, fetched.commit, directory)):
+        if ids[0] == fork or (
+            first and _is_package_identical(upstream, first, fetched.commit, directory)
+        ):
             bases.pop(ids[0], None)  # equivalent to the lock
         steps = [
             step._replace(
@@ -208,7 +212,7 @@ def _commit_if_has_package(upstream: Upstream, commit: str | None, directory: st
         return ""
 
 
-def _is_same(upstream: Upstream, one: str, other: str, directory: str) -> bool:
+def _is_package_identical(upstream: Upstream, one: str, other: str, directory: str) -> bool:
     """Return whether the package is identical at both commits."""
     if one == other:
         return True
@@ -218,7 +222,7 @@ def _is_same(upstream: Upstream, one: str, other: str, directory: str) -> bool:
     return upstream.tree(one, directory) == upstream.tree(other, directory)
 
 
-def _family_versions(refs: Refs, directory: str, fetched: Fetched) -> list[Version]:
+def _versions_in_tag_family(refs: Refs, directory: str, fetched: Fetched) -> list[Version]:
     tag = fetched_tag(refs, directory, fetched)
     return package_versions(refs, directory, tag if parse_version(tag) else "")
 
@@ -235,7 +239,7 @@ def _versions_between(
 
     If either end is not a version, use commit ancestry instead of version order.
     """
-    versions = _family_versions(refs, directory, fetched)
+    versions = _versions_in_tag_family(refs, directory, fetched)
     named = {version.tag: version for version in versions}
     first = named.get(fetched.ref.removeprefix("refs/tags/"))
     last = named.get(target.ref.removeprefix("refs/tags/"))

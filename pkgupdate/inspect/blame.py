@@ -84,7 +84,7 @@ def blame_package(
             if target is None or covers(target.path, line.path)
         ]
         if target and not found:
-            raise _no_match(root, target, origins.local.lines())
+            raise _no_match_error(root, target, origins.local.lines())
         return Blame(package, found, origins.local.oldest, tuple(origins.local.unknown))
 
 
@@ -170,7 +170,7 @@ def _value_data(value: Blamed) -> dict[str, Any]:
     } | ({"function": value.function} if value.function else {})
 
 
-def _no_match(root: Path, target: Target, lines: Iterable[Line]) -> PackageError:
+def _no_match_error(root: Path, target: Target, lines: Iterable[Line]) -> PackageError:
     lines = list(lines)
     paths = [path_text(line.path) for line in lines if target.names(line.resource, line.file)]
     wanted, names = (

@@ -41,7 +41,7 @@ def create_package(
     try:
         root.mkdir(exist_ok=True)
         return {
-            file: _write_new(root / file, text)
+            file: _write_new_file(root / file, text)
             for file, text in _initial_files(name, description, info)
         }
     except OSError as e:
@@ -93,7 +93,7 @@ def _dump_yaml(data: Mapping[str, Any]) -> str:
     return yaml.dump(data, Dumper=Dumper, sort_keys=False, allow_unicode=True, width=1000)
 
 
-def _write_new(path: Path, text: str) -> bool:
+def _write_new_file(path: Path, text: str) -> bool:
     try:
         with path.open("x", encoding="utf-8", newline="\n") as file:
             file.write(text)

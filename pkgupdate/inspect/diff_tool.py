@@ -50,7 +50,7 @@ def run_diff_tool(versions: ComparedVersions, kind: DiffType, tool: str, options
             directory = Path(folder) / _directory_name(side, versions)
             write_tree(trees[side], directory)
             directories.append(str(directory))
-        status = _status([program, *arguments, *directories])
+        status = _run_diff_tool([program, *arguments, *directories])
     if status not in (0, 1):
         raise PackageError(
             "diff-tool-failed",
@@ -60,7 +60,7 @@ def run_diff_tool(versions: ComparedVersions, kind: DiffType, tool: str, options
     return status == 1
 
 
-def _status(command: list[str]) -> int:
+def _run_diff_tool(command: list[str]) -> int:
     try:
         return subprocess.run(command, check=False).returncode
     except OSError as e:

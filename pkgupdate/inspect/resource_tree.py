@@ -157,12 +157,12 @@ def _branch_data(branch: Branch) -> dict[str, Any]:
     return {
         "path": branch.path,
         "package": branch.is_package,
-        "resources": [_leaf_data(leaf) for leaf in branch.leaves],
+        "resources": [_resource_leaf_data(leaf) for leaf in branch.leaves],
         "directories": [_branch_data(below) for below in branch.branches],
     }
 
 
-def _leaf_data(leaf: Leaf) -> dict[str, str]:
+def _resource_leaf_data(leaf: Leaf) -> dict[str, str]:
     identity = leaf.identity
     if identity is None:
         return {"file": leaf.file, "error": leaf.error}

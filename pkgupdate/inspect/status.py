@@ -511,13 +511,13 @@ def _status_data(status: PackageStatus) -> dict[str, Any]:
             "differences": [difference_data(d) for d in changes],
         },
         "state": status.state.value,
-        "walk": _walk_data(status.walk),
+        "walk": _stepwise_update_data(status.walk),
         **({"pendingFiles": [*status.pending_files]} if status.pending_files else {}),
         "error": error_data(status.error),
     }
 
 
-def _walk_data(walk: StoppedWalk | None) -> dict[str, Any] | None:
+def _stepwise_update_data(walk: StoppedWalk | None) -> dict[str, Any] | None:
     if walk is None:
         return None
     return {

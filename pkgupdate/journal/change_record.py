@@ -106,7 +106,7 @@ def new_record(
     folder: Folder, purpose: ChangePurpose, entries: Iterable[PathChange]
 ) -> ChangeRecord:
     """Return a record of `entries`, in order: deletions, files, then Kptfiles, the root's last."""
-    ordered = sorted(entries, key=_apply_order)
+    ordered = sorted(entries, key=_entry_sort_key)
     parents = {parent for entry in ordered for parent in parents_of(entry.path)}
     modes = {path: folder.directory_mode(path) for path in sorted(parents)}
     directories = {path: mode for path, mode in modes.items() if mode is not None}
@@ -137,7 +137,7 @@ def combine_records(
         earlier,
         directories=earlier.directories | others,
         entries=tuple(
-            sorted((e for e in entries.values() if e.is_change or e.between), key=_apply_order)
+            sorted((e for e in entries.values() if e.is_change or e.between), key=_entry_sort_key)
         ),
     )
 
@@ -164,7 +164,7 @@ def parents_of(path: str) -> list[str]:
     return [str(p) for p in PurePosixPath(path).parents][:-1]
 
 
-def _apply_order(entry: PathChange) -> tuple[int, int, str]:
+def _entry_sort_key(entry: PathChange) -> tuple[int, int, str]:
     depth = entry.path.count("/")
     if entry.after is None:
         return 0, -depth, entry.path

@@ -112,7 +112,7 @@ class Folder:
         directory = os.path.dirname(path)  # noqa: PTH120
         with self._open_subdirectory(directory, make=True) as fd:
             self._touched.add(directory)
-            _write(temporary, fd, new)
+            _create_file_or_link(temporary, fd, new)
         if new.kind is not FileKind.LINK:
             self._unsynced[os.path.join(directory, temporary)] = None  # noqa: PTH118
 
@@ -124,7 +124,7 @@ class Folder:
             self._touched.add(directory)
             if expected is None and _differs_in_case(name, fd):
                 raise FileExistsError(errno.EEXIST, _CASE_CLASH)
-            _check(path, _read(name, fd), expected)
+            _check_expected_state(path, _read(name, fd), expected)
             system_calls.rename(temporary, name, fd)
 
     def put(self, path: str, new: Found, *, expected: Found | None, temporary: str) -> None:
@@ -142,7 +142,7 @@ class Folder:
         directory, name = os.path.split(path)
         with self._open_subdirectory(directory) as fd:
             self._touched.add(directory)
-            _check(path, _read(name, fd), expected)
+            _check_expected_state(path, _read(name, fd), expected)
             system_calls.unlink(name, fd)
 
     def discard(self, path: str) -> None:
@@ -238,7 +238,7 @@ class ChangedError(Exception):
     """A file changed since the update was planned; the argument is its path."""
 
 
-def _check(path: str, found: Found | None, expected: Found | None) -> None:
+def _check_expected_state(path: str, found: Found | None, expected: Found | None) -> None:
     if found is None and expected is None:
         return
     if found is None or not found.same_as(expected):
@@ -276,7 +276,7 @@ def _read(name: str, dir_fd: int) -> Found | None:
         return Found(kind, file.read(), mode, owner)
 
 
-def _write(name: str, dir_fd: int, new: Found) -> None:
+def _create_file_or_link(name: str, dir_fd: int, new: Found) -> None:
     """Make the new file or link `name` in an open directory."""
     if new.kind is FileKind.LINK:
         system_calls.symlink(new.content, name, dir_fd)

@@ -89,7 +89,7 @@ def apply_changes(
         check_write(change.path, change.after)
     with locked(root) as state, _open_folder(root) as folder:
         check_not_pending(root)
-        walks = is_step or (amends and _load(state / _WALK) is not None)
+        walks = is_step or (amends and _load_change_record(state / _WALK) is not None)
         try:
             record = record_changes(
                 folder, ChangePurpose.STEP if walks else ChangePurpose.UPDATE, changes
@@ -98,7 +98,7 @@ def apply_changes(
             raise _file_changed_error(str(e)) from e
         targets = {parent for e in record.entries if e.after for parent in parents_of(e.path)}
         kept = {path: mode for path, mode in record.directories.items() if path in targets}
-        earlier = _load(state / _UNDO) if amends else None
+        earlier = _load_change_record(state / _UNDO) if amends else None
         _apply_record(folder, state, record, kept)
         if earlier is not None:
             _write_record(state, combine_records(earlier, record, amends=True), _UNDO)
@@ -136,7 +136,7 @@ def last_contents(root: Path, *, whole_walk: bool = False) -> dict[str, tuple[by
 
 def _last_record(root: Path, *, whole_walk: bool) -> ChangeRecord:
     with locked(root) as state:
-        record = _load(state / (_WALK if whole_walk else _UNDO))
+        record = _load_change_record(state / (_WALK if whole_walk else _UNDO))
     if record is None:
         raise _nothing_to_undo(root)
     return record
@@ -151,19 +151,19 @@ def recover(root: Path) -> Recovery | None:
     if not pending(root):
         return None
     with locked(root) as state:
-        record = _load(state / PENDING)
+        record = _load_change_record(state / PENDING)
         if record is None:
             return None
         with _open_folder(root) as folder:
             found = {entry.path: folder.find(entry.path) for entry in record.entries}
             if all(is_same(found[e.path], e.after) for e in record.entries):
-                with _rollback_errors(root):
+                with _explain_rollback_errors(root):
                     _finish_applied_change(folder, state, record)
                 return Recovery.FINISHED
             edited = [e.path for e in record.entries if not _is_in_recorded_state(found[e.path], e)]
             if edited:
                 raise _recovery_blocked_error(edited)
-            with _rollback_errors(root):
+            with _explain_rollback_errors(root):
                 _roll_back(folder, state, record, record.entries)
             return Recovery.RESTORED
 
@@ -179,7 +179,7 @@ def undo(root: Path, *, whole_walk: bool = False, edited_too: bool = False) -> l
     the errors of `apply_changes`.
     """
     with locked(root) as state, _open_folder(root) as folder:
-        record = _load(state / (_WALK if whole_walk else _UNDO))
+        record = _load_change_record(state / (_WALK if whole_walk else _UNDO))
         if record is None or (whole_walk and not record.entries):
             raise _nothing_to_undo(root)
         left = _left_to_revert(folder, record, everything=edited_too)
@@ -205,7 +205,7 @@ def can_undo(root: Path) -> bool:
     Raises ApplyError `package-locked`, `journal-broken`.
     """
     with locked(root) as state, _open_folder(root) as folder:
-        record = _load(state / _UNDO)
+        record = _load_change_record(state / _UNDO)
         return record is not None and not _edited_paths(_left_to_revert(folder, record))
 
 
@@ -261,18 +261,18 @@ def _apply_record(
             at = entry.path
             # A file due for deletion may block a new directory; stage that entry later.
             with suppress(NotADirectoryError, FileExistsError):
-                staged.add(_stage(folder, record, entry, directories))
+                staged.add(_stage_file_content(folder, record, entry, directories))
         for entry in record.entries:
             at = entry.path
             done.append(entry)
             if entry.path not in staged:
-                _stage(folder, record, entry, directories)
+                _stage_file_content(folder, record, entry, directories)
             _replace(folder, record, entry, directories)
         at = ""
         folder.flush()
         _mark_finished(state, record)
     except BaseException as e:
-        with _rollback_errors(folder.root):
+        with _explain_rollback_errors(folder.root):
             if isinstance(e, ChangedError):
                 done.pop()  # keep the concurrent edit
             _roll_back(folder, state, record, done)
@@ -310,7 +310,7 @@ def _write_record(state: Path, record: ChangeRecord, name: str) -> None:
 
 def _mark_finished(state: Path, record: ChangeRecord) -> None:
     """Mark the change as finished; the rename (or unlink) of `pending` is the commit point."""
-    walked = _load(state / _WALK)
+    walked = _load_change_record(state / _WALK)
     # An equal id means that an interrupted process already recorded this step.
     if walked and record.purpose is not ChangePurpose.UPDATE and walked.id != record.id:
         _write_record(state, replace(combine_records(walked, record), id=record.id), _WALK)
@@ -327,7 +327,7 @@ def _mark_finished(state: Path, record: ChangeRecord) -> None:
             system_calls.fsync(fd)
 
 
-def _stage(
+def _stage_file_content(
     folder: Folder, record: ChangeRecord, entry: PathChange, directories: dict[str, int]
 ) -> str:
     """Write an entry's new content to a temporary file and return the entry's path."""
@@ -366,13 +366,13 @@ def _roll_back(
             edited.append(entry.path)
         elif not is_same(found, entry.before):
             back = PathChange(entry.path, found, entry.before)
-            _stage(folder, record, back, record.directories)
+            _stage_file_content(folder, record, back, record.directories)
             _replace(folder, record, back, record.directories)
     if edited:
         raise _recovery_blocked_error(edited)
     _remove_empty_directories(folder, (e.path for e in record.entries), keep=record.directories)
     folder.flush()
-    walked = _load(state / _WALK)
+    walked = _load_change_record(state / _WALK)
     if walked and walked.id == record.id:
         reverted = replace(record, entries=tuple(record.inverse()))
         _write_record(state, replace(combine_records(walked, reverted), id=""), _WALK)
@@ -405,7 +405,7 @@ def _is_in_recorded_state(found: Found | None, entry: PathChange) -> bool:
     return found is None or found.same_as(entry.before) or found.same_as(entry.after)
 
 
-def _load(path: Path) -> ChangeRecord | None:
+def _load_change_record(path: Path) -> ChangeRecord | None:
     try:
         with open_file(path) as file:
             return decode(file.read(), file=str(path))
@@ -430,7 +430,7 @@ def _open_folder(root: Path) -> Iterator[Folder]:
 
 
 @contextmanager
-def _rollback_errors(root: Path) -> Iterator[None]:
+def _explain_rollback_errors(root: Path) -> Iterator[None]:
     try:
         yield
     except KeyboardInterrupt as e:

@@ -34,8 +34,8 @@ def state_directory(root: Path) -> Path:
     root = root.resolve()
     if found := find_repository(root):
         top, git_directory = found
-        return git_directory / "pkgupdate" / _digest(root.relative_to(top).as_posix())
-    return user_state_directory() / _digest(str(root))
+        return git_directory / "pkgupdate" / _sha256_hex(root.relative_to(top).as_posix())
+    return user_state_directory() / _sha256_hex(str(root))
 
 
 def pending(root: Path) -> bool:
@@ -160,7 +160,7 @@ def locked(root: Path, timeout: float = LOCK_TIMEOUT) -> Iterator[Path]:
             ) from e
         except OSError as e:
             raise state_error(directory, e) from e
-        here, holder = _current_holder(), _read_lock_holder(lock)
+        here, holder = _describe_lock_holder(), _read_lock_holder(lock)
         if holder and holder.host != here.host:
             raise ApplyError(
                 "package-locked",
@@ -169,12 +169,12 @@ def locked(root: Path, timeout: float = LOCK_TIMEOUT) -> Iterator[Path]:
                 hint=f"wait for it to finish; if it was killed: rm '{lock}'",
             )
         if holder != here:
-            stack.callback(_write_holder, lock, "")
-            _write_holder(lock, f"{here.host} {here.process} {here.user}")
+            stack.callback(_write_lock_holder, lock, "")
+            _write_lock_holder(lock, f"{here.host} {here.process} {here.user}")
         yield directory
 
 
-def _current_holder() -> Holder:
+def _describe_lock_holder() -> Holder:
     import getpass
 
     try:
@@ -193,10 +193,10 @@ def _read_lock_holder(lock: Path) -> Holder | None:
         return None
 
 
-def _write_holder(lock: Path, text: str) -> None:
+def _write_lock_holder(lock: Path, text: str) -> None:
     with suppress(OSError):  # a full disk must not prevent an undo
         lock.write_text(text)
 
 
-def _digest(text: str) -> str:
+def _sha256_hex(text: str) -> str:
     return hashlib.sha256(text.encode("utf-8", "surrogateescape")).hexdigest()[:16]

@@ -28,12 +28,16 @@ def choose_key(kptfiles: Sides[MaybeValue], *, knows_variants: bool = True) -> K
     ]
     functions = list(chain.from_iterable(function_lists))
     if all(key_by_name(function) for function in functions):
-        return key_by_name if _is_key(key_by_name, function_lists) else None
+        return key_by_name if _is_unique_function_key(key_by_name, function_lists) else None
     has_names = any(key_by_name(f) and not (knows_variants and is_variant(f)) for f in functions)
-    return key_by_image if not has_names and _is_key(key_by_image, function_lists) else None
+    return (
+        key_by_image
+        if not has_names and _is_unique_function_key(key_by_image, function_lists)
+        else None
+    )
 
 
-def _is_key(key_of: KeyOf, function_lists: Iterable[list[Value]]) -> bool:
+def _is_unique_function_key(key_of: KeyOf, function_lists: Iterable[list[Value]]) -> bool:
     """Return whether every function has a key that is unique in its list."""
     keys = [keys_of(functions, key_of) for functions in function_lists]
     return all(side is not None and len(set(side)) == len(side) for side in keys)
@@ -90,17 +94,17 @@ def step_identity(function: Value) -> Hashable:
 def job_identity(function: Value) -> Hashable:
     """Return the config location and the selection, which distinguish two runs of one program."""
     config = function.get("configMap", MISSING) if isinstance(function, dict) else MISSING
-    selecting = (row["selecting"] for row in _generic_rows(function))
+    selecting = (row["selecting"] for row in _generic_function_rows(function))
     inline = _select_fields(config, chain.from_iterable(selecting))
     return _select_fields(function, (*_CONFIG_LOCATION, *_SELECTION)), inline
 
 
 def is_generic(function: Value) -> bool:
     """Return whether a function's config alone determines which fields it writes."""
-    return bool(_generic_rows(function))
+    return bool(_generic_function_rows(function))
 
 
-def _generic_rows(function: Value) -> list[profiles.Row]:
+def _generic_function_rows(function: Value) -> list[profiles.Row]:
     return [
         r
         for r in profiles.rows("pipeline_edits", "generic")

@@ -135,7 +135,7 @@ class Kptfile:
         """Whether the merge base is committed with the package instead of fetched from Git."""
         return self.source_type not in ("", *GIT_TYPES)
 
-    def _annotated_lock(self) -> LockSection:
+    def _lock_from_annotations(self) -> LockSection:
         get = self.tracking.get
         source, version = get("source", ""), get("version", "")
         if self.source_type not in (*GIT_TYPES, "generator", "url", "helm", "oci"):
@@ -163,7 +163,7 @@ class Kptfile:
         self.check_version()
         section = self._nonempty_map(self._root, "upstream")
         if section is None:
-            return UpstreamSection(*self._annotated_lock()[:3]) if self.source_type else None
+            return UpstreamSection(*self._lock_from_annotations()[:3]) if self.source_type else None
         git = self._git_section(section)
         return UpstreamSection(
             self._required_field(git, "repo", "upstream.git"),
@@ -177,7 +177,7 @@ class Kptfile:
         """The last fetched version; None if no commit is recorded."""
         self.check_version()
         if self.source_type:
-            lock = self._annotated_lock()
+            lock = self._lock_from_annotations()
             return lock if lock.commit else None
         section = self._nonempty_map(self._root, "upstreamLock")
         # Porch writes a generic lock, or no commit, for a revision that is only in its database.

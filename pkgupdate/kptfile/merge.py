@@ -105,16 +105,16 @@ def judge_upstream_ref(
 
 def _local_status(kptfiles: Sides[MaybeValue]) -> tuple[Path, ...]:
     """Return the path of `status` if a tool changed it locally."""
-    original, _, local = kptfiles.map(_status)
+    original, _, local = kptfiles.map(_kptfile_status)
     return () if original == local else (STATUS,)
 
 
-def _status(kptfile: MaybeValue) -> MaybeValue:
+def _kptfile_status(kptfile: MaybeValue) -> MaybeValue:
     return kptfile.get("status", MISSING) if isinstance(kptfile, dict) else MISSING
 
 
 def _status_conditions(kptfile: MaybeValue) -> list[Value]:
-    status = _status(kptfile)
+    status = _kptfile_status(kptfile)
     conditions = status.get("conditions") if isinstance(status, dict) else None
     return conditions if isinstance(conditions, list) else []
 
@@ -140,7 +140,7 @@ def _known_status_paths(kptfiles: Sides[MaybeValue]) -> set[Path]:
     known = {RENDERED} | _condition_types(conditions.original) | _condition_types(conditions.local)
     fields = {
         key_text(key)
-        for status in kptfiles.map(_status)
+        for status in kptfiles.map(_kptfile_status)
         if isinstance(status, dict)
         for key in status
     }
@@ -150,7 +150,7 @@ def _known_status_paths(kptfiles: Sides[MaybeValue]) -> set[Path]:
 
 def _upstream_adds_first_conditions(kptfiles: Sides[MaybeValue]) -> bool:
     """Return whether upstream alone has a status, and it holds only conditions of the package."""
-    original, upstream, local = kptfiles.map(_status)
+    original, upstream, local = kptfiles.map(_kptfile_status)
     return (
         original is MISSING
         and local is MISSING

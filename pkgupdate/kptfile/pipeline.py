@@ -99,7 +99,7 @@ def choose_strategy(
         return PipelineStrategy.ALIGN
     if policy.refinements.pairs_items:
         shared = _without_local_variants(items)
-        if _keeps_positions(shared):
+        if _keeps_function_order(shared):
             return PipelineStrategy.BY_POSITION
         if is_protected or any(reason(shared) for reason in _REASONS_TO_ALIGN):
             return PipelineStrategy.ALIGN
@@ -113,14 +113,20 @@ def merge_functions(
 ) -> None:
     """Merge one function list with a strategy, and record the decisions."""
     items, record = sides.map(items_of), merge.record
-    matching = _match(strategy, sides, merge.policy)
+    matching = _match_functions(strategy, sides, merge.policy)
     is_refined = merge.policy.refinements.pairs_items
     if strategy is PipelineStrategy.REPLACE:
-        replace_list(record, sides, path, matching, _local_variants(items) if is_refined else [])
+        replace_list(
+            record,
+            sides,
+            path,
+            matching,
+            _local_package_variant_functions(items) if is_refined else [],
+        )
         return
     first = len(record.decisions)
     if is_refined:
-        matching = _separate_jobs(merge, matching, items, path)
+        matching = _separate_unrelated_additions(merge, matching, items, path)
         _report_added_twice(record, matching, items, path)
     merge.merge_items(sides, path, FUNCTIONS, matching, lambda f: key_by_name(f) or key_by_image(f))
     names = dict(
@@ -133,18 +139,18 @@ def merge_functions(
             )
 
 
-def _local_variants(items: Items) -> list[Value]:
+def _local_package_variant_functions(items: Items) -> list[Value]:
     """Return the PackageVariant functions that only local has."""
     shared = {key_by_name(function) for function in (*items.original, *items.upstream)}
     return [f for f in items.local if is_variant(f) and key_by_name(f) not in shared]
 
 
 def _without_local_variants(items: Items) -> Items:
-    variants = _local_variants(items)
+    variants = _local_package_variant_functions(items)
     return items._replace(local=[f for f in items.local if f not in variants])
 
 
-def _keeps_positions(items: Items) -> bool:
+def _keeps_function_order(items: Items) -> bool:
     """Return whether all lists run the same programs in order, and no side reordered functions."""
     programs = items.map(lambda side: [*map(program_name, side)])
     return (
@@ -203,7 +209,7 @@ def _has_exchanged_keys(
     return not {name for name, _ in old - new}.isdisjoint(name for name, _ in new - old)
 
 
-def _match(strategy: PipelineStrategy, sides: SlotSides, policy: Policy) -> ListMatching:
+def _match_functions(strategy: PipelineStrategy, sides: SlotSides, policy: Policy) -> ListMatching:
     """Return the functions that correspond. A replacement needs them for its report."""
     items, refinements = sides.map(items_of), policy.refinements
     if strategy is PipelineStrategy.BY_NAME and (named := match_by_key(items, key_by_name)):
@@ -221,7 +227,7 @@ def _match(strategy: PipelineStrategy, sides: SlotSides, policy: Policy) -> List
 
 
 def _match_by_position(items: Items) -> ListMatching:
-    variants = _local_variants(items)
+    variants = _local_package_variant_functions(items)
     shared = [k for k, function in enumerate(items.local) if function not in variants]
     rows: list[Row] = [Sides(i, i, k) for i, k in enumerate(shared)]
     rows += (Sides(None, None, k) for k in range(len(items.local)) if k not in shared)
@@ -236,7 +242,7 @@ def _align_functions(items: Items, key: Callable[[Value], Hashable]) -> ListMatc
     return match_items(items, function_similarity, names)
 
 
-def _separate_jobs(
+def _separate_unrelated_additions(
     merge: DocumentMerge, matching: ListMatching, items: Items, path: Path
 ) -> ListMatching:
     """Separate the functions that both sides added under one key, but for different jobs.

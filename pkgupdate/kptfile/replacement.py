@@ -48,7 +48,7 @@ def replace_list(
     result = kept + _apply_choices(items.upstream, {s: one.result for s, one in verdicts.items()})
     content = content_of(verdict, sides.upstream) if result == items.upstream else FromData(result)
     edits = edits_for(content, sides.local, None)
-    if record.policy.refinements.orders_items and _loses_order(matching):
+    if record.policy.refinements.orders_items and _loses_local_order(matching):
         record.add(verdict, edits, result=result, note=_REORDERED)
     else:
         record.add(verdict._replace(kind=Kind.APPLIED), edits, result=result)
@@ -95,7 +95,7 @@ def _restored_functions(
     }
 
 
-def _loses_order(matching: ListMatching) -> bool:
+def _loses_local_order(matching: ListMatching) -> bool:
     """Return whether local reordered the shared functions, and upstream's order differs."""
     original, upstream, local = common_orders(row_orders(matching.rows)).common
     return local not in (original, upstream)

@@ -84,7 +84,7 @@ def set_tracking(kptfile: Kptfile, values: Mapping[str, str]) -> bytes:
         return _set_sections(document, {"metadata": {"name": kptfile.name, "annotations": wanted}})
     elif (index := metadata.index("annotations")) < 0:
         last = len(metadata.entries) - 1
-        edits = [InsertEntry(metadata, last, "annotations", FromData(_to_value(wanted)))]
+        edits = [InsertEntry(metadata, last, "annotations", FromData(_to_yaml_value(wanted)))]
     elif annotations is None:  # null, or an alias
         data = metadata.entries[index].value.data
         kept = {k: v for k, v in data.items() if k not in stale} if isinstance(data, dict) else {}
@@ -144,7 +144,7 @@ def _set_field_edits(node: MappingNode, fields: _Fields, order: Sequence[Value])
         index = node.index(key)
         if index < 0:
             yield InsertEntry(
-                node, _insertion_index(node, key, order), key, FromData(_to_value(value))
+                node, _insertion_index(node, key, order), key, FromData(_to_yaml_value(value))
             )
             continue
         present = node.entries[index].value
@@ -155,7 +155,7 @@ def _set_field_edits(node: MappingNode, fields: _Fields, order: Sequence[Value])
         elif isinstance(present, MappingNode):
             yield from _set_field_edits(present, value, list(value))
         else:
-            yield SetValue(node, index, FromData(_to_value(value)))
+            yield SetValue(node, index, FromData(_to_yaml_value(value)))
 
 
 def _copy_field_edits(
@@ -210,7 +210,7 @@ def _resolve_alias(node: Node) -> Node:
     return node.target if isinstance(node, Alias) else node
 
 
-def _to_value(value: str | _Fields) -> Value:
+def _to_yaml_value(value: str | _Fields) -> Value:
     if isinstance(value, str):
         return value
-    return {key: _to_value(below) for key, below in value.items()}
+    return {key: _to_yaml_value(below) for key, below in value.items()}

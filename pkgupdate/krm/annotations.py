@@ -46,7 +46,9 @@ def annotations_of(data: Value) -> dict[str, str]:
 
 def tracking_annotations(data: Value) -> dict[str, str]:
     """Return an item's tracking annotations."""
-    return {key: value for key, value in annotations_of(data).items() if _is_tracking(key)}
+    return {
+        key: value for key, value in annotations_of(data).items() if _is_tracking_annotation(key)
+    }
 
 
 def without_tracking(text: str) -> str:
@@ -59,7 +61,9 @@ def without_tracking(text: str) -> str:
         plain = _data_without_tracking(document.data)
         return text if plain == document.data else data_text(plain)
     removed = [
-        i for i, entry in enumerate(annotations.entries) if _is_tracking(_key_value(entry.key))
+        i
+        for i, entry in enumerate(annotations.entries)
+        if _is_tracking_annotation(_key_value(entry.key))
     ]
     if not removed:
         return text
@@ -116,10 +120,12 @@ def _edit_or_serialize(document: Document, edits: Iterable[Edit], intended: Valu
 def _data_without_tracking(data: Value) -> Value:
     metadata = data.get("metadata") if isinstance(data, dict) else None
     annotations = metadata.get("annotations") if isinstance(metadata, dict) else None
-    if not isinstance(annotations, dict) or not any(map(_is_tracking, annotations)):
+    if not isinstance(annotations, dict) or not any(map(_is_tracking_annotation, annotations)):
         return data
     assert isinstance(data, dict) and isinstance(metadata, dict)
-    kept: Value = {key: value for key, value in annotations.items() if not _is_tracking(key)}
+    kept: Value = {
+        key: value for key, value in annotations.items() if not _is_tracking_annotation(key)
+    }
     fields = {key: value for key, value in metadata.items() if key != "annotations"}
     if kept:
         fields["annotations"] = kept
@@ -138,7 +144,7 @@ def _data_with_annotations(data: Value, values: Mapping[str, str]) -> Value:
     return {**data, "metadata": {**fields, "annotations": annotations}}
 
 
-def _is_tracking(key: Value) -> bool:
+def _is_tracking_annotation(key: Value) -> bool:
     return isinstance(key, str) and (key.startswith(INTERNAL) or key in _OTHER_TRACKING)
 
 

@@ -114,7 +114,7 @@ class _FunctionRun:
     def __init__(self, source: ResourceList) -> None:
         self._items = source.items
         self._config = read_config(source.function_config)
-        self._sets = self._read_sets()
+        self._sets = self._read_input_sets()
         in_sets = {number for numbers in self._sets.values() for number in numbers}
         local = [number for number in range(len(self._items)) if number not in in_sets]
         self._local = ItemPackage(self._items, local)
@@ -144,7 +144,7 @@ class _FunctionRun:
         )
         return texts, results
 
-    def _read_sets(self) -> dict[str, list[int]]:
+    def _read_input_sets(self) -> dict[str, list[int]]:
         """Return the item indexes of `original` and `upstream`; empty for a `PackageUpdate`."""
         if self._config.kind != MERGE:
             return {}
@@ -189,7 +189,7 @@ class _FunctionRun:
     def _merge(self, settings: Config) -> _Merged:
         dry_run = self._config.mode is not Mode.UPDATE
         if self._config.kind == MERGE:
-            return self._merge_sets(settings, dry_run)
+            return self._merge_input_sets(settings, dry_run)
         from pkgupdate.planning.plan import plan_tree
         from pkgupdate.planning.update_options import UpdateOptions
 
@@ -215,7 +215,7 @@ class _FunctionRun:
                 workspace.rewrite(path, set_tracking(after, after.tracking | annotation))
         return workspace.changes()
 
-    def _merge_sets(self, settings: Config, dry_run: bool) -> _Merged:
+    def _merge_input_sets(self, settings: Config, dry_run: bool) -> _Merged:
         from pkgupdate.package.package_merge import merge_trees
         from pkgupdate.planning.policy_guard import keep_local_policy
 

@@ -92,10 +92,10 @@ class ItemPackage:
         """All files by path."""
 
         @cache
-        def look_up(path: str) -> FileEntry:
+        def look_up_entry(path: str) -> FileEntry:
             return FileEntry(FileKind.FILE, blob_id(self.read(path)))
 
-        return Entries(self.files, look_up)
+        return Entries(self.files, look_up_entry)
 
     def read(self, path: str) -> bytes:
         """Return the content of a file."""

@@ -75,13 +75,13 @@ class ItemTrees:
         }
         self.left_out += (prefix + path for path in sorted(hidden))
         self.skipped[directory] = hidden
-        contents = self._restore_all(prefix, _split_files(original, changed), local)
+        contents = self._restore_all_formatting(prefix, _split_files(original, changed), local)
         visible = [
             FilteredTree(tree, lambda path: path not in hidden) for tree in (original, upstream)
         ]
         return Sides(visible[0], visible[1], _RestoredTree(local, contents))
 
-    def _restore_all(
+    def _restore_all_formatting(
         self, prefix: str, fetched: Mapping[str, _Fetched], local: Tree
     ) -> dict[str, bytes]:
         """Return the local files with restored formatting, for items that upstream changed."""
@@ -95,12 +95,14 @@ class ItemTrees:
                 continue
             if local.read(path) != self._package.read(prefix + path):
                 continue  # already changed by this update
-            content = self._restore(numbers, fetched.get(path, _Fetched(b"", [])), anywhere)
+            content = self._restore_file_formatting(
+                numbers, fetched.get(path, _Fetched(b"", [])), anywhere
+            )
             if content is not None:
                 found[path] = content
         return found
 
-    def _restore(
+    def _restore_file_formatting(
         self, numbers: list[int], file: _Fetched, anywhere: Mapping[Identity | None, str]
     ) -> bytes | None:
         """Return a file with its lost formatting restored; None if nothing was lost."""

@@ -136,7 +136,7 @@ def _list_items(document: Document, node: Node) -> Iterator[ListItem]:
         if isinstance(node.data, Typed) and node.data.value is None:
             return
         raise _not_a_list("`items` is not a list", document.line_of(node.start))
-    texts = _flow_texts(document, node) if node.flow else _block_texts(document, node)
+    texts = _flow_item_texts(document, node) if node.flow else _block_item_texts(document, node)
     for index, (entry, (text, listed)) in enumerate(zip(node.entries, texts, strict=True)):
         value = entry.value
         if not isinstance(value.data, dict):
@@ -146,12 +146,12 @@ def _list_items(document: Document, node: Node) -> Iterator[ListItem]:
         yield ListItem(text, value.data, listed or as_list_item(text))
 
 
-def _flow_texts(document: Document, items: Sequence) -> Iterator[tuple[str, str]]:
+def _flow_item_texts(document: Document, items: Sequence) -> Iterator[tuple[str, str]]:
     for entry in items.entries:
         yield document.text[entry.value.start : entry.value.end] + "\n", ""
 
 
-def _block_texts(document: Document, items: Sequence) -> Iterator[tuple[str, str]]:
+def _block_item_texts(document: Document, items: Sequence) -> Iterator[tuple[str, str]]:
     """Yield each item as a document and as a list entry; empty if the text is not reusable."""
     geometry, count = document.geometry, len(items.entries)
     try:

@@ -132,7 +132,7 @@ def make_locator(documents: Iterable[tuple[str, int, Identity, str]]) -> Locate:
         exact.setdefault((file, str(identity)), found)
         anywhere.setdefault(str(identity), found)
 
-    def locate(file: str, resource: str) -> tuple[dict[str, str], int] | None:
+    def locate_resource(file: str, resource: str) -> tuple[dict[str, str], int] | None:
         return exact.get((file, resource)) or anywhere.get(resource)
 
-    return locate
+    return locate_resource

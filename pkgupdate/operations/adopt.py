@@ -53,7 +53,7 @@ def adopt_package(
         if isinstance(address, str):
             address = parse_source(address) or address
         if copy.kptfile.lock:
-            _continue_package(copy, address, replaces_base=options.original is not None)
+            _extends_tracked_package(copy, address, replaces_base=options.original is not None)
         if isinstance(address, SourceAddress):
             adoption = _adopt_snapshot(copy, address, repositories, options)
         else:
@@ -70,7 +70,7 @@ def adopt_package(
     return adoption
 
 
-def _continue_package(
+def _extends_tracked_package(
     copy: LocalCopy, address: str | SourceAddress | None, *, replaces_base: bool
 ) -> None:
     """Decide whether files are added to a tracked package. Raises `already-tracked`."""
@@ -148,7 +148,7 @@ def _require_same_folder(copy: LocalCopy, adoption: Adoption) -> None:
     """
     changes = adoption.local_changes
     moved = [d.place.file for d in changes if d.change == "moved" and d.place.resource]
-    if not moved or len(moved) < _matched_resources(copy, adoption):
+    if not moved or len(moved) < _count_matched_resources(copy, adoption):
         return
     folder = os.path.commonpath([Path(file).parent for file in moved])
     if not folder or any(name.startswith(f"{folder}/") for name in copy.contents):
@@ -158,7 +158,7 @@ def _require_same_folder(copy: LocalCopy, adoption: Adoption) -> None:
             "base-not-found",
             f"{copy.path} is a copy of the subfolder {printable(folder)} of {adoption.source}",
             hint="add that subfolder, or the file that you copied, to the address\n"
-            f"to follow the whole folder anyway, add {_original_option(adoption)}",
+            f"to follow the whole folder anyway, add {_format_original_flag(adoption)}",
         )
 
 
@@ -168,18 +168,18 @@ def _require_same_names(copy: LocalCopy, adoption: Adoption) -> None:
     Its lines are similar, but updates would withhold upstream's changes to these resources.
     """
     added, deleted = (_count_changed_kinds(adoption, change) for change in ("added", "deleted"))
-    if (renamed := (added & deleted).total()) > _matched_resources(copy, adoption):
+    if (renamed := (added & deleted).total()) > _count_matched_resources(copy, adoption):
         raise PackageError(
             "base-not-found",
             f"the resources of {copy.path} have other names in {adoption.source}",
             why=f"{renamed} of them match no upstream resource, so they would never be updated",
             hint="for a chart, give the --release, --namespace and --values that rendered it\n"
             "otherwise, mark each with `metadata: # kpt-merge: NAMESPACE/UPSTREAM-NAME`\n"
-            f"to adopt it anyway, add {_original_option(adoption)}",
+            f"to adopt it anyway, add {_format_original_flag(adoption)}",
         )
 
 
-def _original_option(adoption: Adoption) -> str:
+def _format_original_flag(adoption: Adoption) -> str:
     return f"--original {printable(quote(adoption.base.tag or adoption.base.commit[:12]))}"
 
 
@@ -189,7 +189,7 @@ def _count_changed_kinds(adoption: Adoption, change: str) -> Counter[str]:
     return Counter(kind_and_name(p.resource)[0] for p in places if p.resource and p.is_whole)
 
 
-def _matched_resources(copy: LocalCopy, adoption: Adoption) -> int:
+def _count_matched_resources(copy: LocalCopy, adoption: Adoption) -> int:
     """Count the local resources that have a counterpart in the base."""
     files = PackageVersion(copy.tree, Stats())
     names = (name for name in adoption.files or copy.contents if route_of(name) is not Route.PLAIN)

@@ -86,7 +86,7 @@ def _plan_in_parallel(
     def defer_to_parent(_note: str) -> None:
         raise OnlyInParent
 
-    def plan(target: PackageTarget) -> Plan:
+    def plan_target(target: PackageTarget) -> Plan:
         options = settings(target)
         # Functions may have side effects, and a range needs the current list of tags.
         if options is None or options.render or (options.range and not options.ref):
@@ -102,7 +102,7 @@ def _plan_in_parallel(
     is_nested = any(not roots.isdisjoint(root.parents) for root in roots)
     if is_nested or ui.is_tracing or (number := processes()) == 1:
         return {}
-    return shared_out(plan, targets, number, is_apart=True)
+    return shared_out(plan_target, targets, number, is_apart=True)
 
 
 def _progress_message(target: PackageTarget, targets: Sequence[PackageTarget]) -> str:

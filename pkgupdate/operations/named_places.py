@@ -165,7 +165,7 @@ class NamedPlaces:
             raise UsageError("unknown-place", what, hint="\n".join(str(each) for each, _ in found))
         if found:
             return found[0]
-        if anyway and targets and self._is_plausible(targets[-1]):
+        if anyway and targets and self._is_plausible_path(targets[-1]):
             return targets[-1], False
         near = "" if _NEAR in what else self._suggest_report_name(text)
         raise UsageError("unknown-place", what + near)
@@ -197,7 +197,7 @@ class NamedPlaces:
         path = [format_path(target.path)] if target.path else []
         return shlex.join(["pkgupdate", "protect", *package, *options, target.resource, *path])
 
-    def _is_plausible(self, target: Target) -> bool:
+    def _is_plausible_path(self, target: Target) -> bool:
         """Return whether the target is a plausible path, unlike a report's shorthand `image`."""
         if not target.path:
             return not any(map(str.isspace, target.resource))

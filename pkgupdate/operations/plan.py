@@ -43,11 +43,15 @@ def plan_packages(
         root, ref = target
         config = ui.config(root)
 
-        def options(choices: Choices | None = None) -> UpdateOptions:
+        def update_options(choices: Choices | None = None) -> UpdateOptions:
             return ui.options(config, ref, choices)._replace(planned=planned)
 
-        def merge(choices: Choices) -> Plan:
-            return ready if ready and not choices else plan_update(root, options(choices), opened)
+        def plan_with_choices(choices: Choices) -> Plan:
+            return (
+                ready
+                if ready and not choices
+                else plan_update(root, update_options(choices), opened)
+            )
 
         def prompt_for_plan(merge: Merge, protected: list[policy.Target]) -> Plan:
             if edit is None:
@@ -55,16 +59,20 @@ def plan_packages(
             permanent: dict[DecisionKey, policy.Target] = {}
             first = merge({})
             answers = edit(
-                root, _incremental_merger(root, first, merge, options, opened), permanent
+                root, _incremental_merger(root, first, merge, update_options, opened), permanent
             )
             protected += permanent.values()
-            return normalized_plan(merge(answers) if answers else first, options(answers), opened)
+            return normalized_plan(
+                merge(answers) if answers else first, update_options(answers), opened
+            )
 
-        plan, error, protected = run_update(root, config, merge, ask=prompt_for_plan, dry_run=True)
+        plan, error, protected = run_update(
+            root, config, plan_with_choices, ask=prompt_for_plan, dry_run=True
+        )
         plan.notes += (f"the plan protects {place}" for place in protected)
         steps = [command_for(output)] if plan.changes and not targets.are_many else []
         report = ui.enrich(
-            report_plan("plan", plan, dry_run=True, next_steps=steps), plan, options()
+            report_plan("plan", plan, dry_run=True, next_steps=steps), plan, update_options()
         )
         if not error:
             stored.append(plan_data(root, report, output))

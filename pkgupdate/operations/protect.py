@@ -46,7 +46,7 @@ def list_protections(package: Path) -> list[str]:
     """List the package's own protections, then the inherited ones."""
     policy = read_policy_file(package)
     if policy is None:
-        _check(package, "protect", "--list")
+        _require_package(package, "protect", "--list")
     own = [str(target) for target in policy.protected] if policy else []
     return own + [f"{target} (in {file})" for target, file in _inherited_protections(package)]
 
@@ -60,7 +60,7 @@ def add_protection(
     """
     policy = read_policy_file(package)
     protected = policy.protected if policy else ()
-    _check(package, "protect", *words)
+    _require_package(package, "protect", *words)
     places = NamedPlaces(package)
     try:
         target, is_wider = places.resolve_target(words, protected, anyway=anyway)
@@ -84,7 +84,9 @@ def add_protection(
         )
     if policy is None:
         store_schema(package)
-    _write(package, with_protection(_read_policy_text(package) if policy else "", package, target))
+    _write_policy_file(
+        package, with_protection(_read_policy_text(package) if policy else "", package, target)
+    )
     note(f"protected: {target} (in {policy_path(package)})")
     if policy is None and _breaks_kubectl(package):
         command = join(["pkgupdate", "protect", "--package", str(package), "--undeployed"])
@@ -101,7 +103,7 @@ def add_protection(
 
 def use_undeployed_policy(package: Path, note: Note) -> None:
     """Declare `pkgupdate.policy` in the Kptfile, and move an existing policy file there."""
-    _check(package, "protect", "--undeployed")
+    _require_package(package, "protect", "--undeployed")
     old, path = policy_path(package), package / KPTFILE
     text = _read_policy_text(package) if read_policy_file(package) else ""
     kptfile = read_kptfile(path.read_bytes(), str(path))
@@ -109,7 +111,9 @@ def use_undeployed_policy(package: Path, note: Note) -> None:
     write_file(path, FileState.whole(FileKind.FILE, encode_like(path.read_bytes(), declared)))
     if text and old.name != UNDEPLOYED_POLICY:
         old.rename(package / UNDEPLOYED_POLICY)
-        _write(package, re.sub(rf"# yaml-language-server: .*{re.escape(SCHEMA)}\s*", "", text))
+        _write_policy_file(
+            package, re.sub(rf"# yaml-language-server: .*{re.escape(SCHEMA)}\s*", "", text)
+        )
         _remove_schema(package)
     note(f"the policy file is {package / UNDEPLOYED_POLICY}, which kubectl ignores")
 
@@ -124,7 +128,7 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
     """Remove the protection that `words` name."""
     policy = read_policy_file(package)
     if policy is None:
-        _check(package, "unprotect", *words)
+        _require_package(package, "unprotect", *words)
     around = dict(_inherited_protections(package))
     protected = policy.protected if policy else ()
     listing = f"pkgupdate protect --list --package {quote(str(package))}"
@@ -146,7 +150,7 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
             hint=f"it is in {file}" if file else f"list the protections: {listing}",
         )
     text = without_protection(_read_policy_text(package), package, protected, target)
-    _write(package, text)
+    _write_policy_file(package, text)
     if not text:
         _remove_schema(package)
     note(f"no longer protected: {target}")
@@ -182,7 +186,7 @@ def _inherited_protections(package: Path) -> Iterator[tuple[Target, Path]]:
             yield from ((target, policy.path) for target in policy.protected)
 
 
-def _check(package: Path, *command: str) -> None:
+def _require_package(package: Path, *command: str) -> None:
     """Require a package; otherwise suggest the same command for a nearby one."""
     try:
         check_package(package)
@@ -213,7 +217,7 @@ def _read_policy_text(package: Path) -> str:
     return lenient_text(policy_path(package).read_bytes())
 
 
-def _write(package: Path, text: str) -> None:
+def _write_policy_file(package: Path, text: str) -> None:
     """Write the policy file, or delete it if the text is empty."""
     path = policy_path(package)
     state = FileState.whole(FileKind.FILE, encode_for(path, text)) if text else None

@@ -69,40 +69,40 @@ def review_update(  # noqa: C901
     needs_answers = config["on_conflict"] in ("fail", "ask")
     recorded = changed_tree(DiskTree(root), stored.changes) if stored else None
 
-    def options(choices: Choices) -> UpdateOptions:
+    def update_options(choices: Choices) -> UpdateOptions:
         # Only the first merge looks up who set each value.
         return ui.options(config, ref, choices)._replace(
             root=root, recorded=recorded, trace_all=not choices
         )
 
-    with Repositories(options({})) as repositories:
+    with Repositories(update_options({})) as repositories:
         made: tuple[str, Choices, Plan] | None = None
 
-        def merge(choices: Choices) -> Plan:
+        def plan_with_choices(choices: Choices) -> Plan:
             """Plan the update, reusing the last plan while files and answers are unchanged."""
             nonlocal made
             state = package_hash(root, output)
             if made is None or made[:2] != (state, choices):
                 ui.task(f"planning the update of {root}")
-                made = state, choices, plan_update(root, options(choices), repositories)
+                made = state, choices, plan_update(root, update_options(choices), repositories)
             return made[2]
 
         start = _stored_choices(stored) if stored else {}
-        settings, few = options(start), FirstFiles()
+        settings, few = update_options(start), FirstFiles()
         if stored or settings.render:
-            first = merge(start)
+            first = plan_with_choices(start)
         else:
             ui.task(f"planning the update of {root}")
             first = plan_update(root, settings, repositories, few.narrow)
         protected = _stored_protections(first, stored) if stored else ()
         is_alone = is_single_resource_merge(first)
         if few.left_out and not is_alone:  # a partial plan may miss a refusal
-            first, few = merge(start), FirstFiles()
+            first, few = plan_with_choices(start), FirstFiles()
         decided = Review(
             DiskTree(root),
             upstream_versions(first, repositories, few.left_out),
-            lambda choices: first if choices == start else merge(choices),
-            (lambda sides, choices: merge_with_options(sides, options(choices)))
+            lambda choices: first if choices == start else plan_with_choices(choices),
+            (lambda sides, choices: merge_with_options(sides, update_options(choices)))
             if is_alone
             else None,
             choices=start,
@@ -126,7 +126,7 @@ def review_update(  # noqa: C901
 
         def plan_remaining() -> Callable[[], None]:
             nonlocal first, report
-            first = merge(start)
+            first = plan_with_choices(start)
             report = preview_report()
             versions = upstream_versions(first, repositories)
             return lambda: decided.extend(first, versions)
@@ -137,14 +137,14 @@ def review_update(  # noqa: C901
             plan = merge(decided.choices)
             decided.check(plan)
             protected += decided.protected
-            brief = normalized_plan(plan, options(decided.choices), repositories)
+            brief = normalized_plan(plan, update_options(decided.choices), repositories)
             return replace(brief, changes=plan.changes)  # exactly the files that the page showed
 
         def finish_plan(*, dry_run: bool) -> Plan:
             plan, error, _ = run_update(
                 root,
                 config,
-                merge,
+                plan_with_choices,
                 ask=plan_with_answers,
                 on_collisions=lambda _: None,
                 dry_run=dry_run,
@@ -153,7 +153,7 @@ def review_update(  # noqa: C901
                 raise error
             return plan
 
-        def apply() -> str:
+        def apply_reviewed_update() -> str:
             nonlocal report
             plan = finish_plan(dry_run=False)
             report = report_plan("update", plan)
@@ -168,7 +168,13 @@ def review_update(  # noqa: C901
         rest = Rest(few.left_out, plan_remaining) if few.left_out else None
         fate = "required" if needs_answers else "defaults apply"
         serve(
-            decided, page_heading()[0], apply, save_plan, fate=fate, rest=rest, heading=page_heading
+            decided,
+            page_heading()[0],
+            apply_reviewed_update,
+            save_plan,
+            fate=fate,
+            rest=rest,
+            heading=page_heading,
         )
     if report is None or report.dry_run:
         return None
@@ -195,7 +201,7 @@ def review_last(settings: UpdateOptions, root: Path, serve: Serve, *, shows_secr
         shows_secrets=shows_secrets,
     )
 
-    def apply() -> str:
+    def apply_changed_answers() -> str:
         answers = {k: new for k, new in decided.choices.items() if standing.get(k) != new}
         with exclusive(root):
             changes = amend_last_update(
@@ -204,7 +210,7 @@ def review_last(settings: UpdateOptions, root: Path, serve: Serve, *, shows_secr
         return f"Revised: {count(len(changes), 'file')} changed."
 
     title = printable(f"The last update of {root}")
-    return serve(decided, title, apply, None, previews=False)
+    return serve(decided, title, apply_changed_answers, None, previews=False)
 
 
 def read_single_plan(path: Path) -> StoredPlan:
@@ -265,12 +271,14 @@ def review_conflicts(
     )
     broken: list[str] = []
 
-    def apply() -> str:
+    def apply_resolutions() -> str:
         broken.extend(resolve_files(found, conflicts.answers(decided.choices), top))
         left = count(decided.open, "conflict")
         state = f"{left} left open" if decided.open else "all is resolved"
         return f"The files are written; {state}."
 
     options = {"can_protect": False, "previews": False, "fate": "conflict markers stay"}
-    message = serve(decided, f"Conflicts: {describe_sides(found[0].names)}", apply, None, **options)
+    message = serve(
+        decided, f"Conflicts: {describe_sides(found[0].names)}", apply_resolutions, None, **options
+    )
     return message, bool(message) and not broken and not decided.open

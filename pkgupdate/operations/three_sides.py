@@ -45,12 +45,12 @@ class ThreeSides:
         self._output = output
         given = Sides(original, upstream, local)
         here = given.map(
-            lambda path: path if path and path.exists() and not _is_null(path) else None
+            lambda path: path if path and path.exists() and not _is_null_path(path) else None
         )
         self.notes = [
             f"{path} does not exist and is treated as empty"
             for path, found in zip(given, here, strict=True)
-            if path and found is None and not _is_null(path)
+            if path and found is None and not _is_null_path(path)
         ]
         kinds = {path.is_dir() for path in here if path}
         if not kinds:
@@ -141,7 +141,7 @@ class ThreeSides:
                 yield FileChange(path, before, after)
 
 
-def _is_null(path: Path) -> bool:
+def _is_null_path(path: Path) -> bool:
     """Return whether the path is Git's placeholder for a missing file."""
     return str(path) == os.devnull
 

@@ -107,7 +107,7 @@ class PackageUpdates:
         if self.max_commits is not None:
             raise UsageError("usage", "--max requires --walk", hint="add --walk, or omit --max")
 
-        def merge(choices: Choices) -> Plan:
+        def plan_with_choices(choices: Choices) -> Plan:
             if ready and not choices:
                 return ready
             ui.task(f"updating {root}")
@@ -115,7 +115,7 @@ class PackageUpdates:
                 root, ui.options(config, ref, choices)._replace(planned=planned), opened
             )
 
-        def commit(result: UpdateResult) -> None:
+        def commit_result(result: UpdateResult) -> None:
             plan = result.plan
             plan.notes += (f"now protected: {place}" for place in result.protected)
             keep_walk(root, None)
@@ -126,7 +126,7 @@ class PackageUpdates:
             _check_commit(root, options)
         ask = partial(ui.ask, config, root)
         plan, error, _ = run_update(
-            root, config, merge, ask=ask, commit=commit, dry_run=self.dry_run
+            root, config, plan_with_choices, ask=ask, commit=commit_result, dry_run=self.dry_run
         )
         plan.notes += _unused_protections(plan)
         self.plans[root] = plan

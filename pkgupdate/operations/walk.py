@@ -89,7 +89,7 @@ class _Settings(NamedTuple):
     later: Config
 
 
-def _starting_point(
+def _start_or_resume_walk(
     ui: Frontend, target: PackageTarget, *, resume: bool
 ) -> tuple[_Settings, StoppedWalk]:
     """Start a walk, or resume one with its flags; `--on-conflict` then decides only one step."""
@@ -120,7 +120,7 @@ def walk_package(
     dry_run: bool,
 ) -> PackageReport:
     """Update a package one upstream commit at a time, making at most `most` commits."""
-    settings, state = _starting_point(ui, target, resume=resume)
+    settings, state = _start_or_resume_walk(ui, target, resume=resume)
     root, config = target.root, settings.later
     options = ui.options(config, state.target)._replace(
         original=None, accept_upstream=False, trace_all=False, trace_sources=False
@@ -227,16 +227,16 @@ def _make_step_decider(
     def decide_step(plan: Callable[[Policy], Plan]) -> UpdateResult:
         config = next(configs, settings.later)
 
-        def merge(choices: Choices) -> Plan:
+        def plan_with_choices(choices: Choices) -> Plan:
             return plan(config.policy(choices))
 
         if config["on_conflict"] == "ask" and not ui.is_interactive:
-            return plan_and_ask(root, config, merge, on_collisions=collisions_error)
+            return plan_and_ask(root, config, plan_with_choices, on_collisions=collisions_error)
         try:
-            return plan_and_ask(root, config, merge, partial(ui.ask, config, root))
+            return plan_and_ask(root, config, plan_with_choices, partial(ui.ask, config, root))
         except PkgUpdateError as error:
             if error.code != "stopped":
                 raise
-            return UpdateResult(merge({}), error)
+            return UpdateResult(plan_with_choices({}), error)
 
     return decide_step

@@ -56,13 +56,13 @@ def match(
     """
     objects = ByIdentity((resource_identity(resource), resource) for resource in live)
     return [
-        _match(resource, identity, objects.find(identity), maker, options)
+        _compare_with_live(resource, identity, objects.find(identity), maker, options)
         for resource in desired
         if (identity := resource_identity(resource)) is not None
     ]
 
 
-def _match(
+def _compare_with_live(
     desired: Map,
     identity: Identity,
     live: Map | None,

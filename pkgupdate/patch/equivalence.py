@@ -64,8 +64,8 @@ class _Normalizer:
             return self._keep_union_defaults(stored, live, original, field)
         if isinstance(value, list) and isinstance(live, list):
             if "merge" in field.patch_strategies and not self.atomic:
-                return self._merged_list(value, live, original, field)
-            return self._atomic_list(value, live, original, field)
+                return self._normalize_merged_list(value, live, original, field)
+            return self._normalize_atomic_list(value, live, original, field)
         return value
 
     def _keep_union_defaults(self, stored: Map, live: Map, original: Data, field: Schema) -> Map:
@@ -77,7 +77,7 @@ class _Normalizer:
         applied = original if isinstance(original, dict) else {}
         return stored | {key: live[key] for key in live.keys() - stored.keys() - applied.keys()}
 
-    def _merged_list(
+    def _normalize_merged_list(
         self, desired: list[Data], live: list[Data], original: Data, field: Schema
     ) -> list[Data]:
         rule = field.list_rule or ListRule("set")
@@ -95,7 +95,7 @@ class _Normalizer:
             stored.append(self._keep_union_defaults(written, live_item, before, field))
         return stored
 
-    def _atomic_list(
+    def _normalize_atomic_list(
         self, desired: list[Data], live: list[Data], original: Data, field: Schema
     ) -> list[Data]:
         """Match items by position, and use the live item where the two are equivalent."""

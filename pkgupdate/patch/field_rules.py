@@ -32,13 +32,13 @@ def map_field(schema: Schema, key: str, path: Path) -> Field:
 
     Raises PatchError `patch-unknown-field` if the type has no such field.
     """
-    _check(schema, key, path)
+    _check_against_schema(schema, key, path)
     return _field_from_schema(schema.field(key), items=False)
 
 
 def list_field(schema: Schema, key: str, path: Path) -> Field:
     """Return a list field's strategy. Raises PatchError `patch-unknown-field`, `patch-type`."""
-    _check(schema, key, path)
+    _check_against_schema(schema, key, path)
     found = schema.field(key)
     if found.is_known and found.shape != "list":
         raise patch_error("patch-type", f"{key!r} is not a list in {schema.type_name}", path)
@@ -56,7 +56,7 @@ def _field_from_schema(found: Schema, *, items: bool) -> Field:
     )
 
 
-def _check(schema: Schema, key: str, path: Path) -> None:
+def _check_against_schema(schema: Schema, key: str, path: Path) -> None:
     if not schema.is_known:
         return
     if schema.shape in ("struct", "any") and not schema.has_field(key):

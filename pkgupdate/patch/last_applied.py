@@ -48,7 +48,7 @@ class Annotator:
         annotations = _annotations_map(live)
         for key in self._keys:
             if isinstance(annotations.get(key), str):
-                return _decode(annotations[key], key)
+                return _decode_annotation(annotations[key], key)
         return None
 
     def annotated(self, desired: Map) -> Map:
@@ -58,7 +58,7 @@ class Annotator:
         allows.
         """
         plain = self.plain(desired)
-        annotations = {**_annotations_map(plain), self.key: _encode(plain)}
+        annotations = {**_annotations_map(plain), self.key: _encode_annotation(plain)}
         size = sum(len(f"{key}{value}".encode()) for key, value in annotations.items())
         if size > MAX_ANNOTATIONS:
             raise PatchError(
@@ -88,7 +88,7 @@ def _annotations_map(resource: Map) -> dict[str, Data]:
     return found if isinstance(found, dict) else {}
 
 
-def _encode(resource: Map) -> str:
+def _encode_annotation(resource: Map) -> str:
     """Encode an object deterministically."""
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w") as archive:
@@ -98,7 +98,7 @@ def _encode(resource: Map) -> str:
     return base64.b64encode(packed.getvalue()).decode("ascii")
 
 
-def _decode(value: str, key: str) -> Map:
+def _decode_annotation(value: str, key: str) -> Map:
     try:
         data = json.loads(_unzip_annotation(value))
     except (ValueError, zipfile.BadZipFile, NotImplementedError, RecursionError) as error:

@@ -88,7 +88,7 @@ class PatchMaker:
             operands = option(operands)
         operands = _clean_operands(operands)
         is_strategic = self._schemas.is_builtin(api_version, kind)
-        patch, result = _strategic_patch(operands) if is_strategic else _json_merge(operands)
+        patch, result = _strategic_patch(operands) if is_strategic else _json_merge_patch(operands)
         check_preconditions(patch, self._preconditions)
         return PatchResult(
             patch=patch,
@@ -124,7 +124,7 @@ def _strategic_patch(operands: Operands) -> tuple[Map, Map]:
     return strategic.create_two_way(current, result, schema), result
 
 
-def _json_merge(operands: Operands) -> tuple[Map, Map]:
+def _json_merge_patch(operands: Operands) -> tuple[Map, Map]:
     current = operands.current
     patch = json_merge.create_three_way(operands.original, operands.modified, current)
     result = json_merge.apply(current, patch)

@@ -120,7 +120,7 @@ def apply_patches(
             added.append((patch.path, {k: v for k, v in patch.patch.items() if k != PATCH}))
         else:
             why = f"there is no {patch.target}; `$patch: replace` would add it"
-            raise _no_target(why if patch.target else "")
+            raise _missing_target_error(why if patch.target else "")
     changed = _render_files(streams, places, schemas)
     return changed | _write_added_resources(files, changed, added)
 
@@ -150,7 +150,9 @@ class _Finder:
             found = self._index.find(patch.target)
             return found if found is not None and found.data is not None else None
         if len(self._resources) != 1:
-            raise _no_target(f"it names no resource, and there are {len(self._resources)}")
+            raise _missing_target_error(
+                f"it names no resource, and there are {len(self._resources)}"
+            )
         return self._resources[0]
 
     def _find_in_file(self, path: str, target: Identity | None) -> _Resource | None:
@@ -161,7 +163,7 @@ class _Finder:
             if place.data is not None and (target is None or _matches_target(target, identity))
         ]
         if len(found) > 1:
-            raise _no_target(f"{path} holds {len(found)} matching resources")
+            raise _missing_target_error(f"{path} holds {len(found)} matching resources")
         return found[0] if found else None
 
 
@@ -202,7 +204,7 @@ def _patch_resource(
         error.where = error.where._replace(file=place.file, resource=resource)
         raise
     if not isinstance(result, dict):
-        raise _no_target("the result would not be a resource")
+        raise _missing_target_error("the result would not be a resource")
     return result
 
 
@@ -259,7 +261,7 @@ def _file_name(resource: Map, taken: Mapping[str, str]) -> str:
     identity = resource_identity(resource)
     if KPTFILE in taken and resource.get("kind") == KIND:
         if present := policy_among(taken):
-            raise _no_target(f"the policy in {present} has a different name")
+            raise _missing_target_error(f"the policy in {present} has a different name")
         return POLICY_FILE
     words = (identity.kind, identity.namespace, identity.name) if identity else ()
     name = "-".join(word.replace("/", "-") for word in words if word).lower()
@@ -270,7 +272,7 @@ def _patch_directive(patch: FilePatch) -> Data:
     return patch.patch.get(PATCH) if isinstance(patch.patch, dict) else None
 
 
-def _no_target(why: str) -> PatchError:
+def _missing_target_error(why: str) -> PatchError:
     return PatchError(
         "patch-target",
         "cannot find the patch's target",

@@ -89,11 +89,11 @@ def _list_patch(
     if not before:
         return {key: after} if after and scope.changes else {}
     if item_type(path, before, after) is dict:
-        return _maps_patch(key, before, after, field, scope, path)
-    return _scalars_patch(key, before, after, scope, path)
+        return _map_list_patch(key, before, after, field, scope, path)
+    return _scalar_list_patch(key, before, after, scope, path)
 
 
-def _maps_patch(
+def _map_list_patch(
     key: str, before: list[Map], after: list[Map], field: Field, scope: Scope, path: Path
 ) -> Map:
     items = _changed_items(before, after, field, scope, path)
@@ -152,7 +152,7 @@ def _group_by_key_text(items: Sequence[Map], merge_key: str) -> dict[str, list[M
     return found
 
 
-def _scalars_patch(
+def _scalar_list_patch(
     key: str, before: list[Data], after: list[Data], scope: Scope, path: Path
 ) -> Map:
     token = key_of("", path)

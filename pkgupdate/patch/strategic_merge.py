@@ -37,7 +37,7 @@ def merge_map(
         return _apply_map_directive(patch, path)
     merged, rest = dict(original), dict(patch)
     _retain_keys(merged, rest, joining=joining, path=path)
-    _ordered_lists(merged, rest, schema, joining=joining, path=path)
+    _merge_ordered_lists(merged, rest, schema, joining=joining, path=path)
     for key, value in rest.items():
         deletions = key.startswith(directives.DELETE_FROM_LIST)
         if deletions and joining:
@@ -75,7 +75,7 @@ def _apply_map_directive(patch: Map, path: Path) -> Map:
         return {key: value for key, value in patch.items() if key != directives.PATCH}
     if patch[directives.PATCH] == directives.DELETE:
         return {}
-    raise _unknown_directive(patch, path)
+    raise _unknown_directive_error(patch, path)
 
 
 def _set_field(merged: Map, name: str, value: Data, *, joining: bool) -> None:
@@ -106,7 +106,9 @@ def _retain_keys(merged: Map, patch: Map, *, joining: bool, path: Path) -> None:
         del merged[key]
 
 
-def _ordered_lists(merged: Map, patch: Map, schema: Schema, *, joining: bool, path: Path) -> None:
+def _merge_ordered_lists(
+    merged: Map, patch: Map, schema: Schema, *, joining: bool, path: Path
+) -> None:
     """Merge and order the lists that have a `$setElementOrder`, and take them out of the patch."""
     for directive in [key for key in patch if key.startswith(directives.SET_ORDER)]:
         order = patch.pop(directive)
@@ -164,7 +166,7 @@ def _merge_list(
 
     for item in patch:
         if item.get(directives.PATCH, directives.DELETE) not in _LIST_DIRECTIVES:
-            raise _unknown_directive(item, path)
+            raise _unknown_directive_error(item, path)
     added = [item for item in patch if directives.PATCH not in item]
     deleted = _deleted_keys(patch, key)
     if _has_replace_directive(patch):
@@ -232,7 +234,7 @@ def _item_path(path: Path, item: Map, field: Field) -> Path:
     return (*path, Keyed(((field.merge_key, text(item[field.merge_key])),)))
 
 
-def _unknown_directive(item: Map, path: Path) -> PatchError:
+def _unknown_directive_error(item: Map, path: Path) -> PatchError:
     return patch_error(
         "patch-directive",
         f"{directives.PATCH}: {item[directives.PATCH]!r} is not supported here",

@@ -66,15 +66,15 @@ def get_package(
     options = options or UpdateOptions()
     root = _resolve_destination(address, dest)
     workspace = Workspace(EMPTY_TREE)
-    with _parent_folders(root), locked(root):
+    with _create_parent_folders(root), locked(root):
         _check_checkout(root)
         with Repositories(options) as repositories:
-            plan = _plan(address, root, workspace, repositories, options, where)
+            plan = _plan_new_package(address, root, workspace, repositories, options, where)
         _check_filter(workspace, where)
         if for_deployment:
-            _name_context(workspace, root.name)
+            _set_package_context_name(workspace, root.name)
             plan.changes[:] = workspace.changes()
-        _write(root, plan.changes)
+        _write_new_package(root, plan.changes)
     plan.notes.extend(lfs_notes(plan.changes))
     is_inside = dest and root != dest.absolute() and not (dest / KPTFILE).exists()
     if is_inside and any(file.suffix in _MANIFEST_SUFFIXES for file in root.parent.iterdir()):
@@ -101,12 +101,12 @@ def get_snapshot(
     )
     ref = start_tracking(workspace, address, {"policy-file": UNDEPLOYED_POLICY, "where": where})
     options = options._replace(root=root, accept_upstream=True)
-    with _parent_folders(root), locked(root), Repositories(options) as repositories:
+    with _create_parent_folders(root), locked(root), Repositories(options) as repositories:
         _check_checkout(root)
         planner = Planner(workspace, repositories, options)
         plan = Plan(root, [planner.update("", ref=ref)], workspace.changes(), planner.notes)
         _check_filter(workspace, where)
-        _write(root, plan.changes)
+        _write_new_package(root, plan.changes)
     if address.userinfo:
         plan.notes.append("the credentials are not stored; for updates, put them in ~/.netrc")
     return plan
@@ -119,7 +119,7 @@ def _check_filter(workspace: Workspace, where: str) -> None:
         require_match(workspace.tree(""), where)
 
 
-def _name_context(workspace: Workspace, name: str) -> None:
+def _set_package_context_name(workspace: Workspace, name: str) -> None:
     from pkgupdate.functions.package_context import PACKAGE_CONTEXT, package_context
 
     content = package_context(workspace.tree(""), name)
@@ -133,7 +133,7 @@ def _adopt_hint(folder: Path, address: Address) -> str:
 
 def _resolve_destination(address: Address, dest: Path | None) -> Path:
     root = Path.cwd() if dest is None else dest.absolute()
-    if root.is_dir() and not _is_copy(root, address):
+    if root.is_dir() and not _holds_this_package(root, address):
         directory = address.directory.strip("/") or address.public_repo.replace(":", "/")
         root /= directory.rstrip("/").rpartition("/")[2]
         if root.suffix in _MANIFEST_SUFFIXES:
@@ -153,7 +153,7 @@ def _resolve_destination(address: Address, dest: Path | None) -> Path:
 
 
 @contextmanager
-def _parent_folders(root: Path) -> Iterator[None]:
+def _create_parent_folders(root: Path) -> Iterator[None]:
     """Create a new package's parent folders, and remove them again on failure.
 
     Raises PackageError `destination-unusable`.
@@ -195,7 +195,7 @@ def _check_checkout(root: Path) -> None:
         )
 
 
-def _is_copy(root: Path, address: Address) -> bool:
+def _holds_this_package(root: Path, address: Address) -> bool:
     """Return whether the folder holds any version of the package at this address."""
     with suppress(OSError, PackageError):
         follows = read_kptfile((root / KPTFILE).read_bytes()).upstream
@@ -203,7 +203,7 @@ def _is_copy(root: Path, address: Address) -> bool:
     return False
 
 
-def _plan(
+def _plan_new_package(
     address: Address,
     root: Path,
     workspace: Workspace,
@@ -273,7 +273,7 @@ def _plan(
     return Plan(root, [fetched, *walk.plans], workspace.changes(), planner.notes)
 
 
-def _write(root: Path, changes: list[FileChange]) -> None:
+def _write_new_package(root: Path, changes: list[FileChange]) -> None:
     """Build the package in a temporary sibling folder, then rename it.
 
     Raises ApplyError `apply-failed`, WriteCheckError `write-check`.

@@ -74,7 +74,7 @@ def _earlier_version(
     earlier = [each for each in versions.items() if each[0] != locked][:_MAX_VERSIONS]
     upstream.ensure_all([(commit, directory) for _, commit in earlier])
     texts = [decode(content) for _, content in upstream.read(oid for oid, _ in earlier)]
-    stems_from = _is_same_kptfile if path == KPTFILE else _derives_from
+    stems_from = _is_same_kptfile if path == KPTFILE else _derives_from_earlier_version
     now, mine = decode(sides.original.read(path)), decode(local.content)
     found = [text for text in texts if text and now and mine and stems_from(text, now, mine)]
     return FileState.whole(local.kind, found[-1].encode()) if found else None
@@ -88,7 +88,7 @@ def _is_same_kptfile(old: str, _: str, mine: str) -> bool:
     return one.shared_data == other.shared_data
 
 
-def _derives_from(old: str, now: str, mine: str) -> bool:
+def _derives_from_earlier_version(old: str, now: str, mine: str) -> bool:
     """Return whether the local text contains none of upstream's changes since `old`."""
     from pkgupdate.merge.text.diff3 import merge_lines
 

@@ -53,7 +53,7 @@ def next_version(
     chosen: see `moves.trail`. merging: the original files and the local folder, in an update.
     """
     if kptfile.source_type == GIT_FILES:
-        return _next_selection(upstream, kptfile, target, chosen, merging)
+        return _next_file_selection(upstream, kptfile, target, chosen, merging)
     path = old_path = normal_directory(kptfile.require_upstream().directory)
     upstream.ensure([target.commit], path)
     if lock and same_repo(lock.repo, upstream.repo):
@@ -73,7 +73,7 @@ def next_version(
             f"but the package follows a {expected}",
             hint="correct the path in the Kptfile, or remove it and run: pkgupdate adopt",
         )
-    notes = [_move_note(old_path, path)] if path != old_path else []
+    notes = [_upstream_move_note(old_path, path)] if path != old_path else []
     found = NextVersion(CommitTree(upstream, target.commit, path), path, notes)
     if is_file and merging and lock and same_repo(lock.repo, upstream.repo):
         from pkgupdate.planning.split_files import split_warnings
@@ -104,11 +104,11 @@ def moves_between(before: Kptfile | None, after: Kptfile) -> dict[str, str]:
     return {normal_directory(source): normal_directory(target)} if source != target else {}
 
 
-def _move_note(old: str, new: str) -> str:
+def _upstream_move_note(old: str, new: str) -> str:
     return printable(f"upstream moved {old} to {new}; the package follows it")
 
 
-def _next_selection(
+def _next_file_selection(
     upstream: Upstream,
     kptfile: Kptfile,
     target: ResolvedRef,

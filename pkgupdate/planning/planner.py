@@ -132,7 +132,7 @@ class Planner:
             self._options.source.check(kptfile.source_type)
         if kptfile.stores_base:
             return self._update_snapshot(kptfile, ref, strategy or DEFAULT_STRATEGY, left_out)
-        request = self._resolve(directory, kptfile, ref)
+        request = self._resolve_base_and_target(directory, kptfile, ref)
         _, upstream, wanted, lock, resolved = request
         plan = PackagePlan(
             directory,
@@ -152,13 +152,13 @@ class Planner:
         )
         has_work = has_own_bases(kptfile) or request.path in self._options.moved
         has_work = has_work or "pending" in kptfile.tracking
-        if lock and _is_fetched(follows, lock, resolved) and not has_work:
+        if lock and _is_target_already_locked(follows, lock, resolved) and not has_work:
             plan.newer = self._newer_ref(upstream, wanted, request.path, lock, resolved)
             if plan.strategy not in RESETTING:
                 if following != follows or self._has_explicit_original(directory):
                     self._write_lock(directory, kptfile, following, resolved)
                 return plan
-        sides, version = self._fetch(directory, request)
+        sides, version = self._fetch_upstream_versions(directory, request)
         self.merge(plan, sides, left_out)
         if version.path != request.path:
             plan.upstream_directory = version.path
@@ -178,7 +178,9 @@ class Planner:
             content = set_tracking(kptfile, kptfile.tracking | version.tracking | {"pending": ""})
             self.workspace.rewrite(path_in(plan.directory, KPTFILE), content)
 
-    def _resolve(self, directory: str, kptfile: Kptfile, ref: str | None) -> _Request:
+    def _resolve_base_and_target(
+        self, directory: str, kptfile: Kptfile, ref: str | None
+    ) -> _Request:
         """Determine the merge base and the commit to update to."""
         follows = kptfile.require_upstream()
         path = normal_directory(follows.directory)
@@ -210,7 +212,9 @@ class Planner:
             )
         return _Request(path, upstream, wanted, lock, resolved)
 
-    def _fetch(self, directory: str, request: _Request) -> tuple[Sides[Tree], NextVersion]:
+    def _fetch_upstream_versions(
+        self, directory: str, request: _Request
+    ) -> tuple[Sides[Tree], NextVersion]:
         """Fetch and verify the two upstream versions, and note a downgrade."""
         path, upstream, _, lock, resolved = request
         if self._options.require_signed:
@@ -492,7 +496,9 @@ def is_older(upstream: Upstream, resolved: ResolvedRef, lock: LockSection) -> bo
     return upstream.is_older(resolved.commit, lock.commit, lock.directory, is_next=is_next)
 
 
-def _is_fetched(follows: UpstreamSection, lock: LockSection, resolved: ResolvedRef) -> bool:
+def _is_target_already_locked(
+    follows: UpstreamSection, lock: LockSection, resolved: ResolvedRef
+) -> bool:
     """Return whether the target is the locked commit, which kpt may have abbreviated."""
     return (
         len(lock.commit) >= _SHORTEST_COMMIT

@@ -50,7 +50,7 @@ def with_protections(
         return list(changes)
     from pkgupdate.settings.policy_edit import with_protection
 
-    planned, before, now = _policy_after(root, changes)
+    planned, before, now = _planned_policy_change(root, changes)
     name, content = policy_path(root).name, now.content if now else b""
     text = settings_text(content, name)
     for target in dict.fromkeys(targets):
@@ -71,7 +71,7 @@ def protections_after(root: Path, changes: Sequence[FileChange]) -> tuple[Target
 
     Raises as `read_policy_file` does.
     """
-    _, _, now = _policy_after(root, changes)
+    _, _, now = _planned_policy_change(root, changes)
     return parse_policy(now.content).protected if now else ()
 
 
@@ -105,7 +105,7 @@ def policy_in(policy: Policy, directory: str) -> Policy:
     )
 
 
-def _policy_after(
+def _planned_policy_change(
     root: Path, changes: Sequence[FileChange]
 ) -> tuple[FileChange | None, FileState | None, FileState | None]:
     """Return the policy file's planned change, and its state before and after."""

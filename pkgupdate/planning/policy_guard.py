@@ -73,7 +73,11 @@ def _refusal_reasons(
     if not (present or changes.keys() & paths):
         return {}
     after = changes[kptfile].after if kptfile in changes else state_in(local, kptfile)
-    if folder and after is None and (kptfile not in changes or _is_gone(folder, changes, local)):
+    if (
+        folder
+        and after is None
+        and (kptfile not in changes or _is_subpackage_gone(folder, changes, local))
+    ):
         return {}  # not a package, such as a folder of workflows
     reasons = {}
     is_declared = after is not None and declares_policy(after.content)
@@ -93,7 +97,7 @@ def _refusal_reasons(
     return reasons
 
 
-def _is_gone(folder: str, changes: Mapping[str, FileChange], local: Tree) -> bool:
+def _is_subpackage_gone(folder: str, changes: Mapping[str, FileChange], local: Tree) -> bool:
     """Return whether a subpackage is removed or moved, with nothing left for its policy."""
     files = (p for p in local.entries if p.startswith(f"{folder}/") and not is_policy_file(p))
     return all(path in changes and changes[path].after is None for path in files)

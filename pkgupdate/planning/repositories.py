@@ -79,9 +79,9 @@ class Repositories:
         if groups:
             from pkgupdate.upstream.gateway import run_concurrently
 
-            run_concurrently(self._fetch, groups.items())
+            run_concurrently(self._fetch_upstream_group, groups.items())
 
-    def _fetch(
+    def _fetch_upstream_group(
         self, group: tuple[Upstream, list[tuple[str, UpstreamSection, LockSection | None]]]
     ) -> None:
         upstream, wanted = group

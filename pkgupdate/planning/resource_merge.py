@@ -37,11 +37,11 @@ def setters_above(root: Path | None) -> Mapping[str, str]:
     for folder, relative_path in folders_around(root) if root else ():
         if relative_path:
 
-            def read(path: str, folder: Path = folder) -> bytes | None:
+            def read_parent_file(path: str, folder: Path = folder) -> bytes | None:
                 state = state_in(DiskTree(folder, paths=[path]), path)
                 return state.content if state else None
 
-            found |= function_config_values(read)
+            found |= function_config_values(read_parent_file)
     return found
 
 

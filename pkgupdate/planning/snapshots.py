@@ -55,7 +55,7 @@ def take_snapshot(
     upstream = repositories.open(follows.repo)
     if options.require_signed or options.original is not None:
         upstream.require_history()
-    old = _old_base(local, kptfile, options)
+    old = _read_previous_base(local, kptfile, options)
     masker = Masker(old.salt)
     if options.recorded:
         after = read_kptfile(options.recorded.read(KPTFILE))
@@ -78,7 +78,7 @@ def take_snapshot(
             ref, "/", fetched=kptfile.lock, prereleases=options.prereleases
         ).ref
 
-    def fetch(version: str) -> Download:
+    def download_version(version: str) -> Download:
         # Merging again with answers must see the same input and the same random values.
         if (key := (options.root, version)) not in given.downloads:
             given.downloads[key] = fetch_source(
@@ -86,7 +86,7 @@ def take_snapshot(
             )
         return given.downloads[key]
 
-    download = fetch(version)
+    download = download_version(version)
     version = download.version or version
     if (old.source, old.version) == (follows.repo, version) and not given.accept_digest:
         _check_digest(tracking.get("digest", ""), download.digest, version)
@@ -99,7 +99,7 @@ def take_snapshot(
         from pkgupdate.sources.helm_findings import edited_hooks
 
         warnings += edited_hooks(_file_states(local), original)
-        warnings += _check_values(download, old.version, fetch, notes)
+        warnings += _check_unused_helm_values(download, old.version, download_version, notes)
     tracking |= {
         "version": version,
         "digest": download.digest,
@@ -152,7 +152,7 @@ def _upstream_files(
     return files, _Findings(notes, warnings)
 
 
-def _check_values(
+def _check_unused_helm_values(
     download: Download, locked: str, fetch: Callable[[str], Download], notes: list[str]
 ) -> list[MergeWarning]:
     """Warn about the unused values that the locked chart read, and add a note about the rest."""
@@ -208,7 +208,7 @@ def start_tracking(
     return None if version in ("", start) else version
 
 
-def _old_base(local: Tree, kptfile: Kptfile, options: UpdateOptions) -> Base:
+def _read_previous_base(local: Tree, kptfile: Kptfile, options: UpdateOptions) -> Base:
     try:
         return read_base(local, kptfile)
     except PackageError as error:

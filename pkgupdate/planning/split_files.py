@@ -44,7 +44,7 @@ def split_warnings(
         new = next((file for file in after if file.local == old.local), None)
         new = new or old._replace(commit=after[0].commit)
         with suppress(UpstreamError):  # such as offline: the update does not need these files
-            siblings = selected_tree(upstream, _new_siblings(upstream, old, new))
+            siblings = selected_tree(upstream, _new_sibling_files(upstream, old, new))
             texts = {path: _lines(siblings, [path]) for path in siblings.entries}
             if holders := [
                 path
@@ -57,7 +57,9 @@ def split_warnings(
                 yield MergeWarning("possible-rename", old.local, "", (), message, hint)
 
 
-def _new_siblings(upstream: Upstream, old: SelectedFile, new: SelectedFile) -> list[SelectedFile]:
+def _new_sibling_files(
+    upstream: Upstream, old: SelectedFile, new: SelectedFile
+) -> list[SelectedFile]:
     folder = dirname(new.path)
     if not upstream.content_id(new.commit, folder):
         return []

@@ -213,7 +213,7 @@ class Workspace:
                 before = FileState(entry.kind, self._read_base(path), entry.oid)
             if before != after:
                 found.append(FileChange(path, before, after))
-        return sorted(found, key=_apply_order)
+        return sorted(found, key=_change_sort_key)
 
     def _read_base(self, path: str) -> bytes:
         if path not in self._contents:
@@ -247,7 +247,7 @@ def changed_tree(tree: Tree, changes: Iterable[FileChange]) -> Tree:
     return workspace.tree("")
 
 
-def _apply_order(change: FileChange) -> tuple[int, int, str]:
+def _change_sort_key(change: FileChange) -> tuple[int, int, str]:
     if change.after is None:
         return 0, 0, change.path
     if is_kptfile(change.path):

@@ -31,7 +31,7 @@ def find_last_update(root: Path, now: Tree) -> UpdateRecord:
 
     A clone has no journal, and after a pull or a switch the journal describes a different update.
     """
-    locks = {path: _lock(now.read(path)) for path in now.entries if is_kptfile(path)}
+    locks = {path: _parse_lock(now.read(path)) for path in now.entries if is_kptfile(path)}
     try:
         changes = last_changes(root)
     except ApplyError as error:
@@ -39,21 +39,21 @@ def find_last_update(root: Path, now: Tree) -> UpdateRecord:
             raise
         changes = []
     kptfiles = [change for change in changes if change.path in locks]
-    old = {c.path: _lock(c.after.content if c.after else None) for c in kptfiles}
-    new = {c.path: _lock(c.before.content if c.before else None) for c in kptfiles}
-    if _moves_to(locks, old, new):
+    old = {c.path: _parse_lock(c.after.content if c.after else None) for c in kptfiles}
+    new = {c.path: _parse_lock(c.before.content if c.before else None) for c in kptfiles}
+    if _moves_locks_to_current(locks, old, new):
         return UpdateRecord(changes)
     keeps_locks = bool(changes) and old == new  # as after `render` or `update --original`
     checkout = Checkout(root)
     for commit in checkout.commits_to(locks):
         old, new = (
-            {path: _lock(checkout.committed(revision, path)) for path in locks}
+            {path: _parse_lock(checkout.committed(revision, path)) for path in locks}
             for revision in (f"{commit}^", commit)
         )
         if not old.get(KPTFILE):
             break
         # Adding a subpackage is not an update.
-        if _moves_to(locks, {path: lock for path, lock in old.items() if lock}, new):
+        if _moves_locks_to_current(locks, {path: lock for path, lock in old.items() if lock}, new):
             return UpdateRecord(checkout.changes_back_to(f"{commit}^"), commit)
     if keeps_locks:
         return UpdateRecord(changes)
@@ -65,13 +65,13 @@ def find_last_update(root: Path, now: Tree) -> UpdateRecord:
     )
 
 
-def _moves_to(current: _Locks, old: _Locks, new: _Locks) -> bool:
+def _moves_locks_to_current(current: _Locks, old: _Locks, new: _Locks) -> bool:
     """Return whether a change moved any lock, and each to its current value."""
     moved = [path for path, lock in old.items() if lock != new[path]]
     return bool(moved) and all(new[path] == current[path] for path in moved)
 
 
-def _lock(content: bytes | None) -> LockSection | None:
+def _parse_lock(content: bytes | None) -> LockSection | None:
     with suppress(PkgUpdateError):
         return read_kptfile(content).lock if content else None
     return None

@@ -65,7 +65,7 @@ def force_delete_replace(sides: Sides[Tree], settings: MergeSettings) -> Package
     """Replace all files with upstream's, keeping the root Kptfile and local policy files."""
     policies = {path for path in sides.local.entries if is_policy_file(path)}
     paths = {*sides.upstream.entries, *(sides.local.entries.keys() - policies)} - {KPTFILE}
-    merge = _replace_except(_bare_subpackages(sides), sides, paths, settings)
+    merge = _replace_except_subpackages(_kptfile_only_subpackages(sides), sides, paths, settings)
     merge.decisions += _kept_kptfile_decisions(sides)
     return merge
 
@@ -76,10 +76,12 @@ def copy_merge(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
     The root Kptfile is merged.
     """
     paths = {*sides.upstream.entries, *sides.original.entries}
-    return _replace_except([*_bare_subpackages(sides), ""], sides, paths, settings)
+    return _replace_except_subpackages(
+        [*_kptfile_only_subpackages(sides), ""], sides, paths, settings
+    )
 
 
-def _bare_subpackages(sides: Sides[Tree]) -> list[str]:
+def _kptfile_only_subpackages(sides: Sides[Tree]) -> list[str]:
     """Return the independent subpackages for which upstream has only a Kptfile.
 
     Their other files come from their own upstream, so they are not local additions.
@@ -89,7 +91,7 @@ def _bare_subpackages(sides: Sides[Tree]) -> list[str]:
     return [d for d in independent if contents[d] == {f"{d}/{KPTFILE}"}]
 
 
-def _replace_except(
+def _replace_except_subpackages(
     packages: list[str], sides: Sides[Tree], paths: set[str], settings: MergeSettings
 ) -> PackageMerge:
     """Replace files outside the given subpackages, and merge the given packages' Kptfiles.
@@ -102,7 +104,7 @@ def _replace_except(
     restricted = set(_restricted_paths(sides.local, wanted, settings.policy))
     merge = _replace(sides, wanted - restricted)
     if restricted:
-        parts = _replace_parts(sides, restricted, settings)
+        parts = _replace_unrestricted_parts(sides, restricted, settings)
         merge = PackageMerge(
             merge.changes + parts.changes, merge.decisions + parts.decisions, merge.stats
         )
@@ -130,7 +132,9 @@ def _restricted_paths(local: Tree, paths: Iterable[str], policy: Policy) -> Iter
             yield path
 
 
-def _replace_parts(sides: Sides[Tree], paths: Set[str], settings: MergeSettings) -> PackageMerge:
+def _replace_unrestricted_parts(
+    sides: Sides[Tree], paths: Set[str], settings: MergeSettings
+) -> PackageMerge:
     """Replace the unrestricted parts of files by merging with local as the base."""
     sources = sides.map(lambda tree: PackageVersion(tree, Stats()))
     as_fetched = Sides(sides.local, sides.upstream, sides.local)

@@ -21,7 +21,7 @@ def write_file(path: Path, state: FileState | None, *, private: bool = False) ->
     """
     check_write(str(path), state)
     try:
-        if _is_special(path):
+        if _is_special_file(path):
             path.write_bytes(state.content if state else b"")
             return
         if state is None:
@@ -56,7 +56,7 @@ def store_schema(package: Path) -> None:
     write_file(place, FileState.whole(FileKind.FILE, content))
 
 
-def _is_special(path: Path) -> bool:
+def _is_special_file(path: Path) -> bool:
     """Return whether the path is a device, pipe or socket."""
     return path.exists() and not path.is_file() and not path.is_dir()
 

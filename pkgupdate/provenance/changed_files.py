@@ -75,11 +75,11 @@ def find_changed_files(
         reader = ObjectReader(gateway)
         pending, contents = uncommitted_step(uncommitted)
 
-        def read(oids: Sequence[str]) -> list[bytes]:
+        def read_blobs(oids: Sequence[str]) -> list[bytes]:
             stored = iter(list(reader.read([oid for oid in oids if oid not in contents])))
             return [contents[oid] if oid in contents else next(stored).data for oid in oids]
 
-        found = _compare_steps([*steps_of(gateway, directory), pending], read, fetched)
+        found = _compare_steps([*steps_of(gateway, directory), pending], read_blobs, fetched)
         if key and not found.oldest and not found.unknown:
             cache.store(key, found)
         return found

@@ -214,7 +214,7 @@ class _CommitTracer:
 
     def _defer_scalar_changes(self) -> None:
         """Settle the files that need no parsing yet, because only scalars changed."""
-        both = [path for path in self._new if path in self._old and self._can_defer(path)]
+        both = [path for path in self._new if path in self._old and self._can_defer_parsing(path)]
         old_lines, new_lines = (
             self._tracer.lines({path: side[path].blob.oid for path in both})
             for side in (self._old, self._new)
@@ -272,7 +272,7 @@ class _CommitTracer:
                     document.path
                 )
 
-    def _can_defer(self, path: str) -> bool:
+    def _can_defer_parsing(self, path: str) -> bool:
         is_file = self._old[path].blob.is_file and self._new[path].blob.is_file
         return is_file and route_of(path) is Route.RESOURCES
 
@@ -359,7 +359,12 @@ class _CommitTracer:
                 p for p in old.keys() | new.keys() if old.get(p) != new.get(p) and p not in settled
             )
             before, after = (
-                [r for path in changed if _is_split(path) for r in resources_of(files, path)]
+                [
+                    r
+                    for path in changed
+                    if _is_split_into_documents(path)
+                    for r in resources_of(files, path)
+                ]
                 for files in (Files(update.before, Stats()), Files(update.after, Stats()))
             )
             former = {id(b): a for a, b in _match_documents(before, after)}
@@ -544,9 +549,9 @@ def _make_origin(step: CommitStep, source: ValueSource, lock: LockSection | None
     return Origin(source, *commit[:5], *fetched, step.is_oldest)
 
 
-def _is_split(path: str) -> bool:
+def _is_split_into_documents(path: str) -> bool:
     return route_of(path) is not Route.PLAIN
 
 
 def _has_documents(path: str, file: TracedFile) -> bool:
-    return file.blob.is_file and _is_split(path)
+    return file.blob.is_file and _is_split_into_documents(path)

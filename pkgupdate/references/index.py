@@ -59,16 +59,18 @@ class Manifest:
         else:
             applies = bool(self.kind) and not self.is_opaque
         if applies and row.get("group", self.group) == self.group and self.may_satisfy(row):
-            for at in filter(self._may_have, paths_of(row)):
+            for at in filter(self._may_have_field, paths_of(row)):
                 for path, found in select(self.data, at):
                     if all(condition_holds(found, condition) for condition in row.get("when", ())):
                         yield path, found
 
     def may_satisfy(self, row: Row) -> bool:
         """Return whether the text has the keys that a row's `when` requires."""
-        return all(c[0] == "!" or self._may_have(c.partition("=")[0]) for c in row.get("when", ()))
+        return all(
+            c[0] == "!" or self._may_have_field(c.partition("=")[0]) for c in row.get("when", ())
+        )
 
-    def _may_have(self, path: str) -> bool:
+    def _may_have_field(self, path: str) -> bool:
         return all(key in self.text for key in parse_pattern(path) if isinstance(key, str))
 
     @property

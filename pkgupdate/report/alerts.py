@@ -45,15 +45,17 @@ def rule_changes(decisions: Iterable[Decision]) -> Iterator[Change]:
         new.update(_rules_in(sides[1]))
     for sign, rules in ((DELETED, old - new), (ADDED, new - old)):
         if alerts := [name for kind, name in rules.elements() if kind == "alert"]:
-            yield _counted(sign, len(alerts), "alert", alerts)
+            yield _format_counted_names(sign, len(alerts), "alert", alerts)
         if records := rules.total() - len(alerts):
-            yield _counted(sign, records, _KINDS["record"], [])
+            yield _format_counted_names(sign, records, _KINDS["record"], [])
     if names := [*edited.values(), *(name for _, name in (old & new).elements())]:
         # An edit does not show the kind of its rule. Recording rules are named level:metric:ops.
-        yield _counted(CHANGED, len(names), "rule", [n for n in names if n and ":" not in n])
+        yield _format_counted_names(
+            CHANGED, len(names), "rule", [n for n in names if n and ":" not in n]
+        )
 
 
-def _counted(sign: str, number: int, noun: str, names: list[str]) -> Change:
+def _format_counted_names(sign: str, number: int, noun: str, names: list[str]) -> Change:
     distinct = [*dict.fromkeys(names)]
     joint = ": " if len(names) == number else ", including "
     listed = joint + printable(abbreviate_names(distinct, most=_MAX_NAMED)) if names else ""

@@ -102,7 +102,7 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
         sections = [_make_section(topic, lines[topic]) for topic in Topic]
     else:
         lower = min(limit, _LONG)
-        lines[Topic.OTHER], rest = _most_important(by_topic[Topic.OTHER], lower)
+        lines[Topic.OTHER], rest = _select_important_lines(by_topic[Topic.OTHER], lower)
         del lines[Topic.ROUTINE]
         sections = [
             _rules_section(by_topic[topic], lower)
@@ -194,7 +194,9 @@ def _group_entries(entries: Iterable[_Entry]) -> Iterator[_Line]:
     return (list(chain(*group)) for group in groups_of(repeats.values(), grouping_key))
 
 
-def _most_important(entries: Iterable[_Entry], limit: int) -> tuple[list[_Line], list[_Entry]]:
+def _select_important_lines(
+    entries: Iterable[_Entry], limit: int
+) -> tuple[list[_Line], list[_Entry]]:
     """Select up to `limit` lines, and return them with the entries that were left out."""
     lines = _group_entries(
         entry._replace(change=entry.change._replace(old="", new=""))

@@ -74,7 +74,7 @@ def compared_values(item: Item) -> ComparedValues:
         winner = ""
     values = list(sides.values())
     lost = [sides[name] for name in ("upstream", "local") if name != winner]
-    if decision.subject not in COMMENTS and any(map(_is_long, lost)):
+    if decision.subject not in COMMENTS and any(map(_is_too_long_for_line, lost)):
         values = _as_yaml_texts(values)
     bare = [v.removesuffix("\n") if isinstance(v, str) else v for v in values]
     is_bare = decision.is_about_lines and len(set(map(repr, bare))) == len(set(map(repr, values)))
@@ -85,7 +85,7 @@ def compared_values(item: Item) -> ComparedValues:
     return ComparedValues(winner, dict(zip(sides, values, strict=True)))
 
 
-def _is_long(value: MaybeValue) -> bool:
+def _is_too_long_for_line(value: MaybeValue) -> bool:
     """Return whether a map or list is too long for one line."""
     return isinstance(value, dict | list) and len(one_line(value, WHOLE)) > _LONG_VALUE
 

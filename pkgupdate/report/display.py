@@ -88,7 +88,7 @@ def cut_around_difference(old: str, new: str, room: int) -> tuple[str, str]:
     longest = max(len(old), len(new))
     tail = common_start([old[start:][::-1], new[start:][::-1]])
     if half * 2 // 3 - 2 < longest - start - tail <= _MAX_DIFFERENCE:  # too long for `cut_around`
-        return _trim(old, start - _CONTEXT, tail - _CONTEXT), _trim(
+        return _elide_ends(old, start - _CONTEXT, tail - _CONTEXT), _elide_ends(
             new, start - _CONTEXT, tail - _CONTEXT
         )
     key = _KEY.match(old)
@@ -100,7 +100,7 @@ def cut_around_difference(old: str, new: str, room: int) -> tuple[str, str]:
     )
 
 
-def _trim(text: str, head: int, tail: int) -> str:
+def _elide_ends(text: str, head: int, tail: int) -> str:
     """Replace that many characters at each end with an ellipsis."""
     text = f"…{text[head:]}" if head > 1 else text
     return f"{text[:-tail]}…" if tail > 1 else text

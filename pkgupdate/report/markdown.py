@@ -284,7 +284,7 @@ def _render_changelog(report: Report) -> Iterator[str]:
             short = f"`{commit.commit[:7]}`"
             link = f"[{short}]({page})" if page else short
             yield f"- {link} {escape(commit.subject)} ({escape(commit.author)}, {commit.date[:10]})"
-        yield from _omitted_line(len(commits) - _MAX_COMMITS)
+        yield from _omitted_count_line(len(commits) - _MAX_COMMITS)
         yield ""
         yield "</details>"
 
@@ -297,12 +297,12 @@ def _render_files(report: Report) -> Iterator[str]:
     yield ""
     for change in report.changes[:_MAX_FILES]:
         yield f"- {change_action(change)} {inline_code(change.path)}"
-    yield from _omitted_line(len(report.changes) - _MAX_FILES)
+    yield from _omitted_count_line(len(report.changes) - _MAX_FILES)
     yield ""
     yield "</details>"
 
 
-def _omitted_line(number: int) -> Iterator[str]:
+def _omitted_count_line(number: int) -> Iterator[str]:
     if number > 0:
         yield f"- … and {number} more"
 

@@ -171,9 +171,11 @@ def _describe_applied(decision: Decision) -> str:
         return "deleted upstream"
     if isinstance(decision.original, Missing):
         return (
-            f"added {format_value(decision, decision.result)}" if _is_value(decision) else "added"
+            f"added {format_value(decision, decision.result)}"
+            if _is_about_value_or_comment(decision)
+            else "added"
         )
-    if not _is_value(decision):
+    if not _is_about_value_or_comment(decision):
         return "changed on both sides" if decision.rule is Rule.TEXT else "changed upstream"
     before, after = decision.local, decision.result
     if isinstance(before, str) and isinstance(after, str) and "\n" in before + after:
@@ -188,7 +190,7 @@ def _describe_kept(decision: Decision) -> str:
         is_theirs = decision.upstream not in (decision.original, decision.local, MISSING)
         theirs = f", upstream has {format_value(decision, decision.upstream)}" if is_theirs else ""
         return f"local comment {format_value(decision, decision.local)} stays{theirs}"
-    if not _is_value(decision):
+    if not _is_about_value_or_comment(decision):
         return "local state kept"
     return f"local {format_value(decision, decision.local)} kept"
 
@@ -216,7 +218,7 @@ def _describe_both_sides(decision: Decision) -> str:
 
 
 def _describe_choice(decision: Decision, winner: str) -> str:
-    if not _is_value(decision):
+    if not _is_about_value_or_comment(decision):
         return f"{'local' if winner == 'both' else winner} state chosen"
     value = format_value(decision, decision.result)
     return f"{value} written by hand" if winner == "merged" else f"{winner} {value} chosen"
@@ -229,7 +231,7 @@ def _describe_withheld(decision: Decision) -> str:
     what = "deletion" if isinstance(upstream, Missing) else "change"
     if isinstance(original, Missing) and isinstance(local, Missing):
         what = "addition"
-    if not _is_value(decision):
+    if not _is_about_value_or_comment(decision):
         return f"upstream's {what} withheld" + (", local state kept" if what != "addition" else "")
     if isinstance(original, str) and isinstance(upstream, str) and "\n" in original + upstream:
         return f"upstream's {_describe_line_changes(original, upstream)} withheld"
@@ -326,7 +328,7 @@ def is_note(decision: Decision) -> bool:
     return decision.kind is Kind.KEPT and bool(decision.note) and not has_value
 
 
-def _is_value(decision: Decision) -> bool:
+def _is_about_value_or_comment(decision: Decision) -> bool:
     return decision.subject is Subject.VALUE or decision.subject in COMMENTS
 
 

@@ -311,7 +311,7 @@ def over_steps(items: Iterable[Item]) -> tuple[Item, ...]:
     for number, item in enumerate(items):
         decision = item.decision
         if decision.kind is Kind.APPLIED:
-            _add_step(by_file[decision.file], item)
+            _fold_into_net_changes(by_file[decision.file], item)
         else:  # each step repeats the local changes
             is_collision = decision.kind is Kind.COLLISION
             others[number if is_collision else (decision.kind, decision.key, decision.note)] = item
@@ -319,7 +319,7 @@ def over_steps(items: Iterable[Item]) -> tuple[Item, ...]:
     return (*applied, *others.values())
 
 
-def _add_step(by_resource: dict[str, list[Item]], item: Item) -> None:
+def _fold_into_net_changes(by_resource: dict[str, list[Item]], item: Item) -> None:
     """Fold an applied change into the net changes of its file."""
     decision = item.decision
     net = by_resource.setdefault(decision.resource, [])

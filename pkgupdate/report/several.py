@@ -117,7 +117,7 @@ def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[ReportPart]:
     common = {
         place: items
         for place, items in (indexed[0] if len(indexed) > 1 else {}).items()
-        if all(_are_equal(items, other.get(place, [])) for other in indexed[1:])
+        if all(_are_equal_across_forks(items, other.get(place, [])) for other in indexed[1:])
     }
     if 2 * sum(map(len, common.values())) < max(map(len, indexed), default=1):
         yield from (ReportPart((member.folder,), member.report) for member in members)
@@ -161,7 +161,7 @@ def _item_location(item: Item) -> DecisionPlace:
     return decision.file, decision.resource, decision.path
 
 
-def _are_equal(some: Sequence[Item], others: Sequence[Item]) -> bool:
+def _are_equal_across_forks(some: Sequence[Item], others: Sequence[Item]) -> bool:
     return [*map(_without_fork_details, some)] == [*map(_without_fork_details, others)]
 
 

@@ -204,11 +204,11 @@ def _collision_row(group: Sequence[Item], page: Page, names: Names) -> list[Text
     for name, (value,) in texts.items():
         row.append(f"{' | ' if name != 'original' else ''}{name} ", "dim")
         text = Text(f"{value} (wins)", "bold") if name == found.winner else Text(value)
-        row.append(_underline(text, marks.get((name, 0), ())))
+        row.append(_underline_spans(text, marks.get((name, 0), ())))
     return [where + row] if is_beside else [*page.wrap(where, 4), *page.wrap(row, 6)]
 
 
-def _underline(text: Text, spans: Iterable[tuple[int, int]]) -> Text:
+def _underline_spans(text: Text, spans: Iterable[tuple[int, int]]) -> Text:
     for span in spans:
         text.stylize("underline", *span)
     return text
@@ -259,7 +259,9 @@ def collision_block(
         wins = name == found.winner
         head = f"  {'>' if wins else ' '} {name:<8}  "
         for number, line in enumerate(lines):
-            text = _underline(Text(line, "bold" if wins else ""), marks.get((name, number), ()))
+            text = _underline_spans(
+                Text(line, "bold" if wins else ""), marks.get((name, number), ())
+            )
             has_more = name == "local" and line is lines[-1]
             for part in _append_words(
                 inner.wrap(text), Text(who if has_more else "", "dim"), inner

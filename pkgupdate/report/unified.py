@@ -101,7 +101,7 @@ def _file_diff(change: FileChange, is_update: bool) -> Iterator[str]:
         return
     contents = (decode(state.content) or "" for state in (before, after) if state)
     known = {line for content in contents for line in lines_of(content)}
-    for line in _invalidate_masked(list(unified_diff(old, new, old_name, new_name)), known):
+    for line in _invalidate_masked_hunks(list(unified_diff(old, new, old_name, new_name)), known):
         yield line if line.endswith("\n") else line + "\n\\ No newline at end of file\n"
 
 
@@ -116,7 +116,7 @@ def _quote_path(path: str) -> str:
     return f'"{"".join(escaped)}"'
 
 
-def _invalidate_masked(diff: list[str], known: Set[str]) -> Iterator[str]:
+def _invalidate_masked_hunks(diff: list[str], known: Set[str]) -> Iterator[str]:
     """Invalidate hunks with masked or escaped lines, so that `git apply` cannot write the mask.
 
     Such a hunk declares one line too many. `known` has the file's real lines.

@@ -314,7 +314,7 @@ class Review:
         earlier, self._answers = self._answers, answers
         try:
             if is_alone:
-                outcome = self._merge_separately(files)
+                outcome = self._merge_affected_files(files)
                 self._replace_displayed_outcome(outcome, files)
             else:
                 outcome = self._merge(answers.choices)
@@ -329,7 +329,7 @@ class Review:
         if self._merge_alone is None:
             return False
         if files not in self._is_alone:
-            outcome = self._merge_separately(files)
+            outcome = self._merge_affected_files(files)
             self._warned_alone[files] = outcome.warnings
             shown = [d for file in files for d in _all_questions(self._decisions.get(file, ()))]
             known = {path: self._changes[path] for path in files if path in self._changes}
@@ -341,7 +341,7 @@ class Review:
             )
         return self._is_alone[files]
 
-    def _merge_separately(self, files: frozenset[str]) -> ReviewOutcome:
+    def _merge_affected_files(self, files: frozenset[str]) -> ReviewOutcome:
         assert self._merge_alone
         original, upstream, local = (
             _Narrow(self._local, self._versions.get(name, self._local), files)

@@ -164,7 +164,7 @@ class ReviewServer:
                 Route(f"/{name}", self._make_endpoint(act), methods=["POST"])
                 for name, act in {
                     "choose": self._handle_choice,
-                    "undo": self._undo,
+                    "undo": self._handle_undo,
                     "apply": self._handle_finish,
                     "save": self._handle_store,
                 }.items()
@@ -330,7 +330,7 @@ class ReviewServer:
         if wrong := self._review.answer(decision, answer, value, for_kind=is_for_kind):  # type: ignore[arg-type]
             raise UsageError("usage", wrong)
 
-    def _undo(self, form: dict[str, str]) -> None:
+    def _handle_undo(self, form: dict[str, str]) -> None:
         """Undo the last answer and navigate to its decision."""
         undone = self._review.undo()
         if undone and (section := self._review.section_of(undone)):

@@ -83,18 +83,18 @@ class _Amended(Schema):
     def field(self, key: str) -> Schema:
         found = self._fields.get(key)
         if found is None:
-            found = self._fields[key] = self._amend_child(self._base.field(key), key)
+            found = self._fields[key] = self._amend_child_schema(self._base.field(key), key)
         return found
 
     def items(self) -> Schema:
         if self._item is None:
-            self._item = self._amend_child(self._base.items(), ANY)
+            self._item = self._amend_child_schema(self._base.items(), ANY)
         return self._item
 
     def has_field(self, key: str) -> bool:
         return self._base.has_field(key)
 
-    def _amend_child(self, base: Schema, segment: str | Wildcard) -> Schema:
+    def _amend_child_schema(self, base: Schema, segment: str | Wildcard) -> Schema:
         rests = [
             (rest, r) for path, r in self._pending for rest in _remaining_patterns(path, segment)
         ]

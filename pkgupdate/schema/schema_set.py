@@ -71,13 +71,13 @@ class SchemaSet:
         return (
             self._custom.get((group, version, kind))
             or builtin_types().find(api_version, kind)
-            or self._newest_custom(group, kind)
+            or self._newest_crd_version(group, kind)
             or builtin_types().find_newest(group, kind)
             or (self._list_schema(api_version, kind) if kind.endswith("List") else None)
             or generic_resource(kind)
         )
 
-    def _newest_custom(self, group: str, kind: str) -> Schema | None:
+    def _newest_crd_version(self, group: str, kind: str) -> Schema | None:
         versions = [v for g, v, k in self._custom if (g, k) == (group, kind)]
         if not versions:
             return None

@@ -41,7 +41,7 @@ def profile_row(reader: FieldReader, table: str, node: Node) -> Row:
     fields = reader.fields(node, tuple(example))
     hint = "- {" + ", ".join(f"{key}: {value}" for key, value in example.items()) + "}"
     for key in example:
-        if not (_is_group if key == "fields" else _is_name)(fields.get(key)):
+        if not (_is_name_group if key == "fields" else _is_name)(fields.get(key)):
             raise reader.error(
                 "policy-shape", f"this entry of {table} needs a valid `{key}`", node, hint=hint
             )
@@ -61,5 +61,5 @@ def _is_name(value: Any) -> bool:
     return isinstance(value, str) and bool(value)
 
 
-def _is_group(value: Any) -> bool:
+def _is_name_group(value: Any) -> bool:
     return isinstance(value, list) and len(value) > 1 and all(map(_is_name, value))

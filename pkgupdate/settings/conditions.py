@@ -86,7 +86,7 @@ def resource_condition(text: str) -> Callable[[Mapping[str, Any]], bool]:
         except ConditionFailed as error:
             where = Location(resource["file"], resource=f"{resource['kind']}/{resource['name']}")
             hint = "check that a label exists: 'app' in resource.labels && ..."
-            raise _bad_condition(text, where, str(error), hint) from error
+            raise _bad_condition_error(text, where, str(error), hint) from error
 
     return matches_resource
 
@@ -99,7 +99,7 @@ def _compile_predicate(
     from cel_expr_python import cel
 
     if expression.return_type() not in (cel.Type.BOOL, cel.Type.DYN):
-        raise _bad_condition(
+        raise _bad_condition_error(
             text, where, "it does not return a boolean", "use a comparison: ==, !=, <, in"
         )
 
@@ -128,7 +128,7 @@ def _compile_expression(text: str, where: Location | None, names: tuple[str, ...
         if name:
             why = f"there is no {name[1]!r}"
             hint = near_match(name[1], (*names, *_FUNCTIONS)) or f"known: {', '.join(names)}"
-        raise _bad_condition(text, where, f"{why}, at {at}", hint) from error
+        raise _bad_condition_error(text, where, f"{why}, at {at}", hint) from error
 
 
 @cache
@@ -152,7 +152,7 @@ def _cel_environment(names: tuple[str, ...]) -> Any:
     return cel.NewEnv(variables={name: types[NAMES[name]] for name in names})
 
 
-def _bad_condition(text: str, where: Location | None, why: str, hint: str) -> PolicyError:
+def _bad_condition_error(text: str, where: Location | None, why: str, hint: str) -> PolicyError:
     return PolicyError(
         "bad-condition",
         f"cannot read the condition {printable(text)}",

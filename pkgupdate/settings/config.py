@@ -106,7 +106,7 @@ def load_config(
     policies = read_policy_files(package) if package else policies
     user = read_user_file(user_file(env))
     files = [*policies, *([user] if user else [])]
-    values = {s.name: _resolve(s, (flags or {}).get(s.name), env, files) for s in SETTINGS}
+    values = {s.name: _resolve_setting(s, (flags or {}).get(s.name), env, files) for s in SETTINGS}
     for limit in fields(LIMITS):
         setattr(LIMITS, limit.name, values[limit.name].value)
     own_scope = tuple(map(parse_target, scope))
@@ -147,7 +147,7 @@ def user_file(environment: Mapping[str, str] = os.environ) -> Path:
     return Path(only_one(names, os.path.exists) or names[0])
 
 
-def _resolve(
+def _resolve_setting(
     setting: Setting,
     flag: Any,
     env: Mapping[str, str],

@@ -211,7 +211,7 @@ def read_user_file(path: Path) -> SettingsFile | None:
 def parse_policy(text: str | bytes, name: str = POLICY_FILE) -> SettingsFile:
     """Parse the text of a policy file. Raises as `read_policy_file`."""
     text = text if isinstance(text, str) else settings_text(text, name)
-    return _parse(text, Path(name), "policy")
+    return _parse_policy_document(text, Path(name), "policy")
 
 
 def parse_target(text: str) -> Target:
@@ -249,10 +249,10 @@ def _read(path: Path, where: Where) -> SettingsFile | None:
             where=Location(str(path)),
             why=e,
         ) from e
-    return _parse(text, path, where)
+    return _parse_policy_document(text, path, where)
 
 
-def _parse(text: str, path: Path, where: Where) -> SettingsFile:
+def _parse_policy_document(text: str, path: Path, where: Where) -> SettingsFile:
     from pkgupdate.document.document import Document
     from pkgupdate.document.nodes import Mapping as MappingNode
 

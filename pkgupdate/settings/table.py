@@ -105,7 +105,7 @@ def validate_setting(setting: Setting, value: object, where: Location) -> Any:
     text = str(value).lower() if isinstance(value, bool) else str(value)
     if setting.kind == "bool" and text.lower() in _TRUE + _FALSE:
         return text.lower() in _TRUE
-    if text in setting.choices or (setting.kind == "range" and _is_range(text)):
+    if text in setting.choices or (setting.kind == "range" and _is_version_range(text)):
         return text
     if setting.kind == "path" and isinstance(value, str) and text:
         return text
@@ -130,7 +130,7 @@ def validate_setting(setting: Setting, value: object, where: Location) -> Any:
     )
 
 
-def _is_range(text: str) -> bool:
+def _is_version_range(text: str) -> bool:
     from pkgupdate.upstream.versions import is_constraint, parse_constraint
 
     try:

@@ -52,7 +52,7 @@ def parse_source(text: str) -> SourceAddress | None:
             version = version.removeprefix(prefix) or own or LATEST
             asset = asset.replace(own or VERSION, VERSION)
             url = f"{url[: release.start()]}/releases/download/{quote(prefix)}{VERSION}/{asset}"
-    elif VERSION not in url and (not _DOWNLOAD.search(url) or _is_git(text)):
+    elif VERSION not in url and (not _DOWNLOAD.search(url) or _is_git_address(text)):
         return None
     if _CREDENTIAL.search(url):
         bad_address(
@@ -92,7 +92,7 @@ def release_repository(url: str) -> str:
     return match[1] if match else ""
 
 
-def _is_git(text: str) -> bool:
+def _is_git_address(text: str) -> bool:
     try:
         return ".git/" in text or bool(parse_address(text))
     except UpstreamError:

@@ -93,7 +93,7 @@ class Chart:
 
     @cached_property
     def _used_value_paths(self) -> tuple[set[Keys], set[Keys]]:
-        def find(*patterns: str) -> set[Keys]:
+        def find_value_paths(*patterns: str) -> set[Keys]:
             return {
                 (*(() if path.startswith(".global") else prefix), *path.split(".")[1:])
                 for prefix, text in self._templates
@@ -101,7 +101,7 @@ class Chart:
                 for path in re.findall(pattern, text)
             }
 
-        return find(_PATH), find(*_WHOLE)
+        return find_value_paths(_PATH), find_value_paths(*_WHOLE)
 
     @property
     def asked_apis(self) -> list[str]:

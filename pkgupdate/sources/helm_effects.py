@@ -121,7 +121,7 @@ def _renamed_key(old: Keys, chart: Chart) -> Keys:
         and (stem in keys[-1].lower() or name_similarity(keys[-1], old[-1]) >= MIN_SUCCESSOR_SCORE)
     ]
 
-    def is_close(keys: Keys) -> bool:
+    def are_key_paths_similar(keys: Keys) -> bool:
         """Compare the keys that only one path has. If one has none, the value only moved."""
         gone, added = (".".join(k for k in a if k not in b) for a, b in ((old, keys), (keys, old)))
         is_extended = gone.lower().removesuffix("s") in added.lower()
@@ -129,7 +129,9 @@ def _renamed_key(old: Keys, chart: Chart) -> Keys:
 
     # `hosts` more likely became `hostname` than `extraHosts`.
     return max(
-        similar if [k[-1] for k in similar] == [old[-1]] else filter(is_close, similar),
+        similar
+        if [k[-1] for k in similar] == [old[-1]]
+        else filter(are_key_paths_similar, similar),
         key=lambda k: (
             k[:-1] == old[:-1] and k[-1].lower().startswith(stem),
             name_similarity(".".join(k), ".".join(old)),

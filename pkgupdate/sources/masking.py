@@ -199,7 +199,7 @@ class Masker:
     def _make_placeholder(self, value: str, source: str) -> str:
         if PLACEHOLDER.fullmatch(source):
             return source
-        placeholder = f"pkgupdate-secret-{_digest(value, self.salt)}"
+        placeholder = f"pkgupdate-secret-{_hash_secret(value, self.salt)}"
         self._known.setdefault(placeholder, source)
         return placeholder
 
@@ -240,7 +240,7 @@ def _is_secret(scalar: nodes.Scalar, shown: Any) -> bool:
 
 
 @lru_cache(1 << 12)
-def _digest(value: str, salt: str) -> str:
+def _hash_secret(value: str, salt: str) -> str:
     """Hash slowly against guessing; keys and certificates cannot be guessed, so hash them fast."""
     data = value.encode(errors="surrogatepass")
     if (from_base64(value) or value).startswith("-----BEGIN "):

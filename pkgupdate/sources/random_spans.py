@@ -115,7 +115,7 @@ def previous_parts(text: str, spans: Sequence[Span], previous: str) -> list[tupl
     new, old, parts = _Words(text), _Words(previous), []
     for span in spans:
         slot = sum(match.end() <= span.start for match in new.matches)
-        part, found = "", _same_slot(new, slot, old)
+        part, found = "", _find_matching_slot(new, slot, old)
         if found is not None and not span.is_word:
             part = _rest_of_line(text, span, text[new.start(slot) : span.start], old, found)
         elif found is not None and found < len(old.words):
@@ -130,7 +130,7 @@ def previous_parts(text: str, spans: Sequence[Span], previous: str) -> list[tupl
     return parts
 
 
-def _same_slot(new: _Words, slot: int, old: _Words) -> int | None:
+def _find_matching_slot(new: _Words, slot: int, old: _Words) -> int | None:
     """Match a slot by its preceding word, then its section, then more preceding words."""
     ours, theirs = list(range(len(new.words) + 1)), list(range(len(old.words) + 1))
 

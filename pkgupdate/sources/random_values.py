@@ -166,9 +166,9 @@ def stabilize(
     for each in found:
         each.fill(values)
     if base is not local:  # an adopted copy has edits, so differences prove no change
-        _follow_changes(found, previous, _write_kept_values(first, found))
+        _renew_checksums(found, previous, _write_kept_values(first, found))
     files = _write_kept_values(first, found)
-    _find_replaced(found, base, files)
+    _flag_replaced_words(found, base, files)
     names: dict[bool, list[str]] = defaultdict(list)
     for each in found:
         name = " ".join((each.identity.kind, each.identity.name, *each.steps[-1:]))
@@ -249,7 +249,7 @@ def _renew_hashes(
                     each.problem = each.problem or _UNVERIFIED * (word in each.words)
 
 
-def _follow_changes(found: Sequence[_Random], previous: PreviousResources, files: Files) -> None:
+def _renew_checksums(found: Sequence[_Random], previous: PreviousResources, files: Files) -> None:
     """Renew checksums if the data that they may cover has changed."""
     has_generated = {(each.file, each.identity.kind) for each in found}
     for file, identity, part in resources_in(files):
@@ -268,7 +268,7 @@ def _follow_changes(found: Sequence[_Random], previous: PreviousResources, files
                 each.result = each.scalar.text if each.is_checksum else each.result
 
 
-def _find_replaced(found: Sequence[_Random], base: Files, files: Files) -> None:
+def _flag_replaced_words(found: Sequence[_Random], base: Files, files: Files) -> None:
     """Flag new generated words if a word of the same shape vanished from that kind of resource."""
 
     def word_shape(word: str) -> object:

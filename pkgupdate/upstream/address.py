@@ -184,7 +184,7 @@ def _split_on_disk(text: str) -> tuple[str, str]:
             if is_repository(candidate) or is_repository(named):
                 directory = base.relative_to(candidate).as_posix()
                 return f"{prefix}{candidate}", f"/{directory}{path[cut:]}"
-    return bad_address(text, "there is no Git repository at that path", _suffix_hint(text))
+    return bad_address(text, "there is no Git repository at that path", _git_suffix_hint(text))
 
 
 def _split_by_host(text: str, start: int) -> tuple[str, str]:
@@ -201,7 +201,7 @@ def _split_by_host(text: str, start: int) -> tuple[str, str]:
     ):
         size = 2
     else:
-        bad_address(text, "cannot determine where the repository path ends", _suffix_hint(text))
+        bad_address(text, "cannot determine where the repository path ends", _git_suffix_hint(text))
     directory = "/".join(parts[size:])
     slash = "/" if base.startswith("/") else ""
     repo = text[:start] + slash + "/".join(parts[:size])
@@ -210,5 +210,5 @@ def _split_by_host(text: str, start: int) -> tuple[str, str]:
     return repo, f"/{directory}{at}{ref}"
 
 
-def _suffix_hint(text: str) -> str:
+def _git_suffix_hint(text: str) -> str:
     return f"add '.git' after the repository's name in '{redacted(text)}'"

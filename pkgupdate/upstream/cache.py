@@ -80,7 +80,9 @@ def cache_entries(root: Path) -> list[CacheEntry]:
     names = [path for path in _list_folder(root) if _ENTRY.fullmatch(path.name)]
     found = [
         CacheEntry(
-            path, sum(state.st_blocks * 512 for _, state in _walk_folder(path)), _last_used(path)
+            path,
+            sum(state.st_blocks * 512 for _, state in _walk_folder(path)),
+            _last_used_time(path),
         )
         for path in names
     ]
@@ -108,7 +110,7 @@ def remove_entries(root: Path, *, unused_for: float = 0.0) -> Iterator[tuple[Cac
             else:
                 yield entry, True
     for path in _list_folder(root):
-        if _ABANDONED.fullmatch(path.name) and now - _last_used(path) >= max(
+        if _ABANDONED.fullmatch(path.name) and now - _last_used_time(path) >= max(
             unused_for, LOCK_SECONDS
         ):
             _remove_path(path)
@@ -319,7 +321,7 @@ def _walk_folder(top: Path) -> Iterator[tuple[str, os.stat_result]]:
                 pending += (os.path.join(path, name) for name in os.listdir(path))  # noqa: PTH118, PTH208
 
 
-def _last_used(path: Path) -> float:
+def _last_used_time(path: Path) -> float:
     try:
         return path.lstat().st_mtime
     except FileNotFoundError:

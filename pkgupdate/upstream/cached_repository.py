@@ -201,17 +201,17 @@ class CachedRepository:
     @contextlib.contextmanager
     def _lock_cache(self) -> Iterator[None]:
         with self._cache.lock(self._lock_seconds):
-            self._create()
+            self._create_cache_repository()
             yield
 
-    def _create(self) -> None:
+    def _create_cache_repository(self) -> None:
         is_sha256 = self._is_sha256 or any(len(commit) == 64 for commit, _ in self._ensured)
         self._cache.create("sha256" if is_sha256 else "sha1")
 
     def _discard_cache(self) -> None:
         self._reader.close()
         self._cache.discard()
-        self._create()
+        self._create_cache_repository()
 
     def _run_online(self, work: Callable[[], _T]) -> _T:
         """Run an operation that contacts the upstream."""
@@ -237,7 +237,7 @@ class CachedRepository:
 
     def _run_with_recovery(self, work: Callable[[], _T]) -> _T:
         """Run an operation; if the cache is damaged, rebuild it and retry once."""
-        self._create()
+        self._create_cache_repository()
         try:
             if not self._is_checked:
                 self._cache.check()

@@ -137,7 +137,7 @@ def verify_signature(
                 why="a signed tag was published under a different name",
             )
         if b"-----BEGIN " in data:
-            _check(gateway, "verify-tag", tag_object, f"tag '{printable(tag)}'")
+            _verify_signature(gateway, "verify-tag", tag_object, f"tag '{printable(tag)}'")
             return
     data = reader.read_one(commit).data
     if b"\ngpgsig" not in data.partition(b"\n\n")[0]:
@@ -145,7 +145,7 @@ def verify_signature(
         what = f"neither tag '{printable(tag)}' nor {signed}" if tag else signed
         verb = "has a" if tag else "has no"
         raise UpstreamError("signature-missing", f"{what} {verb} signature", hint=_HINT)
-    _check(gateway, "verify-commit", commit, f"commit {commit[:12]}")
+    _verify_signature(gateway, "verify-commit", commit, f"commit {commit[:12]}")
 
 
 def _tag_headers(tag_object: bytes) -> dict[str, str]:
@@ -154,7 +154,7 @@ def _tag_headers(tag_object: bytes) -> dict[str, str]:
     return {"object": "", "type": "", "tag": ""} | found
 
 
-def _check(gateway: Gateway, command: str, oid: str, what: str) -> None:
+def _verify_signature(gateway: Gateway, command: str, oid: str, what: str) -> None:
     try:
         gateway.ask(command, oid)
     except GitFailure as failure:

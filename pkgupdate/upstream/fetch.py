@@ -60,15 +60,15 @@ class Fetcher:
 
     def branches_and_tags(self) -> bytes:
         """Return git's list of all branches and tags. Raises GitFailure."""
-        return self._run_remote("ls-remote", "--heads", "--tags", REMOTE).stdout
+        return self._run_remote_command("ls-remote", "--heads", "--tags", REMOTE).stdout
 
     def head(self) -> bytes:
         """Return the `ls-remote` output for HEAD. Raises GitFailure."""
-        return self._run_remote("ls-remote", "--symref", REMOTE, "HEAD").stdout
+        return self._run_remote_command("ls-remote", "--symref", REMOTE, "HEAD").stdout
 
     def all_refs(self, patterns: Iterable[str]) -> bytes:
         """Return the `ls-remote` output for HEAD and the patterns. Raises GitFailure."""
-        return self._run_remote("ls-remote", "--symref", REMOTE, "HEAD", *patterns).stdout
+        return self._run_remote_command("ls-remote", "--symref", REMOTE, "HEAD", *patterns).stdout
 
     def push(self, refspecs: list[str], expected: Mapping[str, str], options: Iterable[str]) -> str:
         """Push, atomically if the server supports it, and return Git's stderr.
@@ -78,13 +78,13 @@ class Fetcher:
         args = [f"--force-with-lease={name}:{old}" for name, old in expected.items()]
         args += [f"--push-option={option}" for option in options]
         try:
-            return self._run_remote(
+            return self._run_remote_command(
                 "push", "--atomic", "--no-verify", *args, REMOTE, *refspecs
             ).stderr
         except GitFailure as failure:
             if "does not support --atomic" not in failure.stderr:
                 raise
-            return self._run_remote("push", "--no-verify", *args, REMOTE, *refspecs).stderr
+            return self._run_remote_command("push", "--no-verify", *args, REMOTE, *refspecs).stderr
 
     def commits(
         self, commits: list[str], is_cached: Callable[[str], bool], repo: str, *, depth: int = 1
@@ -96,7 +96,7 @@ class Fetcher:
         """
         self._cache.sweep()
         try:
-            output = self._fetch(
+            output = self._run_git_fetch(
                 f"--depth={depth}", "--stdin", REMOTE, stdin=_commit_refspecs(commits)
             )
         except GitFailure as failure:
@@ -117,7 +117,7 @@ class Fetcher:
         starred = (name.removeprefix("refs/").replace("s/", "*s/", 1) for name in names)
         wanted = [f"+refs/{name}:refs/pkgupdate/{name}" for name in starred]
         kept = [f"+{commit}:refs/pkgupdate/{commit}" for commit in commits]
-        return self._fetch("--depth=1", "--prune", REMOTE, *wanted, *kept)
+        return self._run_git_fetch("--depth=1", "--prune", REMOTE, *wanted, *kept)
 
     def fetch_everything(self) -> Output:
         """Fetch all branches and tags with their history. Raises GitFailure."""
@@ -125,7 +125,7 @@ class Fetcher:
         self._cache.record(HISTORY)
         shallow = (self._cache.path / "shallow").exists()
         depth = [_WHOLE_HISTORY] if shallow else []
-        return self._fetch(*depth, "--prune", REMOTE, *_EVERYTHING)
+        return self._run_git_fetch(*depth, "--prune", REMOTE, *_EVERYTHING)
 
     def omit_blobs(self) -> None:
         """Fetch file contents only on demand from now on, even from this machine."""
@@ -140,13 +140,15 @@ class Fetcher:
         """Fetch the history of commits. Raises GitFailure."""
         self._cache.sweep()
         self._cache.record(HISTORY)
-        output = self._fetch(_WHOLE_HISTORY, "--stdin", REMOTE, stdin=_commit_refspecs(commits))
+        output = self._run_git_fetch(
+            _WHOLE_HISTORY, "--stdin", REMOTE, stdin=_commit_refspecs(commits)
+        )
         self.record(commits, output)
 
     def tag(self, tag: str) -> None:
         """Fetch the object of an annotated tag. Raises GitFailure."""
         self._cache.sweep()
-        self._fetch("--depth=1", REMOTE, f"+refs/tags/{tag}:refs/pkgupdate/tags/{tag}")
+        self._run_git_fetch("--depth=1", REMOTE, f"+refs/tags/{tag}:refs/pkgupdate/tags/{tag}")
 
     def blobs(self, oids: Iterable[str], trees: Iterable[str], known: Iterable[str]) -> None:
         """Fetch the missing blobs below the trees, up to the size limit.
@@ -174,11 +176,11 @@ class Fetcher:
         try:
             # Without a depth, Git would not ask for trees that it has.
             options = ("--depth=1", *having, "--stdin", REMOTE)
-            self._fetch(*options, stdin=_oid_lines(trees), negotiate=negotiate, blobs=True)
+            self._run_git_fetch(*options, stdin=_oid_lines(trees), negotiate=negotiate, blobs=True)
         except GitFailure as failure:
             if not refused_filter(failure):
                 raise
-            self._fetch("--stdin", REMOTE, stdin=_oid_lines(blobs), negotiate="noop")
+            self._run_git_fetch("--stdin", REMOTE, stdin=_oid_lines(blobs), negotiate="noop")
 
     def repack(self) -> None:
         """Combine all packs, keeping unreachable objects. Raises GitFailure."""
@@ -200,7 +202,7 @@ class Fetcher:
         for commit in commits:
             self._cache.set_ready(commit, whole=whole)
 
-    def _fetch(
+    def _run_git_fetch(
         self, *args: str, stdin: bytes = b"", negotiate: str = "", blobs: bool = False
     ) -> Output:
         config = {}
@@ -215,14 +217,14 @@ class Fetcher:
         if negotiate:
             config["fetch.negotiationAlgorithm"] = negotiate
         try:
-            return self._run_remote(*_FETCH, *args, config=config, stdin=stdin)
+            return self._run_remote_command(*_FETCH, *args, config=config, stdin=stdin)
         except GitFailure as failure:
             if blobs or not self.filtering or not refused_filter(failure):
                 raise
             self.filtering = False
-            return self._fetch(*args, stdin=stdin, negotiate=negotiate)
+            return self._run_git_fetch(*args, stdin=stdin, negotiate=negotiate)
 
-    def _run_remote(
+    def _run_remote_command(
         self, *args: str, config: dict[str, str] | None = None, stdin: bytes = b""
     ) -> Output:
         if self._gateway.has_config_for(f"{self._url}.git"):  # which kpt does not store

@@ -242,9 +242,9 @@ class Gateway:
             child.stdin = None  # `communicate` writes nothing more once it has timed out
             threading.Thread(target=_feed_stdin, args=(pipe, stdin), daemon=True).start()
         try:
-            listener = _Listener(child, self._report_objects) if is_remote else None
+            listener = _Listener(child, self._report_object_progress) if is_remote else None
             import_until(lambda: child.poll() is not None)
-            stdout, stderr = self._communicate(child, began, listener)
+            stdout, stderr = self._wait_for_process(child, began, listener)
             if listener:
                 stderr = listener.rest()
         except _Timeout as over:
@@ -262,7 +262,7 @@ class Gateway:
             raise GitFailure(command, child.returncode, text)
         return Output(stdout, text)
 
-    def _communicate(
+    def _wait_for_process(
         self, child: subprocess.Popen[bytes], began: float, listener: _Listener | None
     ) -> tuple[bytes, bytes]:
         """Wait for the end of a process. Raises _Timeout."""
@@ -313,7 +313,7 @@ class Gateway:
                 start_new_session=not self._interactive,
             )
         except OSError as error:
-            raise _git_missing() from error
+            raise _git_missing_error() from error
 
     def _spawn_for_server(
         self, args: Sequence[str], config: Mapping[str, str], context: _ProcessContext
@@ -335,7 +335,7 @@ class Gateway:
                     start_new_session=not self._interactive,
                 )
         except (OSError, not_found) as error:
-            raise _git_missing() from error
+            raise _git_missing_error() from error
         child: subprocess.Popen[bytes] = wrapper.proc
         wrapper.proc = None  # take ownership: GitPython would kill it with the wrapper
         return child
@@ -372,7 +372,7 @@ class Gateway:
             words.append(f"({time.monotonic() - began:.2f} s)")
         self._log(f"git {' '.join(words)}")
 
-    def _report_objects(self, number: str, total: str, size: str) -> None:
+    def _report_object_progress(self, number: str, total: str, size: str) -> None:
         if self._progress is None:
             return
         amount = f", {size}" if size else ""
@@ -399,7 +399,7 @@ class Gateway:
                 timeout=LOCAL_SECONDS,
             )
         except OSError as error:
-            raise _git_missing() from error
+            raise _git_missing_error() from error
         except subprocess.TimeoutExpired as error:
             why = f"it timed out after {LOCAL_SECONDS:g} seconds"
             raise UpstreamError("git-failed", "git config failed", why=why) from error
@@ -568,11 +568,11 @@ def _load_gitpython() -> tuple[Any, type[Exception]]:
         try:
             import git
         except ImportError as error:  # it looks for the program while it is imported
-            raise _git_missing() from error
+            raise _git_missing_error() from error
     return git.Git, git.GitCommandNotFound
 
 
-def _git_missing() -> UpstreamError:
+def _git_missing_error() -> UpstreamError:
     return UpstreamError(
         "git-missing",
         "git cannot be started",

@@ -67,9 +67,9 @@ def path_history(
     while len(names) <= MAX_MOVES:
         if path in chosen:
             path = chosen[path]
-        elif path != "/" and _is_gone(upstream, path, known, target):
+        elif path != "/" and _is_path_gone(upstream, path, known, target):
             upstream.ensure_past_trees([known, target])
-            path, known = _next_name(upstream, path, known, target)
+            path, known = _next_path_name(upstream, path, known, target)
         else:
             break
         if not path or path in names:
@@ -86,7 +86,7 @@ def former_name(upstream: _History, path: str, commit: str) -> str:
     return _choose_successor(path, _score_candidates(upstream, path, commit, parents[0]))
 
 
-def _is_gone(upstream: _History, path: str, known: str, target: str) -> bool:
+def _is_path_gone(upstream: _History, path: str, known: str, target: str) -> bool:
     """Return whether a path is missing, or is a folder that lost all its YAML, as to a README."""
     if not (content := upstream.content_id(target, path)):
         return True
@@ -99,7 +99,7 @@ def _is_gone(upstream: _History, path: str, known: str, target: str) -> bool:
     return before and not after
 
 
-def _next_name(upstream: _History, path: str, known: str, target: str) -> tuple[str, str]:
+def _next_path_name(upstream: _History, path: str, known: str, target: str) -> tuple[str, str]:
     """Return the path's next name towards `target`, and a commit that has this name."""
     listed: dict[str, float] = {}
     for old, new in _disappearance_points(upstream, path, known, target):

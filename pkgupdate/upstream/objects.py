@@ -194,7 +194,7 @@ class TreeLister:
             return {top.name: TreeEntry(top.name, top.mode, top.oid, _kind_from_mode(top.mode))}
         level = [("", top.oid)]
         while level:
-            self._load(oid for _, oid in level)
+            self._load_trees(oid for _, oid in level)
             below: list[tuple[str, str]] = []
             for prefix, oid in level:
                 for item in self._trees[oid]:
@@ -206,7 +206,7 @@ class TreeLister:
                             path, item.mode, item.oid, _kind_from_mode(item.mode)
                         )
                 if len(found) + len(below) > LIMITS.max_entries:
-                    raise _too_many()
+                    raise _too_many_files_error()
             level = below
         return found
 
@@ -226,7 +226,7 @@ class TreeLister:
         for part in filter(None, path.split("/")):
             if not stat.S_ISDIR(item.mode):
                 break
-            self._load([item.oid])
+            self._load_trees([item.oid])
             child = {each.name: each for each in self._trees[item.oid]}.get(part)
             if child is None:
                 break
@@ -257,7 +257,7 @@ class TreeLister:
             raise UpstreamError("ref-unknown", f"{commit} is a {seen.type}, not a commit")
         return _header_value(seen.data, b"tree")
 
-    def _load(self, oids: Iterable[str]) -> None:
+    def _load_trees(self, oids: Iterable[str]) -> None:
         new = dict.fromkeys(oid for oid in oids if oid not in self._trees)
         for tree in self._reader.read(new):
             try:
@@ -294,7 +294,7 @@ class TreeLister:
         paths: list[str] = []
         level = [("", self._root_tree_id(commit))]
         while level and len(paths) < LIMITS.max_entries // 20:
-            self._load(oid for _, oid in level)
+            self._load_trees(oid for _, oid in level)
             level = [
                 (f"{prefix}{item.name}/", item.oid)
                 for prefix, oid in level
@@ -305,7 +305,7 @@ class TreeLister:
         return paths
 
 
-def _too_many() -> UpstreamError:
+def _too_many_files_error() -> UpstreamError:
     return UpstreamError(
         "too-large",
         f"an upstream directory has more than {LIMITS.max_entries:,} entries",
@@ -364,5 +364,5 @@ def _parse_tree(data: bytes, id_size: int) -> list[_Item]:
             )
         items.append(_Item(name, mode, data[end + 1 : position].hex()))
         if len(items) > LIMITS.max_entries:
-            raise _too_many()
+            raise _too_many_files_error()
     return items

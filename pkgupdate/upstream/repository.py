@@ -117,7 +117,7 @@ class Upstream(CachedRepository):
             if self._offline:
                 self._named = parse_refs(self._cache.kept_names())
             else:
-                self._named = self._run_online(lambda: self._fetch_names(self._asked, base))
+                self._named = self._run_online(lambda: self._fetch_named_refs(self._asked, base))
         has_asked = self._refs is None and self._asked.issuperset(names)
         found = resolve_name(ref, directory, self._named) if has_asked else None
         return found or self.resolve(ref, directory, fetched=fetched, prereleases=prereleases)
@@ -214,7 +214,7 @@ class Upstream(CachedRepository):
         if self._cache.has(HISTORY):
             self.ensure_history([new, old])
         else:
-            self._run_online(lambda: self._fetch_recent([new, old]))
+            self._run_online(lambda: self._fetch_recent_commits([new, old]))
         ahead, behind = (len(self._read_log(*span, directory)) for span in ((old, new), (new, old)))
         return ahead, behind
 
@@ -349,7 +349,7 @@ class Upstream(CachedRepository):
         is_chosen = name in (chosen or {}).values()  # a typo must be reported, not ignored
         return name if is_chosen or self.content_id(commit, name) else path
 
-    def _names_between(self, one: str, other: str, path: str) -> list[str]:
+    def _path_names_between(self, one: str, other: str, path: str) -> list[str]:
         """List the names that a path of either commit has had between them, as far as is clear."""
         from pkgupdate.upstream.moves import path_history
 
@@ -376,7 +376,7 @@ class Upstream(CachedRepository):
         """
         first, last = self._full_id(old), self._full_id(new)
         self.ensure_history([first, last])
-        names = self._names_between(first, last, directory)
+        names = self._path_names_between(first, last, directory)
         return self._read_log(first, last, *names, first_parents=first_parents)
 
     def _read_log(
@@ -504,7 +504,7 @@ class Upstream(CachedRepository):
         with self._lock_cache():
             self._fetcher.tag(tag)
 
-    def _fetch_names(self, names: Iterable[str], base: str) -> Refs:
+    def _fetch_named_refs(self, names: Iterable[str], base: str) -> Refs:
         """Fetch `base` and those of the named refs that exist."""
         with self._lock_cache():
             commits = [base] if is_commit_id(base) and not self._cache.is_ready(base) else []
@@ -528,7 +528,7 @@ class Upstream(CachedRepository):
             self._cache.keep_names(listing)
         return parse_refs(listing)
 
-    def _fetch_recent(self, commits: list[str]) -> None:
+    def _fetch_recent_commits(self, commits: list[str]) -> None:
         with self._lock_cache():
             self._fetcher.commits(commits, self._is_cached, self.repo, depth=_RECENT)
 

@@ -102,7 +102,7 @@ def parse_version(tag: str) -> Version | None:
     if prerelease := match["any"] or match["named"]:
         text += "-" + ".".join(
             part.lstrip("0") or "0" if part.isdigit() else part
-            for part in _split_counters(prerelease).strip(".").split(".")
+            for part in _split_prerelease_counters(prerelease).strip(".").split(".")
         )
     return Version(tag, family, text + (f"+{match['build']}" if match["build"] else ""), numbers)
 
@@ -153,7 +153,7 @@ def parse_constraint(text: str, *, prereleases: bool = False) -> Constraint:
     import nodesemver
 
     parts = ["*"] if text == LATEST else [part.strip() for part in text.split(",")]
-    plain = _split_counters(re.sub(r"\bv(?=\d)", "", " ".join(parts)))
+    plain = _split_prerelease_counters(re.sub(r"\bv(?=\d)", "", " ".join(parts)))
     try:
         if not all(parts):
             raise ValueError
@@ -166,7 +166,7 @@ def parse_constraint(text: str, *, prereleases: bool = False) -> Constraint:
         ) from error
 
 
-def _split_counters(text: str) -> str:
+def _split_prerelease_counters(text: str) -> str:
     """Write `rc10` as `rc.10`, which comes after `rc.9`."""
     return _COUNTER.sub(r"\1.\2", text)
 

@@ -116,7 +116,7 @@ def diff(  # noqa: C901
     targets = find_targets(packages or (), everywhere=everywhere)
     wanted, given = form or DiffFormat.TEXT, source_input(context)
 
-    def compare(target: PackageTarget, repositories: Repositories) -> FormattedDiff:
+    def diff_package(target: PackageTarget, repositories: Repositories) -> FormattedDiff:
         root, ref = target
         note_interruption(root)
         kind = DiffType(
@@ -148,7 +148,7 @@ def diff(  # noqa: C901
     with Repositories(reached) as repositories:
         for target in targets.packages:
             try:
-                found[str(target.root)] = compare(target, repositories)
+                found[str(target.root)] = diff_package(target, repositories)
             except PkgUpdateError as error:
                 if not targets.are_many:
                     raise

@@ -64,7 +64,7 @@ def merge(
     package = local if local and local.is_dir() else None
     config = load(context, package, tree=None if package else sides.trees.local)
 
-    def run(choices: Choices) -> PackageMerge:
+    def run_merge(choices: Choices) -> PackageMerge:
         merged = merge_trees(
             sides.trees,
             policy=config.policy(choices),
@@ -73,7 +73,7 @@ def merge(
         )
         return keep_local_policy(merged, sides.trees.local, has_policy=bool(config.policies))
 
-    merged = merge_with_answers(config, None, run)
+    merged = merge_with_answers(config, None, run_merge)
     refused = refusal_error(config, merged.decisions) or warning_refusal(merged.warnings)
     report = make_report(
         "merge",

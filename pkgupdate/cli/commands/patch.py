@@ -120,7 +120,7 @@ def apply(
         console.data(texts.get(str(file), files[str(file)]) or "")
         return
     if not dry_run:
-        _write(file, texts)
+        _write_patched_files(file, texts)
     for name in texts:
         console.note(f"{'would patch' if dry_run else 'patched'}: {name}")
 
@@ -174,7 +174,7 @@ def _read_crds(files: dict[str, str]) -> list[Map]:
     return [r for r in resources_in(files) if r.get("kind") == "CustomResourceDefinition"]
 
 
-def _write(file: Path, texts: dict[str, str | None]) -> None:
+def _write_patched_files(file: Path, texts: dict[str, str | None]) -> None:
     """Write a single file, or a package's files atomically."""
 
     def patched_state(name: str, kind: FileKind) -> FileState | None:

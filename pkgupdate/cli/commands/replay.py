@@ -49,12 +49,12 @@ def replay(
     """
     config = load(context, onto)
 
-    def merge(choices: Choices) -> Replay:
+    def replay_with_choices(choices: Choices) -> Replay:
         options = update_settings(config, None, choices)
         return replay_commits(commits, onto, options, self_merge=self_merge)
 
     with exclusive(onto) as notes:
-        done = merge_with_answers(config, None, merge)
+        done = merge_with_answers(config, None, replay_with_choices)
         if refused := refusal_error(config, done.decisions) or warning_refusal(done.warnings):
             raise refused
         if not dry_run:

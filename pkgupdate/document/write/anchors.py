@@ -63,7 +63,7 @@ class Anchors:
 
     def target(self, alias: Alias, source: Document, position: int) -> Node | None:
         """Return the node in this document that an incoming alias resolves to, if any."""
-        if self._is_copied(alias.target, position):
+        if self._is_anchor_copied(alias.target, position):
             return None
         node = self._node_for_anchor_name(alias.name, position)
         if source is self.document:
@@ -108,7 +108,7 @@ class Anchors:
 
     def keeps_alias(self, alias: Alias, source: Document, position: int) -> bool:
         """Return whether an alias is kept, adding an anchor for it if necessary."""
-        if self._is_copied(alias.target, position):
+        if self._is_anchor_copied(alias.target, position):
             return True
         node = self.target(alias, source, position)
         if node is not None and not node.anchor:
@@ -117,7 +117,7 @@ class Anchors:
             self.added[id(node)] = place, alias.name
         return node is not None
 
-    def _is_copied(self, node: Node, position: int) -> bool:
+    def _is_anchor_copied(self, node: Node, position: int) -> bool:
         return self._incoming_anchor_offsets.get(id(node), position + 1) <= position
 
     @cached_property
@@ -132,7 +132,7 @@ class Anchors:
             if node.anchor
             and (
                 self._alias_successors.get(node.anchor) is node
-                or self._is_free(node.anchor, source, position)
+                or self._can_insert_anchor(node.anchor, source, position)
             )
         }
 
@@ -152,10 +152,10 @@ class Anchors:
             if not self._has_new_order and source_of(content) is not self.document
             if (root := node_of(content))
             for node in walk(root)
-            if node.anchor and self._is_successor(node, position)
+            if node.anchor and self._can_inherit_aliases(node, position)
         }
 
-    def _is_successor(self, node: Node, position: int) -> bool:
+    def _can_inherit_aliases(self, node: Node, position: int) -> bool:
         """Return whether a value is inserted above all aliases of an equal removed value."""
         known = self.document.anchored.get(node.anchor, ())
         return (
@@ -164,20 +164,20 @@ class Anchors:
             and known[0].data == node.data
             and not any(isinstance(inner, Alias) for inner in walk(node))
             and all(
-                alias.start > position or self._is_replaced(alias)
+                alias.start > position or self._is_alias_replaced(alias)
                 for alias in self.document.tree.aliases
                 if alias.target is known[0]
             )
         )
 
-    def _is_free(self, name: str, source: Document, position: int) -> bool:
+    def _can_insert_anchor(self, name: str, source: Document, position: int) -> bool:
         """Return whether an anchor can be inserted without capturing later aliases.
 
         Some parsers reject duplicate anchors, so the name must also be unique unless an input
         already repeats it.
         """
         if any(
-            alias.name == name and alias.start > position and not self._is_replaced(alias)
+            alias.name == name and alias.start > position and not self._is_alias_replaced(alias)
             for alias in self.document.tree.aliases
         ):
             return False
@@ -193,27 +193,29 @@ class Anchors:
             place is not None
             and self._is_covered(*place)
             and not any(
-                alias.target is node and self._keeps_target(alias)
+                alias.target is node and self._alias_keeps_target(alias)
                 for alias in self.document.tree.aliases
             )
         )
 
-    def _keeps_target(self, alias: Alias) -> bool:
+    def _alias_keeps_target(self, alias: Alias) -> bool:
         """Return whether an alias, or a same-named replacement, still refers to its target."""
         is_new_one = self._new_aliases.get(alias.start) == alias.name
-        return not self._is_replaced(alias) or (is_new_one and not self._is_removed(alias.target))
+        return not self._is_alias_replaced(alias) or (
+            is_new_one and not self._is_removed(alias.target)
+        )
 
     def has_moved(self, node: Node) -> bool:
         """Return whether a node's anchor moves elsewhere and no remaining alias needs it."""
-        return node.anchor in self._new_names and self._can_release_anchor(node)
+        return node.anchor in self._new_anchor_names and self._can_release_anchor(node)
 
     @cached_property
-    def _new_names(self) -> frozenset[str]:
+    def _new_anchor_names(self) -> frozenset[str]:
         """The names of all anchors in new content."""
         arriving = (root for content, _ in self._contents.values() if (root := node_of(content)))
         return frozenset(node.anchor for root in arriving for node in walk(root) if node.anchor)
 
-    def _is_replaced(self, alias: Alias) -> bool:
+    def _is_alias_replaced(self, alias: Alias) -> bool:
         place = self._node_locations.get(id(alias))
         return place is not None and self._is_covered(*place)
 

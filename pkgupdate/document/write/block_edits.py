@@ -39,8 +39,8 @@ class BlockEditor:
         if self.changes.reordered or (self.compact and self._changes_first_entry()):
             self._rewrite_all_entries()
             return
-        self._delete()
-        self._insert()
+        self._delete_entries()
+        self._insert_entries()
 
     def beside_dash(self) -> set[int]:
         """Return the entries that move onto a dash's line; `run` moves their head comments."""
@@ -60,7 +60,7 @@ class BlockEditor:
     def _build_fragment(self, insert: InsertEntry) -> Fragment:
         return self.builder.entry(insert.content, insert.key, self.collection)
 
-    def _insert(self) -> None:
+    def _insert_entries(self) -> None:
         for anchor, inserts in self.changes.groups():
             fragments = [self._build_fragment(insert) for insert in inserts]
             if not fragments:
@@ -97,7 +97,7 @@ class BlockEditor:
                 return head, 0, 0  # the blank lines that are there come before them
         return end, before, after
 
-    def _delete(self) -> None:
+    def _delete_entries(self) -> None:
         """Delete entries with their own comments, so that no two gaps of blank lines remain.
 
         A replacement entry brings its own blank lines, so the old ones are removed.

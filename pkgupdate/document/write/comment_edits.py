@@ -48,17 +48,17 @@ class CommentEditor:
         elif self.collection.flow:
             self._set_in_flow(index, place, lines)
         elif place == "head":
-            self._set_head(index, lines)
+            self._set_head_comment(index, lines)
         elif place == "line":
-            self._set_line(index, lines)
+            self._set_line_comment(index, lines)
         else:
-            self._set_foot(index, lines)
+            self._set_foot_comment(index, lines)
 
     def set_inside(self, place: CommentPlace, lines: tuple[str, ...]) -> None:
         """Write the comment lines after the opening or above the closing bracket."""
         collection = self.collection
         if place == "opening":
-            self._set_beside(opening_span(self.geometry, collection), lines)
+            self._set_end_of_line_comment(opening_span(self.geometry, collection), lines)
         else:
             span = closing_span(self.geometry, collection)
             if collection.entries:
@@ -66,7 +66,7 @@ class CommentEditor:
                 column = self._indent_at(last)
             else:
                 column = self._indent_at(collection.end - 1) + _DEEPER
-            self._set_lines(span, lines, column)
+            self._set_comment_lines(span, lines, column)
 
     def _add_splice(self, start: int, end: int, text: str, leads: bool = False) -> None:
         self.splices.put(start, end, text, depth=self.depth, leads=leads)
@@ -77,22 +77,26 @@ class CommentEditor:
     def _set_in_flow(self, index: int, place: CommentPlace, lines: tuple[str, ...]) -> None:
         span = flow_span(self.geometry, self.collection, index, place)
         if place == "line":
-            self._set_beside(span, lines)
+            self._set_end_of_line_comment(span, lines)
         else:
             column = self._indent_at(self.geometry.start(self.collection, index))
-            self._set_lines(span, lines, column)
+            self._set_comment_lines(span, lines, column)
 
     def _indent_at(self, position: int) -> int:
         """Return how far the line of a position is indented."""
         before = self.geometry.text[self.geometry.line_start(position) : position]
         return len(before) - len(before.lstrip())
 
-    def _set_lines(self, span: tuple[int, int] | None, lines: tuple[str, ...], column: int) -> None:
+    def _set_comment_lines(
+        self, span: tuple[int, int] | None, lines: tuple[str, ...], column: int
+    ) -> None:
         if span is None:
             raise SpliceError("no line available for the comment")
         self._add_splice(*span, self._join_lines(lines, column), leads=True)
 
-    def _set_beside(self, span: tuple[int, int] | None, lines: tuple[str, ...]) -> None:
+    def _set_end_of_line_comment(
+        self, span: tuple[int, int] | None, lines: tuple[str, ...]
+    ) -> None:
         """Write a comment at the end of a line."""
         if span is None:
             raise SpliceError("no line available for the comment")
@@ -104,7 +108,7 @@ class CommentEditor:
             text = with_gap(text) if text else ""
         self._add_splice(start, end, text)
 
-    def _set_head(self, index: int, lines: tuple[str, ...]) -> None:
+    def _set_head_comment(self, index: int, lines: tuple[str, ...]) -> None:
         geometry = self.geometry
         start = geometry.start(self.collection, index)
         line = geometry.line_start(start)
@@ -118,11 +122,11 @@ class CommentEditor:
             column = len(before) - len(before.lstrip(" "))
             self._add_splice(line, line, self._join_lines(lines, column), leads=True)
 
-    def _set_line(self, index: int, lines: tuple[str, ...]) -> None:
+    def _set_line_comment(self, index: int, lines: tuple[str, ...]) -> None:
         geometry, collection = self.geometry, self.collection
         span = geometry.line_comment(collection, index)
         if span:
-            self._set_beside(span, lines)
+            self._set_end_of_line_comment(span, lines)
         elif lines:
             value = collection.entries[index].value
             if is_block(value) and not geometry.on_own_line(value, 0):
@@ -138,7 +142,7 @@ class CommentEditor:
             start, end = (position + len(text) for text in (rest.rstrip(), rest))
             self._add_splice(start, end, with_gap(lines[0]))
 
-    def _set_foot(self, index: int, lines: tuple[str, ...]) -> None:
+    def _set_foot_comment(self, index: int, lines: tuple[str, ...]) -> None:
         geometry, collection = self.geometry, self.collection
         start = geometry.content_end(collection, index)
         end = geometry.entry_end(collection, index)

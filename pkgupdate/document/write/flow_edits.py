@@ -69,8 +69,8 @@ class FlowEditor:
         elif self.changes.reordered:
             self._rewrite_all_entries()
         else:
-            self._delete()
-            self._insert()
+            self._delete_entries()
+            self._insert_entries()
         if single_pair:
             self._add_splice(self._entry_end(0), self._entry_end(0), "}")
 
@@ -173,8 +173,10 @@ class FlowEditor:
             between = text[self._entry_end(0) : self._entry_start(1)]
             if _SEPARATOR.fullmatch(between):
                 return between
-            if self._has_line(0) and self._has_line(1):  # with a comment between them
-                return "," + self.geometry.newline + self._indent()
+            if self._is_alone_on_line(0) and self._is_alone_on_line(
+                1
+            ):  # with a comment between them
+                return "," + self.geometry.newline + self._entry_indent()
         elif count == 1:
             opening = text[self.collection.start : self._entry_start(0)]
             if "\n" in opening and "#" not in opening:
@@ -216,7 +218,7 @@ class FlowEditor:
     def _replace_all_entries(self, single_pair: bool) -> None:
         """Replace all entries."""
         inserts = sorted(self.changes.inserts, key=lambda insert: insert.after)
-        if self.collection.entries and inserts and self._has_line(0):
+        if self.collection.entries and inserts and self._is_alone_on_line(0):
             self._replace_entries_by_line(inserts)
             return
         line_indent, separator = self._line_indent(self.collection.start), self._entry_separator()
@@ -239,7 +241,7 @@ class FlowEditor:
 
     def _replace_entries_by_line(self, inserts: list[InsertEntry]) -> None:
         """Put new entries in the place of all that are there, with a line for each."""
-        geometry, indent = self.geometry, self._indent()
+        geometry, indent = self.geometry, self._entry_indent()
         separator = self._entry_separator()
         gap = separator if "\n" in separator else "," + geometry.newline + indent
         head = flow_span(geometry, self.collection, 0, "head")
@@ -255,7 +257,7 @@ class FlowEditor:
             end, text = rest.end(), text + rest[1] + note
         self._add_splice(head[0], end, text)
 
-    def _insert(self) -> None:
+    def _insert_entries(self) -> None:
         live = self.changes.live
         for anchor, inserts in self._insertions_by_index():
             if anchor < 0:
@@ -321,7 +323,7 @@ class FlowEditor:
         """
         end = self._entry_end(index)
         rest = _REST_OF_LINE.match(self.geometry.text, end)
-        is_cut = index + 1 in self.changes.deletes and not self._has_line(index + 1)
+        is_cut = index + 1 in self.changes.deletes and not self._is_alone_on_line(index + 1)
         if rest is None or is_cut or text[1:].lstrip(" \t\r")[:1] != "\n":
             self._add_splice(end, end, text)
         elif rest[1]:
@@ -346,10 +348,10 @@ class FlowEditor:
             if source.flow and "\n" in geometry.text[source.start : source.end]:
                 if not geometry.on_own_line(source, content.index):
                     return ", "
-                return "," + self.geometry.newline + self._indent()
+                return "," + self.geometry.newline + self._entry_indent()
         return self._entry_separator()
 
-    def _indent(self) -> str:
+    def _entry_indent(self) -> str:
         """Return the spaces before the entries that have a line of their own."""
         places = range(len(self.collection.entries))
         alone = (i for i in places if self.geometry.on_own_line(self.collection, i))
@@ -358,11 +360,11 @@ class FlowEditor:
             return " " * self.geometry.column(self._entry_start(0))
         return self._line_indent(self._entry_start(index))
 
-    def _delete(self) -> None:
+    def _delete_entries(self) -> None:
         last = self.changes.live[-1]
         geometry, text = self.geometry, self.geometry.text
         for index in sorted(self.changes.deletes):
-            if self._has_line(index):
+            if self._is_alone_on_line(index):
                 head = flow_span(geometry, self.collection, index, "head")
                 assert head
                 self._add_splice(head[0], geometry.line_end(self._entry_end(index)))
@@ -385,14 +387,14 @@ class FlowEditor:
         final = len(self.collection.entries) - 1
         if (
             final > last
-            and self._has_line(last + 1)
+            and self._is_alone_on_line(last + 1)
             and not _COMMA.match(text, self._entry_end(final))
         ):
             comma = _COMMA.match(text, self._entry_end(last))
             if comma and last not in dict(self._insertions_by_index()):
                 self._add_splice(self._entry_end(last), comma.end())
 
-    def _has_line(self, index: int) -> bool:
+    def _is_alone_on_line(self, index: int) -> bool:
         """Return whether the entry is alone on its line, apart from a comment."""
         is_alone = _REST_OF_LINE.match(self.geometry.text, self._entry_end(index)) is not None
         return is_alone and self.geometry.on_own_line(self.collection, index)
@@ -403,8 +405,8 @@ class FlowEditor:
 
     def _rewrite_all_entries(self) -> None:
         count = len(self.collection.entries)
-        if all(map(self._has_line, range(count))):
-            self._rewrite_lines()
+        if all(map(self._is_alone_on_line, range(count))):
+            self._reorder_entry_lines()
             return
         gaps = [
             self.geometry.text[self._entry_end(i) : self._entry_start(i + 1)]
@@ -420,9 +422,9 @@ class FlowEditor:
                 pieces.append(Span(self._entry_start(slot), self._entry_end(slot)))
         self._add_splice(self._entry_start(0), self._entry_end(count - 1), *pieces)
 
-    def _rewrite_lines(self) -> None:
+    def _reorder_entry_lines(self) -> None:
         """Put the entries, which have a line each, in their new order, with their comments."""
-        geometry, text, indent = self.geometry, self.geometry.text, self._indent()
+        geometry, text, indent = self.geometry, self.geometry.text, self._entry_indent()
         ends_bare = _COMMA.match(text, self._entry_end(-1)) is None
         slots = list(self.changes.slots())
         spans = []

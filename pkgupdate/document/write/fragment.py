@@ -206,11 +206,11 @@ class FragmentBuilder:
                 data = data.value  # the tag stays where it is
             if isinstance(data, str) and "\n" in data + self.target.text[old.start : old.end]:
                 written = Written.at(self.target, collection, index)
-                self._keep_lines(fragment, data, content.like, written)
+                self._keep_multiline_style(fragment, data, content.like, written)
         elif isinstance(old, Mapping | Sequence) and old.flow and old.entries and fragment.lines:
             fragment.lines, fragment.inline = [], [fragment.flow]
 
-    def _keep_lines(
+    def _keep_multiline_style(
         self, fragment: Fragment, text: str, like: FromEntry | FromRoot | None, old: Written
     ) -> None:
         """Format a multi-line string like the string that it replaces."""

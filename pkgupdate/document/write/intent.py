@@ -222,11 +222,11 @@ class Intent:
             return set()
         return {
             id(node)
-            for entry, whole in self._lost_entries()
+            for entry, whole in self._deleted_or_replaced_entries()
             for node in anchored_below(entry, whole)
         }
 
-    def _lost_entries(self) -> list[tuple[Entry, bool]]:
+    def _deleted_or_replaced_entries(self) -> list[tuple[Entry, bool]]:
         """Return the deleted entries (True) and entries whose value is replaced (False)."""
         lost = []
         for changes in self.changes.by_collection.values():

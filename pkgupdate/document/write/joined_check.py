@@ -129,18 +129,18 @@ def _form_at_position(
     document: str, text: str, position: int, above: _Above, line_ends: Sequence[str]
 ) -> str | None:
     """Return the form of the document that appears at `position`, if any."""
-    for form in _valid_forms(document, above, line_ends):
+    for form in _valid_document_forms(document, above, line_ends):
         if text.startswith(form, position):
             return form
     if not document.endswith("\n"):
-        for form in _valid_forms(document, above, line_ends):
+        for form in _valid_document_forms(document, above, line_ends):
             closed = _with_strip_indicator(form, text[position:])
             if text.startswith(closed, position):
                 return closed
     return None
 
 
-def _valid_forms(document: str, above: _Above, line_ends: Sequence[str]) -> Iterator[str]:
+def _valid_document_forms(document: str, above: _Above, line_ends: Sequence[str]) -> Iterator[str]:
     """Yield the valid forms of a document after `above`, the likeliest first."""
     whole = document.removeprefix(_BOM)
     for end in line_ends if whole and not whole.endswith("\n") else ("",):

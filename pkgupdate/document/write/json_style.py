@@ -37,7 +37,7 @@ def colon_in(document: Document, collection: Collection) -> str:
     """Return the key separator used in a collection, including its spacing."""
     place: tuple[Collection, int] | None = (collection, 0)
     while place and is_json(document, collection):
-        if entry := _first_pair(place[0]):
+        if entry := _first_key_value_entry(place[0]):
             assert entry.key
             gap = document.text[entry.key.end : entry.value.start]
             return gap if _COLON.match(gap) else ": "
@@ -115,14 +115,14 @@ def _content_in_json(content: Content, where: Location) -> Content:
 
 def _key_quote(node: Node) -> str | None:
     """Return the quote around the first key in a flow collection; None if there is no key."""
-    if (entry := _first_pair(node)) is None:
+    if (entry := _first_key_value_entry(node)) is None:
         return None
     return entry.key.style if isinstance(entry.key, Scalar) else ""
 
 
-def _first_pair(node: Node) -> Entry | None:
+def _first_key_value_entry(node: Node) -> Entry | None:
     """Return the first entry in a collection, or in those within it, that has a key."""
     if not isinstance(node, Mapping | Sequence):
         return None
-    found = (e if e.key is not None else _first_pair(e.value) for e in node.entries)
+    found = (e if e.key is not None else _first_key_value_entry(e.value) for e in node.entries)
     return next((entry for entry in found if entry), None)

@@ -58,12 +58,12 @@ def _apply(text: str, start: int, end: int, splices: list[Splice]) -> str:
     moves = [s for s in splices if any(isinstance(piece, Span) for piece in s.pieces)]
     if moves:
         outer = min(moves, key=lambda s: s.depth)
-        inner = [s for s in splices if s is not outer and _is_inside(s, outer)]
-        rest = [s for s in splices if s is not outer and not _is_inside(s, outer)]
+        inner = [s for s in splices if s is not outer and _is_inside_moved_text(s, outer)]
+        rest = [s for s in splices if s is not outer and not _is_inside_moved_text(s, outer)]
         moved = "".join(
             piece
             if isinstance(piece, str)
-            else _apply(text, *piece, [s for s in inner if _is_within(s, piece)])
+            else _apply(text, *piece, [s for s in inner if _is_within_span(s, piece)])
             for piece in outer.pieces
         )
         flat = Splice(outer.start, outer.end, (moved,), outer.depth, outer.leads)
@@ -91,12 +91,12 @@ def _apply(text: str, start: int, end: int, splices: list[Splice]) -> str:
     return "".join(out)
 
 
-def _is_inside(splice: Splice, outer: Splice) -> bool:
+def _is_inside_moved_text(splice: Splice, outer: Splice) -> bool:
     """Return whether a splice lies in the text that `outer` moves."""
     return splice.depth > outer.depth and splice.start >= outer.start and splice.end <= outer.end
 
 
-def _is_within(splice: Splice, span: Span) -> bool:
+def _is_within_span(splice: Splice, span: Span) -> bool:
     """Return whether a splice belongs to a span; `leads` decides for insertions at its edges."""
     if splice.start < span.start or splice.end > span.end:
         return False

@@ -104,7 +104,7 @@ class _Rebuild:
     def add_document(self, part: Part, text: str | None) -> int:
         """Append the new text of a document, and return its first line."""
         start, first, lines = len(self.lines), part.first_line, lines_of(part.text)
-        has_hidden = self._has_hidden(first - 1, first + len(lines))
+        has_hidden = self._has_hidden_lines(first - 1, first + len(lines))
         marker = f"---{self.newline}" * has_marker(part.text)
         if text is None:  # a condition may rely on the separator
             text = marker * has_hidden
@@ -118,21 +118,21 @@ class _Rebuild:
             self._before, self._after = part.document, Document(text, first_line=start)
             if self._before.root and self._after.root:
                 roots = self._before.root, self._after.root
-                self._match(*roots, self._line_span(*roots))
+                self._record_entry_position(*roots, self._line_span(*roots))
         elif text:
             self._spans.append(
                 _Span(first, first + len(lines) - 1, start, len(self.lines) - 1, True)
             )
         return start
 
-    def _has_hidden(self, after: int, until: int) -> bool:
+    def _has_hidden_lines(self, after: int, until: int) -> bool:
         return bisect_right(self._hidden_lines, after) < bisect_right(self._hidden_lines, until)
 
     def _line_span(self, old: Node, new: Node) -> _Span:
         before, after = self._before.line_of, self._after.line_of
         return _Span(before(old.start), before(old.end), after(new.start), after(new.end))
 
-    def _match(self, old: Node, new: Node, span: _Span) -> None:
+    def _record_entry_position(self, old: Node, new: Node, span: _Span) -> None:
         """Record where an entry and everything in it went."""
         self._spans.append(span)
         if not is_block(old) or not is_block(new):
@@ -145,7 +145,7 @@ class _Rebuild:
     def _match_leaf(self, old: Node, new: Node) -> None:
         span = self._line_span(old, new)._replace(is_leaf=True)
         self._spans.append(span)
-        if self._has_hidden(span.start, span.end):
+        if self._has_hidden_lines(span.start, span.end):
             self._require_unchanged(span)
             lines = enumerate(range(span.start, span.end + 1), span.new_start)
             self._spans += (_Span(line, line, moved, moved) for moved, line in lines)
@@ -171,11 +171,11 @@ class _Rebuild:
             if (pin := (span.start, self._before.geometry.column(start))) in self._pinned:
                 self._require_unchanged(span)
                 self._pinned.remove(pin)
-            self._match(before.value, after.value, span)
+            self._record_entry_position(before.value, after.value, span)
         added = sorted(set(range(len(new.entries))).difference(pairs.values()))
         lost = (entry.value.end for i, entry in enumerate(old.entries) if i not in pairs)
         last = self._before.line_of(max(lost, default=0))
-        if added and not isinstance(old, Mapping) and self._has_hidden(parent.start, last):
+        if added and not isinstance(old, Mapping) and self._has_hidden_lines(parent.start, last):
             raise UnsafeTemplate  # the new item may be a conditional one that upstream edited
         for j in added:
             if tags_in(new.entries[j].value.data).keys() & self._tags:

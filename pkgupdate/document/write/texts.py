@@ -198,7 +198,7 @@ class _Layout(NamedTuple):
         style, (first, *rest) = written.style, written.lines
         is_block = style in ("|", ">")
         texts = _Parts.of(written.text, is_block).texts
-        indent = _indent(written, texts)
+        indent = _content_indent(written, texts)
         if not is_block:
             rest = [" " * indent + first[len(style) :], *rest]
             rest[-1] = rest[-1][: len(rest[-1]) - len(style)]
@@ -224,7 +224,7 @@ class _Layout(NamedTuple):
         return cls(texts, lines, gaps, indent)
 
 
-def _indent(written: Written, texts: list[str]) -> int:
+def _content_indent(written: Written, texts: list[str]) -> int:
     """Return the column of the content."""
     header = _HEADER.match(written.lines[0])
     if header and (header[1] or header[2]):

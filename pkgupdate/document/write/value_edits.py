@@ -53,16 +53,16 @@ class ValueEditor:
         anchor = f"&{value.anchor} " if value.anchor and not has_moved else ""
         keeps_tag = new.is_placed or not value.tag
         if is_block_scalar(value) and keeps_tag and _HEADER.match("".join(new.inline[:1])):
-            self._replace_text(collection, index, new)
+            self._replace_block_scalar(collection, index, new)
             return
         simple = not new.is_block_scalar and not is_block_scalar(value)
         if new.inline and not is_block(value) and simple:
             self._replace_inline(value.start, value.end, lead, anchor, new, column)
             return
         if new.lines and is_block(value) and not (value.tag or new.properties or has_moved):
-            self._replace_lines(collection, index, value, new)
+            self._replace_block_collection(collection, index, value, new)
             return
-        self._replace_all(collection, index, anchor, new)
+        self._replace_entire_value(collection, index, anchor, new)
 
     def _replace_inline(
         self, start: int, end: int, lead: int, anchor: str, new: Fragment, column: int
@@ -73,7 +73,7 @@ class ValueEditor:
         else:
             self._add_splice(lead, max(lead, end), " " + text if text else "")
 
-    def _replace_text(self, collection: Collection, index: int, new: Fragment) -> None:
+    def _replace_block_scalar(self, collection: Collection, index: int, new: Fragment) -> None:
         """Replace one block scalar with another, keeping the comment on its header."""
         geometry = self.geometry
         value = collection.entries[index].value
@@ -91,7 +91,7 @@ class ValueEditor:
             )
         self._add_splice(below, geometry.content_end(collection, index), self._join_lines(lines))
 
-    def _replace_lines(
+    def _replace_block_collection(
         self, collection: Collection, index: int, value: Collection, new: Fragment
     ) -> None:
         """Replace one block collection with another, keeping the key's line."""
@@ -101,7 +101,7 @@ class ValueEditor:
         if geometry.on_own_line(value, 0):
             start = geometry.line_end(geometry.first_line_end(collection, index))
             column = geometry.column(geometry.start(collection, index))
-            indent = self._indent(collection, new)
+            indent = self._block_value_indent(collection, new)
             lines = indented(new.lines, column + indent)
             self._add_splice(
                 start, end, self._join_lines(lines + self._foot_comments(collection, index, indent))
@@ -116,7 +116,9 @@ class ValueEditor:
         else:
             self._add_splice(first, end, self._join_lines(lines)[column:])
 
-    def _replace_all(self, collection: Collection, index: int, anchor: str, new: Fragment) -> None:
+    def _replace_entire_value(
+        self, collection: Collection, index: int, anchor: str, new: Fragment
+    ) -> None:
         """Rewrite everything after the ``:`` or dash, keeping the line comment."""
         geometry = self.geometry
         value = collection.entries[index].value
@@ -126,7 +128,13 @@ class ValueEditor:
         end = below = geometry.line_end(max(value.end, lead))
         foot: list[str] = []
         if is_block(value) or new.lines or (index, "foot") in self.comments:
-            indent = self._indent(collection, new) if new.lines else 1 if new.is_block_scalar else 2
+            indent = (
+                self._block_value_indent(collection, new)
+                if new.lines
+                else 1
+                if new.is_block_scalar
+                else 2
+            )
             foot = self._foot_comments(collection, index, indent)
             end = below = geometry.entry_end(collection, index)
         if new.lines:
@@ -175,7 +183,7 @@ class ValueEditor:
             lines = indented(new.lines, width)
             lines = [lines[0][1:], *indented(lines[1:], column)]
             return self._join_lines(lines)
-        indent = column + self._indent(collection, new)
+        indent = column + self._block_value_indent(collection, new)
         properties = " " + properties if properties else ""
         return (
             properties
@@ -196,7 +204,7 @@ class ValueEditor:
         own = min((len(line) - len(line.lstrip(" ")) for line in lines if line), default=0)
         return 0 if own > widest else widest - own + 2
 
-    def _indent(self, collection: Collection, new: Fragment) -> int:
+    def _block_value_indent(self, collection: Collection, new: Fragment) -> int:
         """Return the columns from the entry to its new block value; never less than YAML needs."""
         if isinstance(collection, Mapping):
             is_list = new.lines and isinstance(new.data, list)
