@@ -61,6 +61,8 @@ def expand_to_fields(
     """
     decisions = tuple(decisions)
     by_path = _changes_by_path(decisions, changes)
+    if sum(len(c.after.content) for c in by_path.values() if c.after) > _MAX_TOTAL_SIZE:
+        gc.collect()  # the command turns the collector off, so the merge still holds its texts
     entries = list(_with_changes(decisions, by_path))
     by_place = _group_by(decisions, _place_of)
     resource_texts = cache(_resource_texts)
@@ -159,7 +161,6 @@ def _run_tasks(tasks: Sequence[tuple[Callable[[], Any], int]]) -> list[Any]:
     if sum(cost for _, cost in tasks) >= MIN_PARALLEL_CHARACTERS:
         from pkgupdate.package.workers import processes, shared_out
 
-        gc.collect()  # the command turns the collector off, so the merge still holds its texts
         order = sorted(range(len(tasks)), key=lambda index: -tasks[index][1])
         done = shared_out(lambda index: tasks[index][0](), order, processes(), is_apart=True)
     return [done[index] if index in done else task() for index, (task, _) in enumerate(tasks)]

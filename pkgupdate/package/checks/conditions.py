@@ -32,7 +32,9 @@ def partly_updated_entries(ctx: CheckContext) -> Iterator[Finding]:
     for path, before, after in ((c.path, c.before, c.after) for c in ctx.changes):
         if not before or not after or path in reported or not _has_template_tags(before.content):
             continue
-        old, new = (lines_of(lenient_text(state.content)) for state in (before, after))
+        if not _blocks(old := lines_of(lenient_text(before.content))):
+            continue
+        new = lines_of(lenient_text(after.content))
         stale = ", ".join(str(start + 1) for start in _unchanged_copies(old, new))
         if stale and not _blocks(lines_of(ctx.sources.upstream.text(path) or "")):
             problem = "upstream's change reached only one branch of several with the same entry"
@@ -64,8 +66,7 @@ def _is_yaml(line: str) -> bool:
 
 def _unchanged_copies(old: list[str], new: list[str]) -> list[int]:
     """Return where the unchanged blocks start that define the same entry as a changed block."""
-    before = _blocks(old)
-    after = _blocks(new) if before else []
+    before, after = _blocks(old), _blocks(new)
     changed, unchanged = set(), defaultdict(list)
     for was, now in zip(before, after, strict=True) if len(before) == len(after) else ():
         if was.lines != now.lines:
