@@ -133,7 +133,7 @@ def judge(outcome: Outcome, policy: Policy, case: Case, at: Restriction | None =
     choice = choice_for(policy, case)
     if choice is not None:
         choice = "local" if choice == "protect" else choice
-        kind, rule, winner = _chosen_kind(outcome.kind, choice), Rule.CHOICE, choice
+        kind, rule, winner = _kind_after_choice(outcome.kind, choice), Rule.CHOICE, choice
     elif ruling := at.ruling if at else None:
         return _verdict_from_rule(outcome, policy, case, ruling)
     elif withheld_by := _withholding_rule(outcome, policy, case, at):
@@ -247,7 +247,7 @@ def _withholding_rule(
     return found.rule if found.allowed is Allowed.NOTHING or (is_deletion and found.rule) else None
 
 
-def _chosen_kind(kind: Kind, choice: Choice) -> Kind:
+def _kind_after_choice(kind: Kind, choice: Choice) -> Kind:
     """Return the kind of a one-sided change after the user's choice."""
     if kind is Kind.APPLIED and choice == "local":
         return Kind.WITHHELD

@@ -262,11 +262,11 @@ class Policy:
         The merge keys in a protected path are protected too, or a rename would escape protection.
         """
 
-        def read(target: Target, end: Pattern) -> Iterator[Target]:
+        def targets_for_segment(target: Target, end: Pattern) -> Iterator[Target]:
             yield target._replace(path=(*path, segment, *end[1:]))
 
         def targets_with_keys(target: Target, end: Pattern) -> Iterator[Target]:
-            yield from read(target, end)
+            yield from targets_for_segment(target, end)
             assert isinstance(end[0], Keyed)
             yield from (target._replace(path=(*path, segment, key)) for key, _ in end[0].pairs)
 
@@ -278,7 +278,10 @@ class Policy:
                 for found in reads(target, end)
                 if found not in targets
             )
-            for targets, reads in ((self.protected, targets_with_keys), (self.scope, read))
+            for targets, reads in (
+                (self.protected, targets_with_keys),
+                (self.scope, targets_for_segment),
+            )
         )
         if not (protected or scope):
             return self

@@ -40,20 +40,20 @@ class PolicyRule(NamedTuple):
     def inside(self, directory: str) -> PolicyRule:
         """Adapt the rule to a subdirectory, so that the condition still sees full file paths."""
 
-        def holds_inside(asked: Asked) -> bool:
+        def rule_holds_inside(asked: Asked) -> bool:
             place = asked.place._replace(file=f"{directory}/{asked.place.file}")
             return self.holds(asked._replace(place=place))
 
-        return self._replace(holds=holds_inside)
+        return self._replace(holds=rule_holds_inside)
 
     def outside(self, directory: str) -> PolicyRule:
         """Adapt the rule of a subdirectory to file paths that start above it."""
 
-        def holds(asked: Asked) -> bool:
+        def rule_holds_outside(asked: Asked) -> bool:
             place = asked.place._replace(file=asked.place.file.removeprefix(f"{directory}/"))
             return self.holds(asked._replace(place=place))
 
-        return self._replace(holds=holds)
+        return self._replace(holds=rule_holds_outside)
 
 
 def first_ruling(

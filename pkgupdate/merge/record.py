@@ -227,7 +227,9 @@ def _masked_note(decision: Decision) -> str:
     """Summarize the merge of a Secret value with counts and key names only."""
     collided = [part for part in decision.parts if part.kind is Kind.COLLISION]
     arrived = sum(part.kind is Kind.APPLIED for part in decision.parts)
-    keys = dict.fromkeys(_safe_keys(part.path[len(decision.path) :]) for part in collided)
+    keys = dict.fromkeys(
+        _non_secret_path_prefix(part.path[len(decision.path) :]) for part in collided
+    )
     at = f" at {', '.join(filter(None, keys))}" if any(keys) else ""
     labels = {f"{len(collided)} collided{at}": collided, f"{arrived} applied": arrived}
     if any(labels.values()):
@@ -235,7 +237,7 @@ def _masked_note(decision: Decision) -> str:
     return "" if decision.rule in (Rule.JSON, Rule.YAML) else decision.note
 
 
-def _safe_keys(path: Path) -> str:
+def _non_secret_path_prefix(path: Path) -> str:
     """Cut a path inside a Secret at the first segment that could be sensitive, such as a URL."""
     words = takewhile(lambda segment: isinstance(segment, str) and _WORD.fullmatch(segment), path)
     return format_path(tuple(words))

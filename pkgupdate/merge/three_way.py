@@ -45,11 +45,11 @@ def decide(
     | 5   | edited          | deleted         | collision, delete against edit: local   |
     | 6   | edited or added | otherwise       | collision, edit against edit: upstream  |
     """
-    upstream_changed = _differs(original, upstream, same)
-    local_changed = _differs(original, local, same)
+    upstream_changed = _values_differ(original, upstream, same)
+    local_changed = _values_differ(original, local, same)
     if not upstream_changed and not local_changed:
         return None
-    if not _differs(upstream, local, same):
+    if not _values_differ(upstream, local, same):
         return Outcome(Kind.AGREED, Rule.SAME_CHANGE, "local")  # row 1
     if not local_changed:
         return Outcome(Kind.APPLIED, Rule.UPSTREAM_ONLY, "upstream")  # row 2
@@ -67,7 +67,7 @@ def includes_changes(original: Sequence[Any], one: Sequence[Any], other: Sequenc
     return all(b in (a, c) for a, b, c in zip(original, one, other, strict=True))
 
 
-def _differs(a: Any, b: Any, same: Callable[[Any, Any], bool]) -> bool:
+def _values_differ(a: Any, b: Any, same: Callable[[Any, Any], bool]) -> bool:
     if a is MISSING or b is MISSING:
         return a is not b
     return not same(a, b)

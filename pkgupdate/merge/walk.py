@@ -160,19 +160,19 @@ class DocumentMerge:
     def run(self, schema: Schema) -> list[Decision]:
         """Merge from the root down."""
         before = list(self.record.decisions)
-        with _deep_recursion():
+        with _raised_recursion_limit():
             found = self._run(schema)
             if not any(document.tree.aliases for document in self.record.present):
                 return found
             from pkgupdate.merge.rules.aliases import expand_unsafe_aliases
 
-            def merge(documents: Sides[Document | None]) -> list[Decision]:
+            def merge_document(documents: Sides[Document | None]) -> list[Decision]:
                 walk = copy(self)
                 walk._prepare_merge(documents, self.record.place)
                 walk.record.decisions += before
                 return walk._run(schema)
 
-            return expand_unsafe_aliases(self._documents, self.record.place, merge, found)
+            return expand_unsafe_aliases(self._documents, self.record.place, merge_document, found)
 
     def _run(self, schema: Schema) -> list[Decision]:
         if self.merge(self._documents.map(root_slot), (), schema) and self._commented:
@@ -204,7 +204,7 @@ class DocumentMerge:
         node = Node(self._context, sides, sides.map(data_of), path, schema, insertion_point)
         first = len(self.record.decisions)
         shape = Shape("atomic") if path in self._guesses.atomic else shape_of(node)
-        survives = self._merge_as(node, shape)
+        survives = self._merge_with_shape(node, shape)
         if shape.is_open:
             maps.relabel_as_free_keys(self.record, first)
         if len(self.record.decisions) > first and is_untouched_flow(sides):
@@ -219,7 +219,7 @@ class DocumentMerge:
         """Decide the value at a path as one, so that two different changes collide."""
         self._guesses.atomic.add(path)
 
-    def _merge_as(self, node: Node, shape: Shape) -> bool:
+    def _merge_with_shape(self, node: Node, shape: Shape) -> bool:
         _, sides, _, path, schema, _ = node
         if shape.by == "atomic":
             return self._merge_atomic(node, shape.collision)
@@ -324,7 +324,7 @@ class DocumentMerge:
         assert isinstance(local, Slot)
         items = sides.map(items_of)
         matching = self._guesses.review_items(matching, items, path)
-        self._note_matching(sides, path, matching)
+        self._record_match_evidence(sides, path, matching)
         places = row_orders(matching.rows)
         merged, verdict = self._merge_order(matching, places, path)
         after = insertion_points(places, merged)
@@ -350,7 +350,7 @@ class DocumentMerge:
                 if not self._refinements.keeps_neighbours:
                     point = len(items.local) - 1
                 insertion_point = InsertionPoint(collection_in(local), point, None)
-            item_schema = _resolve(self._schemas, schema.items(), values)
+            item_schema = _resolve_nested_schema(self._schemas, schema.items(), values)
             if not self.merge(slots, (*path, segment), item_schema, insertion_point):
                 deleted.add(number)
         if verdict is not None:
@@ -376,7 +376,7 @@ class DocumentMerge:
             self._context.contested[path] = "the other side may have moved it to this item"
         return regrouped
 
-    def _note_matching(self, sides: SlotSides, path: Path, matching: ListMatching) -> None:
+    def _record_match_evidence(self, sides: SlotSides, path: Path, matching: ListMatching) -> None:
         """Record what matching found out, for the report and for the value rules."""
         if matching.has_repeats:
             note = "merge keys repeat in this list, so its items were merged by position"
@@ -411,7 +411,7 @@ def _anchor_names(document: Document | None) -> frozenset[str]:
     return frozenset(node.anchor for node in document.tree.anchored) if document else frozenset()
 
 
-def _resolve(schemas: SchemaSet, schema: Schema, values: Sides[MaybeValue]) -> Schema:
+def _resolve_nested_schema(schemas: SchemaSet, schema: Schema, values: Sides[MaybeValue]) -> Schema:
     """Look up the schema of a nested resource by its `apiVersion` and `kind`."""
     for value in (values.local, values.upstream) if schema.is_resource else ():
         if isinstance(value, dict):
@@ -424,13 +424,15 @@ def _merge_embedded(
     schemas: SchemaSet, keep_secrets: bool | None, documents: Sides[Document | None], policy: Policy
 ) -> list[Decision]:
     """Merge documents that are embedded in a string."""
-    schema = _resolve(schemas, _RESOURCE, documents.map(lambda d: d.data if d else MISSING))
+    schema = _resolve_nested_schema(
+        schemas, _RESOURCE, documents.map(lambda d: d.data if d else MISSING)
+    )
     policy = replace(policy, keep_secrets=keep_secrets)
     return merge_documents(documents, Place(""), schema, policy, schemas=schemas)
 
 
 @contextmanager
-def _deep_recursion() -> Iterator[None]:
+def _raised_recursion_limit() -> Iterator[None]:
     before = sys.getrecursionlimit()
     sys.setrecursionlimit(max(before, _RECURSION_LIMIT))
     try:

@@ -75,7 +75,7 @@ def check_result(sides: Sides[Tree], result: Tree, policy: Policy) -> list[Merge
     }
     in_local = Successors(loaded, loaded.sources.local)
     draft = Draft(files, [], [], {})
-    return _check(loaded, in_local, draft, draft, []).warnings
+    return _run_post_merge_checks(loaded, in_local, draft, draft, []).warnings
 
 
 def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> PackageMerge:
@@ -96,11 +96,11 @@ def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Pa
             loaded.merge_as_text(error.reasons)
             continue
         if not (settled := settle_clashes(loaded, result.files)):
-            return _check(loaded, matched.in_local, result, written, clashes)
+            return _run_post_merge_checks(loaded, matched.in_local, result, written, clashes)
         clashes += settled
 
 
-def _check(
+def _run_post_merge_checks(
     loaded: Loaded, in_local: Successors, result: Draft, written: Draft, clashes: list[Decision]
 ) -> PackageMerge:
     """Check `result`, in which templates are still YAML. `written` has the final files."""

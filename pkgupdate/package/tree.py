@@ -195,10 +195,10 @@ class DiskTree:
             kinds = dict(found)
 
             @cache
-            def look_up(path: str) -> FileEntry:
+            def look_up_entry(path: str) -> FileEntry:
                 return FileEntry(kinds[path], self._oids.get(path) or self.hash(path))
 
-            self._entries = Entries(kinds, look_up)
+            self._entries = Entries(kinds, look_up_entry)
         return self._entries
 
     def read(self, path: str) -> bytes:
@@ -249,12 +249,12 @@ def _stat_paths(root: str, paths: Iterable[str]) -> Iterator[tuple[str, FileKind
     """Yield the kind of each existing path that is reached without following a link."""
     real: dict[str, bool] = {"": True}
 
-    def is_real(directory: str) -> bool:
+    def is_real_directory(directory: str) -> bool:
         if directory not in real:
             parent, _, name = directory.rpartition("/")
             real[directory] = (
                 name != ".git"
-                and is_real(parent)
+                and is_real_directory(parent)
                 and stat.S_ISDIR(_lstat_mode(os.path.join(root, directory)))  # noqa: PTH118
                 and not _lstat_mode(os.path.join(root, directory, ".git"))  # noqa: PTH118
             )
@@ -262,7 +262,7 @@ def _stat_paths(root: str, paths: Iterable[str]) -> Iterator[tuple[str, FileKind
 
     for path in sorted(set(paths)):
         parent, _, name = path.rpartition("/")
-        if name != ".git" and is_real(parent):
+        if name != ".git" and is_real_directory(parent):
             kind = _kind_from_mode(_lstat_mode(os.path.join(root, path)))  # noqa: PTH118
             if kind:
                 yield path, kind

@@ -49,7 +49,7 @@ def entries_with_changed_comments(documents: Sides[Document | None]) -> set[Entr
         if document is not None and document.root is not None:
             for offset, signature in comments:
                 if signature in differing or not differing:
-                    near.update(_possible_owners(document.root, offset))
+                    near.update(_possible_comment_owners(document.root, offset))
     return near
 
 
@@ -78,13 +78,13 @@ def located_comments(
     pairs = zip_longest(comments, comments[1:], fillvalue=(-1, ""))
     for (at, text), (after, below) in reversed([*pairs]):
         is_above = after >= 0 and not document.text[at + len(text) : after].strip()
-        key = _key_near(document.text, at, key if is_above else None)
+        key = _key_near_comment(document.text, at, key if is_above else None)
         text += f"\n{below}" * is_above
         signatures.append((at, (text, key, _path_at_offset(document, at, scalars))))
     return signatures[::-1]
 
 
-def _key_near(text: str, offset: int, of_next: str | None) -> str:
+def _key_near_comment(text: str, offset: int, of_next: str | None) -> str:
     """Return the key beside or below a comment. `of_next` is the following comment's key."""
     beside = text[text.rfind("\n", 0, offset) + 1 : offset].strip()
     if not beside:
@@ -123,14 +123,16 @@ def _path_at_offset(
     return tuple(names)
 
 
-def _possible_owners(root: Node, offset: int) -> Iterator[EntryId]:
+def _possible_comment_owners(root: Node, offset: int) -> Iterator[EntryId]:
     """Yield the entries before and after an offset, at every depth."""
     node = root
     while isinstance(node, Mapping | Sequence) and node.entries:
         after = bisect_right(node.entries, offset, key=_entry_start)
         yield from ((id(node), i) for i in (after - 1, after))
         if isinstance(node, Sequence) and after < len(node.entries):
-            yield from _possible_owners(node.entries[after].value, offset)  # its dash may be above
+            yield from _possible_comment_owners(
+                node.entries[after].value, offset
+            )  # its dash may be above
         if after == 0:
             return
         node = node.entries[after - 1].value

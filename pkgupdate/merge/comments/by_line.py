@@ -65,9 +65,9 @@ def has_unchanged_comments(*texts: str) -> bool:
 
 def _has_odd_spacing(texts: Sides[str], merged: str) -> bool:
     """Return whether `merged` has more or fewer blank lines than the versions account for."""
-    original, upstream, local = texts.map(_blank_lines)
+    original, upstream, local = texts.map(_count_blank_lines)
     usual = (original, upstream, local, upstream + local - original)
-    return not min(usual) <= _blank_lines(merged) <= max(usual)
+    return not min(usual) <= _count_blank_lines(merged) <= max(usual)
 
 
 def _gaps_in_context(text: str) -> list[str]:
@@ -132,21 +132,26 @@ def _merged_by_lines(
     fingerprint = (
         freeze
         if is_decided
-        else partial(_fingerprint, merged=_merged_texts(decisions), is_ordered=has_order)
+        else partial(
+            _fingerprint, merged=_merged_embedded_fingerprints(decisions), is_ordered=has_order
+        )
     )
     lost = _detached_comments(texts, merged, lines)
     doubled = _comments_above_repeated_lines(texts, merged)
     unplaced = unplaced_lines(*texts, belongs=is_comment) & line_counts(merged).keys()
     unplaced |= lost | doubled
     filled = fill_gaps(merged, lines, unplaced)
-    expected, common = _expected_counts(texts, filled, lost), _common_comment_counts(texts, doubled)
+    expected, common = (
+        _expected_comment_counts(texts, filled, lost),
+        _common_comment_counts(texts, doubled),
+    )
     if missing := {line for line, count in expected.items() if line_counts(filled)[line] < count}:
         filled = fill_gaps(merged, lines, unplaced, frozenset(missing))
     other = _CommentedLines(merged)
-    resolved = _resolved_like(lines, merged)
-    filled = _indented_as(merged, _drop_orphaned_comments(filled, texts))
+    resolved = _resolve_like_field_merge(lines, merged)
+    filled = _copy_indentation(merged, _drop_orphaned_comments(filled, texts))
     candidates = [filled, merged, resolved] if lines.collisions else [filled, resolved, merged]
-    for text in sorted(candidates, key=lambda text: _count_errors(text, expected, doubled)):
+    for text in sorted(candidates, key=lambda text: _count_comment_errors(text, expected, doubled)):
         one = _CommentedLines(text)
         has_same_content = Counter(one.others) == Counter(other.others)
         # A clean line merge may bring upstream's formatting along with its comments.
@@ -164,7 +169,7 @@ def _merged_by_lines(
     return None
 
 
-def _indented_as(merged: str, text: str) -> str:
+def _copy_indentation(merged: str, text: str) -> str:
     """Copy the indentation of the field merge to the matching lines of `text`."""
     lines, others = lines_of(text), lines_of(merged)
     if Counter(lines) == Counter(others):
@@ -175,7 +180,7 @@ def _indented_as(merged: str, text: str) -> str:
     return "".join(lines)
 
 
-def _resolved_like(lines: TextMerge, merged: str) -> str:
+def _resolve_like_field_merge(lines: TextMerge, merged: str) -> str:
     """Resolve line collisions for the side that the field merge chose, using its quoting."""
     now = line_counts(merged)
 
@@ -195,7 +200,7 @@ def _resolved_like(lines: TextMerge, merged: str) -> str:
     return "".join(found)
 
 
-def _expected_counts(texts: Sides[str], merged: str, lost: set[str]) -> dict[str, int]:
+def _expected_comment_counts(texts: Sides[str], merged: str, lost: set[str]) -> dict[str, int]:
     """Return how often each comment should appear. `lost` are comments on deleted entries."""
     now, numbers = line_counts(merged), texts.map(line_counts)
     expected = {}
@@ -208,7 +213,7 @@ def _expected_counts(texts: Sides[str], merged: str, lost: set[str]) -> dict[str
     return expected
 
 
-def _count_errors(text: str, expected: Mapping[str, int], doubled: set[str]) -> int:
+def _count_comment_errors(text: str, expected: Mapping[str, int], doubled: set[str]) -> int:
     """Count missing and surplus comments, except those in `doubled`."""
     now = line_counts(text)
     return sum(abs(now[line] - count) for line, count in expected.items() if line not in doubled)
@@ -401,7 +406,7 @@ def _significant_lines(text: str) -> list[str]:
     return [line.strip() for line in lines_of(text) if line.strip() not in ("", "---")]
 
 
-def _blank_lines(text: str) -> int:
+def _count_blank_lines(text: str) -> int:
     return len(_BLANK.findall(f"\n{text}"))
 
 
@@ -441,7 +446,7 @@ def _data_fingerprint(text: str, fingerprint: Callable[[Value], Hashable]) -> Ha
     )
 
 
-def _merged_texts(decisions: Iterable[Decision]) -> frozenset[Hashable]:
+def _merged_embedded_fingerprints(decisions: Iterable[Decision]) -> frozenset[Hashable]:
     """Fingerprint the embedded YAML strings that both sides changed."""
     found = (d.result for d in decisions if d.rule is Rule.YAML and isinstance(d.result, str))
     return frozenset(

@@ -99,10 +99,12 @@ def _merge_entry_comments(
     _, upstream, local = sides
     assert isinstance(upstream, Slot) and isinstance(local, Slot) and local.collection
     collection, position, beside = local.collection, local.position, comments.local.line
-    if _is_replaced(record, local, path):
+    if _is_local_value_replaced(record, local, path):
         # Comments inside the brackets are replaced with the value.
         comments = comments.map(lambda entry: entry._replace(opening="", closing=()))
-    elif not all(map(_has_opening, sides)) and not _only_line_comment_changed(comments):
+    elif not all(map(_fits_comment_after_bracket, sides)) and not _only_line_comment_changed(
+        comments
+    ):
         comments = comments.map(_bracket_comment_as_line_comment)
     for place, subject in _PLACES:
         lines = Sides(*(_comment_lines_at(entry, place) for entry in comments))
@@ -150,7 +152,7 @@ def _note_unplaced_comment(
     record.decisions.append(note_decision(case, Rule.COMMENT, note))
 
 
-def _is_replaced(record: Record, local: Slot, path: Path) -> bool:
+def _is_local_value_replaced(record: Record, local: Slot, path: Path) -> bool:
     """Return whether the last decision replaces the local value's text."""
     last = _last_value_decision(record, path)
     edits = last.edits if last else ()
@@ -184,7 +186,7 @@ def comments_of(slot: Slot | Missing) -> Comments:
     return comments
 
 
-def _has_opening(slot: Slot | Missing) -> bool:
+def _fits_comment_after_bracket(slot: Slot | Missing) -> bool:
     """Return whether a comment fits after the value's opening bracket."""
     if isinstance(slot, Missing) or slot.collection is None:
         return False
@@ -222,12 +224,12 @@ def merge_document_comments(record: Record, documents: Sides[Document | None]) -
         if _is_upstream_only(lines) and not can_hold_comment(local, place):
             _note_unplaced_comment(record, lines, (), subject)
             continue
-        parted = place in ("header", "end") and _is_separated(place, lines, documents)
+        parted = place in ("header", "end") and _needs_blank_line(place, lines, documents)
         edit: Callable[[Lines[str]], Edit] = partial(SetDocumentComment, place, is_parted=parted)
         merge_comment(record, lines, (), subject, edit)
 
 
-def _is_separated(
+def _needs_blank_line(
     place: DocumentCommentPlace, lines: Sides[tuple[str, ...]], documents: Sides[Document | None]
 ) -> bool:
     """Return whether a blank line should separate the merged comment from the entries."""

@@ -40,9 +40,11 @@ def find_examples(text: str) -> dict[Route, Example]:
     ancestors: list[tuple[int, str]] = []
     route: Route = ()
     for number, line in enumerate(lines_of(text)):
-        indent = _indent(line)
+        indent = _indent_width(line)
         if is_content(line):
-            if route and indent >= _indent(found[route].lines[0] if found[route].lines else line):
+            if route and indent >= _indent_width(
+                found[route].lines[0] if found[route].lines else line
+            ):
                 found[route] = Example(found[route].above)  # the comment belongs to this line
             is_item = line.lstrip().startswith("- ")  # may be indented like its parent key
             depth = 2 * indent + is_item
@@ -63,7 +65,7 @@ def find_examples(text: str) -> dict[Route, Example]:
     return {route: example for route, example in found.items() if seen[route] == 1}
 
 
-def _indent(line: str) -> int:
+def _indent_width(line: str) -> int:
     return len(line) - len(line.lstrip(" "))
 
 

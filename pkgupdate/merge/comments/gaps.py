@@ -59,12 +59,14 @@ def fill_gaps(
             current.append(_Gap(start - above[0] - 1, end - above[0] - 1, sides))
         if not current and (floating := [line for line in by_field if line.strip() in unplaced]):
             current = [_Gap(len(by_line), len(by_line), Sides(*[floating] * 3))]
-        found += _merge_gap(by_line, by_field, current, unplaced | extra) + theirs[j : j + 1]
+        found += (
+            _merge_comment_gap(by_line, by_field, current, unplaced | extra) + theirs[j : j + 1]
+        )
         above = i, j
     return "".join(found)
 
 
-def _merge_gap(
+def _merge_comment_gap(
     by_line: list[str], by_field: list[str], gaps: Sequence[_Gap], known: frozenset[str]
 ) -> list[str]:
     """Merge the lines between two aligned content lines. `known` lists extra comments to keep."""

@@ -159,11 +159,11 @@ def describe_versions(old: Value, new: Value) -> tuple[str, str]:
     fields = [f for f in (*profile("label"), *a) if f in a and f in b and "\n" not in a[f] + b[f]]
     if not fields:
         return "", ""
-    field = next((f for f in fields if a[f] != b[f] and not _is_typed(old, f)), fields[0])
+    field = next((f for f in fields if a[f] != b[f] and not _has_type_field(old, f)), fields[0])
     return f"{field}={a[field]}", f"{field}={b[field]}"
 
 
-def _is_typed(item: Value, field: str) -> bool:
+def _has_type_field(item: Value, field: str) -> bool:
     return isinstance(item, dict) and not isinstance(item.get(field, ""), str)
 
 

@@ -86,7 +86,7 @@ class RowMatcher(Matcher[Row]):
 RowPass: TypeAlias = Pass[RowMatcher, Row]
 
 
-def _distinctive_content(keys: Collection[str], item: Value) -> Hashable:
+def _distinctive_item_content(keys: Collection[str], item: Value) -> Hashable:
     rest = without_keys(item, keys)
     return freeze(rest) if is_distinctive(rest) else None
 
@@ -191,7 +191,7 @@ RENAME_PASSES: Final[tuple[RowPass, ...]] = (
     Pass(
         "item-content",
         "heuristic",
-        lambda m: m.match_by_item_key(partial(_distinctive_content, m.keys)),
+        lambda m: m.match_by_item_key(partial(_distinctive_item_content, m.keys)),
     ),
     Pass(
         "item-content",

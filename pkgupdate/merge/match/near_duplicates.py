@@ -29,7 +29,7 @@ def is_near_duplicate(one: Value, other: Value) -> bool:
     equal = {path for path in a.keys() & b.keys() if a[path] == b[path]}
     if a == b:
         return True
-    fewer, more = sorted(({*filter(_is_identifying, side)} for side in (a, b)), key=len)
+    fewer, more = sorted(({*filter(_is_identifying_field, side)} for side in (a, b)), key=len)
     keys = ([profile_key(row, v) for v in (one, other)] for row in profiles.rows("matching", "key"))
     return (
         bool(fewer)
@@ -54,7 +54,7 @@ def _normalized_scalars(
         yield path, posixpath.normpath(text if "\n" in text else _VERSION.sub("", text))
 
 
-def _is_identifying(path: tuple[str, ...]) -> bool:
+def _is_identifying_field(path: tuple[str, ...]) -> bool:
     tables = ("subject", "label", "versioned", "principal", "category")
     return any(
         fits_pattern("address_pattern", field) or any(field in profile(t) for t in tables)

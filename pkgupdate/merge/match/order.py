@@ -31,7 +31,7 @@ class Orders(NamedTuple, Generic[K]):
         at: dict[int, list[K]] = defaultdict(list)
         for number, gap in enumerate(between, 1):
             if gap:
-                at[_best_index(moved[:number], moved[number:])] += gap
+                at[_best_insertion_index(moved[:number], moved[number:])] += gap
         merged = [*first, *at[0]]
         for place, key in enumerate(self.common.upstream, 1):
             merged += [key, *at[place]]
@@ -80,7 +80,7 @@ def insertion_points(sides: Sides[list[K]], merged: Sequence[K]) -> dict[K, K | 
     return points
 
 
-def _best_index(before: Sequence[int], after: Sequence[int]) -> int:
+def _best_insertion_index(before: Sequence[int], after: Sequence[int]) -> int:
     """Return the index that keeps most former predecessors before an entry and successors after it.
 
     Both are given by their new positions. A tie favours the index after the direct predecessor.

@@ -145,7 +145,7 @@ def _match_by_profile_field(m: SideMatcher) -> Pairs[int]:
 def _match_by_similarity(m: SideMatcher) -> Pairs[int]:
     """Propose similar items in each gap, and set the doubtful pairs aside as `replaced`."""
     for olds, news in m.gaps():
-        found = _align_gap(m, olds, news, m.score)
+        found = _align_items_in_gap(m, olds, news, m.score)
         olds, news = sorted({*olds} - found.keys()), sorted({*news} - {*found.values()})
         for x, y in found.items():
             is_scalar = not isinstance(m.before[x], dict | list)  # two edits of it always collide
@@ -155,10 +155,10 @@ def _match_by_similarity(m: SideMatcher) -> Pairs[int]:
                 yield x, y
             else:
                 m.replaced[x] = y
-        m.replaced |= _align_gap(m, olds, news, partial(m.score, in_place=True))
+        m.replaced |= _align_items_in_gap(m, olds, news, partial(m.score, in_place=True))
 
 
-def _align_gap(
+def _align_items_in_gap(
     m: SideMatcher, olds: list[int], news: list[int], score: Callable[[int, int], float]
 ) -> dict[int, int]:
     """Pair the items of a gap by score, or else equally many scalars by position."""
@@ -189,7 +189,7 @@ REPLACED: Final[Pass[SideMatcher, int]] = Pass("item-position", "heuristic")
 JOINED: Final[Pass[SideMatcher, int]] = Pass("item-joined", "heuristic")
 
 
-def _reconcile_sides(upstream: SideMatcher, local: SideMatcher) -> None:
+def _reconcile_side_matches(upstream: SideMatcher, local: SideMatcher) -> None:
     """Correct each side's matches with the evidence of the other side."""
     for x, j, k in _shared_edits(upstream, local):
         upstream.accept(SHARED_EDIT, [(x, j)])
@@ -300,13 +300,13 @@ def _added_in_same_gap(m: AdditionMatcher) -> Pairs[int]:
                 yield ours[x], theirs[y]
 
 
-def _added_elsewhere(m: AdditionMatcher) -> Pairs[int]:
+def _match_additions_across_gaps(m: AdditionMatcher) -> Pairs[int]:
     """Propose equal items in different gaps, unless their meaning may depend on a flag."""
     has_flags = any(cli_flags.may_take_value(side, i) for side in m.items for i in range(len(side)))
     return () if has_flags else m.by_new_key(m.keys)
 
 
-def _added_flags(m: AdditionMatcher) -> Pairs[int]:
+def _match_added_flags(m: AdditionMatcher) -> Pairs[int]:
     return m.by_new_key(m.items.map(cli_flags.assigned_keys))
 
 
@@ -323,8 +323,8 @@ def _added_with_longer_list(m: AdditionMatcher) -> Pairs[int]:
 
 ADDITION_PASSES: Final[tuple[Pass[AdditionMatcher, int], ...]] = (
     Pass("item-equal", "exact", _added_in_same_gap),
-    Pass("item-moved", "exact", _added_elsewhere),
-    Pass("item-flag", "exact", _added_flags),
+    Pass("item-moved", "exact", _match_additions_across_gaps),
+    Pass("item-flag", "exact", _match_added_flags),
     Pass("item-extended", "heuristic", _added_with_longer_list),
 )
 
@@ -335,9 +335,9 @@ def match_items(
     """Match unkeyed items. A flag and its value (`-n`, `shop`) count as one item, `-n=shop`."""
     flags = set() if any(names) else cli_flags.flags_with_values(items)
     if not flags:
-        return _match(items, compare, names)
+        return _match_by_position(items, compare, names)
     groups = items.map(partial(cli_flags.group_with_values, flags))
-    joined = _match(groups.map(lambda side: [*side.values()]), compare, names)
+    joined = _match_by_position(groups.map(lambda side: [*side.values()]), compare, names)
     words = groups.map(lambda side: dict[int | None, tuple[int, ...]](enumerate(side)))
     rows: list[Row] = []
     respelled = []
@@ -352,13 +352,13 @@ def match_items(
     return ListMatching(rows, [], evidence).by_position()._replace(respelled=tuple(respelled))
 
 
-def _match(items: Items, compare: Similarity, names: Names) -> ListMatching:
+def _match_by_position(items: Items, compare: Similarity, names: Names) -> ListMatching:
     frozen = items.map(lambda side: [*map(freeze, side)])
     upstream, local = (
         SideMatcher(items, frozen, names, side, compare).run(SIDE_PASSES)
         for side in (UPSTREAM, LOCAL)
     )
-    _reconcile_sides(upstream, local)
+    _reconcile_side_matches(upstream, local)
     shared = {*names.upstream.values()} & {*names.local.values()}
     names = names.map(lambda side: {i: name for i, name in side.items() if name in shared})
     added = AdditionMatcher(
@@ -391,7 +391,7 @@ def replaces_all(items: Items, rows: list[Row], names: Names = _NO_NAMES) -> boo
     if _includes_maps(upstream, local) or _includes_maps(local, upstream):
         return False
 
-    def is_kept(side: int, row: Row) -> bool:
+    def is_item_kept(side: int, row: Row) -> bool:
         if (x := row.original) is None or (y := row[side]) is None:
             return False
         old, new = original[x], items[side][y]
@@ -399,7 +399,7 @@ def replaces_all(items: Items, rows: list[Row], names: Names = _NO_NAMES) -> boo
         is_requoted = not isinstance(old, dict | list) and key_text(old) == key_text(new)
         return keeps_name or is_requoted or resembles(old, new)
 
-    return not all(any(is_kept(side, row) for row in rows) for side in (UPSTREAM, LOCAL))
+    return not all(any(is_item_kept(side, row) for row in rows) for side in (UPSTREAM, LOCAL))
 
 
 def _includes_maps(items: list[Value], others: list[Value]) -> bool:

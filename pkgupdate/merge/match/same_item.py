@@ -119,7 +119,9 @@ def keeps_identity(old: Value, new: Value, *, has_key: bool = False, is_lone: bo
     before, after = _scalars_by_field(old), _scalars_by_field(new)
     both = before.keys() & after.keys()
     for field in both.intersection(profile("peer")):
-        if not _is_mostly_kept(before[field], after[field]) and _adds_peer(old[field], new[field]):
+        if not _is_mostly_kept(before[field], after[field]) and _adds_network_peer(
+            old[field], new[field]
+        ):
             return False
     if is_lone:
         return True
@@ -144,13 +146,13 @@ def extends_list(one: Value, other: Value) -> bool:
     return False
 
 
-def _adds_peer(old: Value, new: Value) -> bool:
+def _adds_network_peer(old: Value, new: Value) -> bool:
     if not isinstance(old, list) or not isinstance(new, list):
         return False
-    return not all(any(_is_within(peer, other) for other in old) for peer in new)
+    return not all(any(_is_peer_within(peer, other) for other in old) for peer in new)
 
 
-def _is_within(peer: Value, other: Value) -> bool:
+def _is_peer_within(peer: Value, other: Value) -> bool:
     match peer, other:
         case {"ipBlock": {"cidr": str(part), **own}}, {"ipBlock": {"cidr": str(whole), **more}}:
             return own | more == own and is_subnet(part, whole)

@@ -68,14 +68,14 @@ def _has_some_of(rest: Value, old: Value) -> bool:
     if isinstance(rest, dict) and isinstance(old, dict):
         return any(_has_some_of(value, old[key]) for key, value in rest.items() if key in old)
     if isinstance(rest, list) and isinstance(old, list):
-        return any(_is_edited(one, other) for one, other in product(old, rest))
+        return any(_is_edited_copy(one, other) for one, other in product(old, rest))
     return False
 
 
-def _is_edited(old: Value, new: Value) -> bool:
+def _is_edited_copy(old: Value, new: Value) -> bool:
     """Return whether every string in an entry resembles its old value."""
     if isinstance(old, dict) and isinstance(new, dict):
-        return all(_is_edited(old[key], new[key]) for key in old.keys() & new.keys())
+        return all(_is_edited_copy(old[key], new[key]) for key in old.keys() & new.keys())
     return not isinstance(old, str) or resembles(old, new)
 
 

@@ -72,7 +72,7 @@ def expand_unsafe_aliases(
     assert documents.local is not None
     indexes = documents.map(AnchorIndex)
     _store_merged_values(indexes, documents.local, _collect_edits(found))
-    routes = sorted({*_suspect_routes(indexes), *_mismerged_routes(indexes)}, key=repr)
+    routes = sorted({*_risky_alias_routes(indexes), *_mismerged_routes(indexes)}, key=repr)
     if not routes:
         return found
     _follow_shared_anchors(indexes)
@@ -98,7 +98,7 @@ def expand_unsafe_aliases(
     expansions = [_Expansion(route, True) for route in routes if route in indexes.local.aliases]
     expansions += [_Expansion(route, False) for route in routes]
     wanted, unexpanded = try_merge(expansions), try_merge([])
-    places = {route: _route_before_unnamed_item(_value_route(route)) for route in routes}
+    places = {route: _route_before_unnamed_item(_strip_merge_key(route)) for route in routes}
     changed = [s for s in expansions if unexpanded.differs(wanted, places[s.route])]
     others = [expansion for expansion in changed if not expansion.is_local]
     results = chain([unexpanded], map(try_merge, (others, changed)))
@@ -161,7 +161,7 @@ def moved_values(documents: Sides[Document | None]) -> Sides[dict[int, Slot]]:
     return indexes.map(moved_slots)
 
 
-def _suspect_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
+def _risky_alias_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
     """Yield the routes where an added or removed alias could change an unedited value.
 
     Pointing an alias at a different anchor is a deliberate edit, unless both already shared a
@@ -184,7 +184,7 @@ def _suspect_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
                 )
             else:
                 removed = [alias.data for to, alias in before.items() if to not in now]
-                is_suspect = bool(removed) and _is_expanded(original, side, route, removed)
+                is_suspect = bool(removed) and _is_alias_expanded(original, side, route, removed)
             if is_suspect:
                 yield route
 
@@ -197,7 +197,7 @@ def _mismerged_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
     original, upstream, local = indexes
     known: dict[Route, bool] = {}
     for route in {route for side in indexes for route in side.aliases}:
-        place = _route_before_unnamed_item(_value_route(route))
+        place = _route_before_unnamed_item(_strip_merge_key(route))
         if place not in known:
             changed = [s for s in (upstream, local) if not s.has_same(place, original)]
             if len(changed) < 2:
@@ -240,7 +240,7 @@ def _replaces_existing(
     original: AnchorIndex, other: AnchorIndex, route: Route, aliased: list[Value]
 ) -> bool:
     """Return whether new aliases overlap the original value, or the other side edited it."""
-    place = _value_route(route)
+    place = _strip_merge_key(route)
     old_values = [
         node.data for node in original.nodes.get(place, ()) if not isinstance(node, Alias)
     ]
@@ -250,13 +250,17 @@ def _replaces_existing(
     ) or any(_share_a_field(old, new) for old in old_values for new in aliased)
 
 
-def _is_expanded(
+def _is_alias_expanded(
     original: AnchorIndex, side: AnchorIndex, route: Route, removed: list[Value]
 ) -> bool:
     """Return whether a side replaced aliases with a literal value related to theirs."""
     if route[-1] == MERGE_KEY:
         before, now = (
-            {key for node in s.nodes.get(_value_route(route), ()) for key in _map_keys(node.data)}
+            {
+                key
+                for node in s.nodes.get(_strip_merge_key(route), ())
+                for key in _map_keys(node.data)
+            }
             for s in (original, side)
         )
         aliased = {*merged_fields(removed)}
@@ -278,7 +282,7 @@ def _map_keys(value: Value) -> Iterable[Value]:
     return value if isinstance(value, dict) else ()
 
 
-def _value_route(route: Route) -> Route:
+def _strip_merge_key(route: Route) -> Route:
     """Strip a trailing `<<` from a route."""
     return route[:-1] if route[-1] == MERGE_KEY else route
 

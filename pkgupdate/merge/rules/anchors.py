@@ -132,10 +132,10 @@ class AnchorIndex:
     def with_alias_routes(self, route: Route) -> list[Value]:
         """Return the values at a route, with each alias replaced by its anchor's route."""
 
-        def of_alias(alias: Alias) -> Value:
+        def alias_placeholder(alias: Alias) -> Value:
             return Typed("alias", self._names.get(id(alias.target)))
 
-        return [replace_aliases(node, of_alias) for node in self.nodes.get(route, ())]
+        return [replace_aliases(node, alias_placeholder) for node in self.nodes.get(route, ())]
 
     def _index_node(self, node: Node, route: Route, path: Path) -> None:
         self.nodes.setdefault(route, []).append(node)
@@ -152,10 +152,10 @@ class AnchorIndex:
             for alias in aliases:
                 if id(alias.target) in self._names:  # anchors on keys are not indexed
                     self.aliases.setdefault(inner, {})[self._names[id(alias.target)]] = alias
-            if inner in self.aliases or _is_merge(entry):
+            if inner in self.aliases or _is_merge_key_entry(entry):
                 self._places.setdefault(inner, []).append((node, index))
                 self.paths.setdefault(inner, entry_path)
-            if not _is_merge(entry):
+            if not _is_merge_key_entry(entry):
                 self._index_node(entry.value, inner, entry_path)
 
     def expanded(self, routes: list[Route], original: AnchorIndex) -> Document | None:
@@ -176,7 +176,7 @@ class AnchorIndex:
         for collection, index in self._places.get(route, ()):
             entry = collection.entries[index]
             values = [self.overrides.get(id(node), node.data) for node in _inherited_maps(entry)]
-            if isinstance(collection, Mapping) and _is_merge(entry):
+            if isinstance(collection, Mapping) and _is_merge_key_entry(entry):
                 yield DeleteEntry(collection, index)
                 for key, value in merged_fields(values).items():
                     if collection.index(key) < 0:
@@ -200,13 +200,13 @@ class AnchorIndex:
         return places_of(self.document.root if self.document else None)
 
 
-def _is_merge(entry: Entry) -> bool:
+def _is_merge_key_entry(entry: Entry) -> bool:
     return entry.key is not None and entry.key.data == MERGE_KEY
 
 
 def _inherited_maps(entry: Entry) -> list[Node]:
     """Return the maps that a `<<` entry inherits from, or any other entry's value."""
-    if _is_merge(entry) and isinstance(entry.value, Sequence):
+    if _is_merge_key_entry(entry) and isinstance(entry.value, Sequence):
         return [item.value for item in entry.value.entries]
     return [entry.value]
 

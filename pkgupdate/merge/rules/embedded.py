@@ -142,7 +142,7 @@ def _combine_json(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
     """Merge JSON as YAML flow documents, keeping the local layout."""
     try:
         for text in texts:
-            _load(text)
+            _parse_json(text)
         documents = texts.map(Document)
         decisions = merge_data(Sides(*documents), policy)
         edits = [edit for decision in decisions for edit in decision.edits]
@@ -151,14 +151,14 @@ def _combine_json(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         return None
     try:
         merged = apply_edits(documents.local, edits)
-        _load(merged)
+        _parse_json(merged)
         return _wrap_merged_string(_with_merged_ending(merged, texts), Rule.JSON, decisions)
     except (ValueError, DocumentError):
         pass
-    if any(_load(d.text) != to_plain(d.data) for d in documents):
+    if any(_parse_json(d.text) != to_plain(d.data) for d in documents):
         return None  # to YAML, NaN and 1e400 are strings
     return _wrap_merged_string(
-        _with_merged_ending(_dump_like(texts.local, intended), texts), Rule.JSON, decisions
+        _with_merged_ending(_dump_json_in_style(texts.local, intended), texts), Rule.JSON, decisions
     )
 
 
@@ -190,7 +190,7 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         rows = _match_documents(documents, guesses)
         if rows is None:
             return None
-        decisions, changed = _merge_rows(rows, documents, policy, merge_data)
+        decisions, changed = _merge_matched_documents(rows, documents, policy, merge_data)
         only = guesses.followed.get((0,)) if len(documents.local) == 1 else None  # has no index
         decisions = attach_match(decisions, only) if only else [*map(guesses.mark, decisions)]
         added = [*_added_documents(rows, streams.upstream)]
@@ -208,7 +208,7 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         return None
 
 
-def _merge_rows(
+def _merge_matched_documents(
     rows: list[Row], documents: Sides[list[Document]], policy: Policy, merge_data: MergeData
 ) -> tuple[list[Decision], dict[int, str | None]]:
     """Return the decisions, and the new text of each changed local document (None: deleted)."""
@@ -329,7 +329,7 @@ def _is_plain_data(document: Document) -> bool:
         document.root is not None
         and isinstance(document.data, dict | list)
         and not document.duplicate_keys
-        and not any(_is_templated(key) for key in _nested_keys(document.data))
+        and not any(_has_templated_key(key) for key in _nested_keys(document.data))
         and not any(map(_is_braced_text, walk(document.root)))
         and not any(_STATEMENT.search(comment) for _, comment in document.all_comments)
     )
@@ -347,7 +347,7 @@ def _is_braced_text(node: Node) -> bool:
     )
 
 
-def _is_templated(key: Value) -> bool:
+def _has_templated_key(key: Value) -> bool:
     """Detect a templated key. YAML parses unquoted ``{{x}}`` as a map used as a key."""
     is_map = isinstance(key, Typed) and key.tag == "complex"
     return is_map or _TEMPLATE.search(key_text(key)) is not None
@@ -362,7 +362,7 @@ def _nested_keys(value: Value) -> Iterator[Value]:
             yield from _nested_keys(item)
 
 
-def _load(text: str) -> Any:
+def _parse_json(text: str) -> Any:
     """Parse JSON. Raises ValueError, also for a duplicate key."""
 
     def reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
@@ -377,7 +377,7 @@ def _load(text: str) -> Any:
         raise ValueError("it is nested too deep") from error
 
 
-def _dump_like(text: str, data: Any) -> str:
+def _dump_json_in_style(text: str, data: Any) -> str:
     """Serialize JSON in the style of `text`: compact, single-line or indented."""
     body = text.strip()
     end = text[len(text.rstrip()) :]

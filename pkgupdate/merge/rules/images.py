@@ -50,11 +50,11 @@ def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combin
     for one, other in ((upstream, local), (local, upstream)):
         if one.version == ("", "") != original.version and other.name != original.name:
             return None  # a kustomization may set the version, keyed by the old name
-    name = _merged_name(original.name, upstream.name, local.name)
+    name = _merge_image_name(original.name, upstream.name, local.name)
     if name is None:
         return None
-    tag = _merged_part(original.tag, upstream.tag, local.tag)
-    digest = _merged_part(original.digest, upstream.digest, local.digest)
+    tag = _merge_image_part(original.tag, upstream.tag, local.tag)
+    digest = _merge_image_part(original.digest, upstream.digest, local.digest)
     fits = (tag, digest) in (upstream.version, local.version)
     winner = local if on_conflict is OnConflict.LOCAL else upstream
     version = (tag or "", digest or "") if fits else winner.version
@@ -107,7 +107,7 @@ def function_image_fields(functions: Sides[dict[Value, Value]]) -> ImageFields:
     original, upstream, local = (parse_image(f.get("image")) for f in functions)
     if original is None or upstream is None or local is None:
         return ImageFields()
-    if (name := _merged_name(original.name, upstream.name, local.name)) is None:
+    if (name := _merge_image_name(original.name, upstream.name, local.name)) is None:
         return ImageFields()
     versions: Sides[dict[Value, Value]]
     versions = functions.map(lambda f: {key: f[key] for key in f if key == "tag"})
@@ -127,7 +127,7 @@ def _field_groups(
     names = given.map(lambda text: text or next(filter(None, given), ""))
     with_registry = maps.map(lambda side: REGISTRY in side)
     fields = frozenset({name, REGISTRY} if any(with_registry) else {name})
-    merged = _merged_name(*names)
+    merged = _merge_image_name(*names)
     all_differ = len(set(map(full_name, names))) == len(names)
     about = names.upstream if fallback and name not in maps.local and all_differ else ""
     is_split = len(fields) > 1 or (fallback and len({name in side for side in maps}) > 1)
@@ -241,13 +241,13 @@ def _without_registries(text: str) -> str:
     return text
 
 
-def _merged_name(original: str, upstream: str, local: str) -> str | None:
+def _merge_image_name(original: str, upstream: str, local: str) -> str | None:
     """Merge three names of one image; None for different images or a collision."""
     names = (original, upstream, local)
     if len({name.rpartition("/")[2] for name in names}) > 1:
         return None
     spellings = {full_name(name): name for name in names}
-    merged = _merged_part(*map(full_name, names))
+    merged = _merge_image_part(*map(full_name, names))
     return _mirrored_name(*names) if merged is None else spellings[merged]
 
 
@@ -279,7 +279,7 @@ def _is_mirrored(name: str, local: str) -> bool:
     return is_whole or ("/" in name and local.endswith(f"/{name}"))
 
 
-def _merged_part(original: str, upstream: str, local: str) -> str | None:
+def _merge_image_part(original: str, upstream: str, local: str) -> str | None:
     """Merge one part of a reference; None if it collides."""
     outcome = decide(original, upstream, local)
     if outcome is None:

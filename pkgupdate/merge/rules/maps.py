@@ -117,13 +117,15 @@ def is_deleted_and_extended(sides: SlotSides) -> bool:
     """Return whether upstream deleted a map to which local added a key at any depth."""
     original, upstream, local = sides
     is_deleted = isinstance(upstream, Missing) and is_map(local)
-    return is_deleted and _is_extended(data_of(original), data_of(local))
+    return is_deleted and _is_extended_locally(data_of(original), data_of(local))
 
 
-def _is_extended(original: MaybeValue, local: MaybeValue) -> bool:
+def _is_extended_locally(original: MaybeValue, local: MaybeValue) -> bool:
     if not isinstance(original, dict) or not isinstance(local, dict):
         return False
-    return any(key not in original or _is_extended(original[key], local[key]) for key in local)
+    return any(
+        key not in original or _is_extended_locally(original[key], local[key]) for key in local
+    )
 
 
 def is_unsafe_to_mix(sides: SlotSides, path: Path) -> bool:
@@ -151,7 +153,7 @@ def _is_emptied_selector(sides: SlotSides, path: Path) -> bool:
 def _empties_allow_list(sides: SlotSides, path: Path) -> bool:
     """Return whether the two sides' deletions together would empty an allow list."""
     name = path[-1] if path else None
-    if not isinstance(name, str) or not _allow_list().fullmatch(name):
+    if not isinstance(name, str) or not _allow_list_pattern().fullmatch(name):
         return False
     original, upstream, local = (_collection_entries(data_of(side)) for side in sides)
     return (
@@ -162,7 +164,7 @@ def _empties_allow_list(sides: SlotSides, path: Path) -> bool:
 
 
 @cache
-def _allow_list() -> re.Pattern[str]:
+def _allow_list_pattern() -> re.Pattern[str]:
     return re.compile("|".join(profiles.names("merge_rules", "allow_list")))
 
 

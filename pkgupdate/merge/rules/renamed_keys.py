@@ -28,16 +28,16 @@ class KeyMatcher(Matcher[str]):
     """Matches the removed user-defined keys that hold maps to the added ones."""
 
     def __init__(self, before: Mapping[Value, Value], after: Mapping[Value, Value]) -> None:
-        super().__init__(_own_keys(before, after), _own_keys(after, before))
+        super().__init__(_keys_only_in_side(before, after), _keys_only_in_side(after, before))
         self.before, self.after = before, after
 
 
-def _own_keys(fields: Mapping[Value, Value], other: Mapping[Value, Value]) -> list[str]:
+def _keys_only_in_side(fields: Mapping[Value, Value], other: Mapping[Value, Value]) -> list[str]:
     keys = (key for key, value in fields.items() if key not in other and isinstance(value, dict))
     return [key for key in keys if isinstance(key, str) and not is_field_name(key)]
 
 
-def _same_content(m: KeyMatcher) -> Pairs[str]:
+def _match_by_content(m: KeyMatcher) -> Pairs[str]:
     if 0 < len(m.old) * len(m.new) <= MAX_RENAME_PAIRS:
         rest = (v for k, v in chain(m.before.items(), m.after.items()) if k not in m.old + m.new)
         boilerplate = {leaf for value in rest for leaf in leaves_of(value)}
@@ -46,7 +46,9 @@ def _same_content(m: KeyMatcher) -> Pairs[str]:
                 yield old, new
 
 
-KEY_PASSES: Final[tuple[Pass[KeyMatcher, str]]] = (Pass("key-content", "heuristic", _same_content),)
+KEY_PASSES: Final[tuple[Pass[KeyMatcher, str]]] = (
+    Pass("key-content", "heuristic", _match_by_content),
+)
 
 
 def renamed_keys(

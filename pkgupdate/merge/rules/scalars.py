@@ -60,7 +60,9 @@ def new_setter_pattern(node: Node, proposal: Proposal) -> Proposal | None:
 def deleted_locally(node: Node, proposal: Proposal) -> Proposal | None:
     """Keep a local deletion if upstream's only edits come from its setters."""
     original, upstream, local = node.sides
-    if isinstance(upstream, Missing) or not _is_deleted(proposal, Rule.EDIT_DELETE, local):
+    if isinstance(upstream, Missing) or not _is_deleted_against_edit(
+        proposal, Rule.EDIT_DELETE, local
+    ):
         return None
     is_unedited = edited_by_upstream(original, upstream, node.setters) == node.values.original
     return Proposal(Outcome(Kind.KEPT, Rule.LOCAL_ONLY, "local")) if is_unedited else None
@@ -68,7 +70,7 @@ def deleted_locally(node: Node, proposal: Proposal) -> Proposal | None:
 
 def deleted_upstream(node: Node, proposal: Proposal) -> Proposal | None:
     """Apply upstream's deletion if all local edits are mechanical."""
-    if _is_deleted(proposal, Rule.DELETE_EDIT, node.sides.upstream) and (
+    if _is_deleted_against_edit(proposal, Rule.DELETE_EDIT, node.sides.upstream) and (
         rule := _mechanical_edit_rule(node)
     ):
         return Proposal(Outcome(Kind.APPLIED, rule, "upstream"))
@@ -95,7 +97,7 @@ def combine_edits(node: Node, proposal: Proposal) -> Proposal | None:
     """Combine both sides' edits of one value."""
     if proposal.rule is not Rule.EDIT_EDIT:
         return None
-    combined = _combine(node)
+    combined = _combine_scalars(node)
     if combined is None:
         return Proposal(_DERIVED) if _mechanical_edit_rule(node) is Rule.DERIVED else None
     return _make_proposal(combined, node)
@@ -120,7 +122,7 @@ def _substituted_result(value: Value) -> Combined:
     return Combined(value, Rule.DERIVED, False, SUBSTITUTED)
 
 
-def _combine(node: Node) -> Combined | None:
+def _combine_scalars(node: Node) -> Combined | None:
     """Try setters, then a type change, image parts, and finally embedded data or lines."""
     sides, values, path, record = node.sides, node.values, node.path, node.record
     substituted = resubstitute(sides, node.setters)
@@ -156,7 +158,7 @@ def _combine_text(node: Node, winner: OnConflict, *, may_prefer_newer: bool) -> 
     merged = combine(values, policy, node.context.options.merge_data, name)
     if record.policy.refinements.merges_lines and (merged is None or merged.collides):
         merged = _combine_folded(sides) or merged
-    if merged and _breaks_config(node, merged):
+    if merged and _breaks_embedded_config(node, merged):
         return None
     if merged is None or not merged.parts:
         return merged
@@ -164,7 +166,7 @@ def _combine_text(node: Node, winner: OnConflict, *, may_prefer_newer: bool) -> 
     return merged._replace(parts=parts)
 
 
-def _breaks_config(node: Node, merged: Combined) -> bool:
+def _breaks_embedded_config(node: Node, merged: Combined) -> bool:
     if not node.path or not (format := format_of(node.path[-1])):
         return False
     from pkgupdate.merge.text.keys import breaks_format
@@ -246,7 +248,7 @@ def _combine_folded(sides: SlotSides) -> Combined | None:
     return None if value is None else Combined(value, Rule.TEXT, False, "")
 
 
-def _is_deleted(proposal: Proposal, deletion: Rule, side: Slot | Missing) -> bool:
+def _is_deleted_against_edit(proposal: Proposal, deletion: Rule, side: Slot | Missing) -> bool:
     """Return whether `side` deleted or emptied a value that the other side edited."""
     is_emptied = proposal.rule is Rule.EDIT_EDIT and data_of(side) in (NULL, [], {})
     return proposal.rule is deletion or is_emptied

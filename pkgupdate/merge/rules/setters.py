@@ -127,7 +127,7 @@ def resubstitute(sides: SlotSides, runs: Sequence[Setters]) -> MaybeValue:
             return MISSING
     for values in runs:
         if is_unedited or substitute(patterns.local, values.local, before, parts.local) == before:
-            return substitute(pattern, values.merged, like, _merged_parts(parts))
+            return substitute(pattern, values.merged, like, _merge_setter_values(parts))
     return MISSING
 
 
@@ -294,7 +294,7 @@ class Substitution:
                 old, new = _entry_data(content), _entry_data(new_content)
                 result = _replace_in_result(result, old, new)
                 if old != new and isinstance(edit, SetValue):
-                    unchanged.append(self._rendered_local(edit))
+                    unchanged.append(self._local_value_before_update(edit))
                 edit = replace(edit, content=new_content)
             edits.append(edit)
         if result == decision.result:
@@ -310,7 +310,7 @@ class Substitution:
             note="; ".join(filter(None, (decision.note, SUBSTITUTED))),
         )
 
-    def _rendered_local(self, edit: SetValue) -> MaybeValue:
+    def _local_value_before_update(self, edit: SetValue) -> MaybeValue:
         """Return the value that rendering the local package would give before the merge."""
         return self._local_copy.counterpart(edit.collection).entries[edit.index].value.data
 
@@ -443,7 +443,7 @@ def upstream_setters(runs: Sequence[Setters]) -> list[Setters]:
     return [Setters(values.upstream, {}) for values in runs]
 
 
-def _merged_parts(sides: Sides[dict[str, str]]) -> dict[str, str]:
+def _merge_setter_values(sides: Sides[dict[str, str]]) -> dict[str, str]:
     """Merge the extracted setter values, omitting those that collide."""
     merged: dict[str, str] = {}
     for name in sides.upstream:

@@ -52,7 +52,7 @@ def _atomic_selector_shape(node: Node) -> Shape | None:
     return _ATOMIC if maps.is_unsafe_to_mix(node.sides, node.path) else None
 
 
-def _map_shape(node: Node) -> Shape | None:
+def _map_merge_shape(node: Node) -> Shape | None:
     """Merge two maps by field. A duplicate key is an error only if both sides changed the map."""
     sides, documents = node.sides, node.record.present
     if not (is_map(sides.upstream) and is_map(sides.local)):
@@ -65,17 +65,17 @@ def _map_shape(node: Node) -> Shape | None:
     return None
 
 
-def _list_shape(node: Node) -> Shape | None:
+def _list_merge_shape(node: Node) -> Shape | None:
     """Merge two lists by item, unless a setter supplies the whole list."""
     if not (is_list(node.sides.upstream) and is_list(node.sides.local)):
         return None
-    return _ATOMIC if is_setter_list(node.sides, node.setters) else _entrywise_shape(node)
+    return _ATOMIC if is_setter_list(node.sides, node.setters) else _entrywise_merge_shape(node)
 
 
 def _emptied_collection_shape(node: Node) -> Shape | None:
     """Keep only the locally edited entries of a deleted collection, where the caller asks to."""
     applies = node.path in node.context.options.emptied and maps.is_deleted_and_edited(node.sides)
-    return (_entrywise_shape(node) or _SKIP) if applies else None
+    return (_entrywise_merge_shape(node) or _SKIP) if applies else None
 
 
 def _open_collection_shape(node: Node) -> Shape | None:
@@ -87,7 +87,7 @@ def _open_collection_shape(node: Node) -> Shape | None:
     if not (is_map(upstream) or is_list(local) or is_allowed):
         return None
     if is_map(local) or is_list(local):
-        return (_entrywise_shape(node) or _SKIP)._replace(is_open=True)
+        return (_entrywise_merge_shape(node) or _SKIP)._replace(is_open=True)
     return Shape("restore", node.match_items() if is_list(upstream) else None)
 
 
@@ -98,7 +98,7 @@ def _kpt_deleted_map_shape(node: Node) -> Shape | None:
     return Shape("remnant") if like_kpt and maps.is_deleted_and_extended(node.sides) else None
 
 
-def _entrywise_shape(node: Node) -> Shape | None:
+def _entrywise_merge_shape(node: Node) -> Shape | None:
     if is_map(node.sides.local):
         return _FIELDS
     if node.path in node.context.options.custom_lists:
@@ -115,8 +115,8 @@ SHAPE_RULES: Final[tuple[tuple[Callable[[Node], Shape | None], str | None], ...]
     (_skip_alias_on_all_sides, None),
     (_sealed_secret_shape, None),
     (_atomic_selector_shape, "frees_keys"),
-    (_map_shape, None),
-    (_list_shape, None),
+    (_map_merge_shape, None),
+    (_list_merge_shape, None),
     (_emptied_collection_shape, None),
     (_open_collection_shape, "frees_keys"),
     (_kpt_deleted_map_shape, None),

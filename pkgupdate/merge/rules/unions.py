@@ -149,14 +149,18 @@ def _widened_rbac_lists(maps: Sides[dict[Value, Value]]) -> frozenset[str]:
         return frozenset()
     lists = profiles.names("merge_rules", "rbac_list")
     theirs, ours = (
-        {name for name in lists if _allows_more(*(m.get(name) for m in (side, original, other)))}
+        {
+            name
+            for name in lists
+            if _grants_more_access(*(m.get(name) for m in (side, original, other)))
+        }
         for side, other in ((upstream, local), (local, upstream))
     )
     is_mixed = theirs and ours and len(theirs | ours) > 1
     return frozenset(theirs | ours) if is_mixed else frozenset()
 
 
-def _allows_more(new: Value | None, *others: Value | None) -> bool:
+def _grants_more_access(new: Value | None, *others: Value | None) -> bool:
     """Return whether a list grants more than the others, beyond reading. Empty grants all."""
     known: list[Value] = [*profiles.names("merge_rules", "read_verb")]
     for other in others:
@@ -173,7 +177,7 @@ def _propose_for_group(
     """Return the outcome and note for a group; None if its fields can be merged one by one."""
     is_typed = group.default_type is not None
     types = parts.map(lambda part: key_text(part.get("type", group.default_type or "")))
-    if types.upstream == types.local if is_typed else _can_mix(group, parts):
+    if types.upstream == types.local if is_typed else _can_merge_by_field(group, parts):
         return None
     outcome = decide(*(part or MISSING for part in parts))
     colliding = (Kind.COLLISION, Kind.APPLIED) if group.about else (Kind.COLLISION,)
@@ -190,7 +194,7 @@ def _propose_for_group(
     return outcome, f"{note} of {group.about}" if group.about else note
 
 
-def _can_mix(group: FieldGroup, parts: Sides[dict[Value, Value]]) -> bool:
+def _can_merge_by_field(group: FieldGroup, parts: Sides[dict[Value, Value]]) -> bool:
     """Return whether a merge by field is certain to give one side's version of the group."""
     _, upstream, local = parts
     is_close = upstream.keys() == local.keys() and sum(upstream[k] != local[k] for k in local) < 2

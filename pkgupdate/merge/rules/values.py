@@ -34,7 +34,7 @@ from pkgupdate.merge.three_way import Outcome, decide, forced_collision
 from pkgupdate.references.image_ref import image_name
 
 
-def _compare(node: Node) -> Outcome | None:
+def _compare_three_versions(node: Node) -> Outcome | None:
     """Compare the three versions, discounting differences that are not edits."""
     original, upstream, local = values = node.values
     options = node.context.options
@@ -148,7 +148,7 @@ VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str 
 
 def propose_outcome(node: Node, collision: Rule) -> Proposal:
     """Run the value rules. `collision` is the rule to report if both sides edited the value."""
-    proposal = Proposal(_compare(node))
+    proposal = Proposal(_compare_three_versions(node))
     if proposal.outcome is None and not node.setters:
         return proposal
     if proposal.rule is Rule.EDIT_EDIT:
@@ -180,7 +180,7 @@ def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bo
     is_kept = verdict.winner == "local" or (is_free and verdict.result == node.values.local)
     content = in_local_style(content_of(verdict, sides.upstream), sides)
     edits = () if is_kept else edits_for(content, sides.local, node.insertion_point)
-    note = note or _comment_note(node, verdict, content, is_kept=is_kept)
+    note = note or _lost_comments_note(node, verdict, content, is_kept=is_kept)
     record.add(verdict, edits, note=note, parts=parts)
     for message in duplicates:
         record.warn_of_duplicate(node.path, message)
@@ -212,7 +212,9 @@ def _accepts_combined_value(verdict: Verdict, combined: Combined) -> bool:
     return verdict.rule in (combined.rule, Rule.NEWER_VERSION)
 
 
-def _comment_note(node: Node, verdict: Verdict, content: Content | None, *, is_kept: bool) -> str:
+def _lost_comments_note(
+    node: Node, verdict: Verdict, content: Content | None, *, is_kept: bool
+) -> str:
     """Describe the comments that the verdict loses."""
     (original, _, local), note = node.sides, ""
     is_manual = isinstance(verdict.winner, FreeValue) and bool(verdict.winner.text)

@@ -60,11 +60,11 @@ class TextAdditions:
         has_branches = any(map(_TEMPLATE_STATEMENT.search, lines))
         is_joined = False
         for ours, theirs in self._same_key_additions(outline(lines), owners):
-            own, other = (_pieces_of(entry, owners) for entry in (ours, theirs))
+            own, other = (_entry_pieces_with_comments(entry, owners) for entry in (ours, theirs))
             is_same = self._normalized_statement(lines, ours) == self._normalized_statement(
                 lines, theirs
             )
-            may_repeat = self._may_repeat(ours)
+            may_repeat = self._key_may_repeat(ours)
             if may_repeat and not is_same and not _are_similar(ours, theirs):
                 continue
             if has_branches or not (own and other) or (may_repeat and not is_same):
@@ -145,7 +145,7 @@ class TextAdditions:
         counts = (Counter(map(self._normalize_key, parent.children)) for parent in parents)
         return {key for count in counts for key in count if count[key] > 1}
 
-    def _may_repeat(self, entry: Entry) -> bool:
+    def _key_may_repeat(self, entry: Entry) -> bool:
         key, directives = self._normalize_key(entry), ("repeated_directive", "ordered_directive")
         tables = ("repeated_option",) if entry.is_assignment else directives
         is_known = any(is_listed(table, key) for table in tables)
@@ -182,7 +182,7 @@ def _safe_insertion_order(sides: Sides[tuple[str, ...]]) -> Sequence[str]:
     return ("upstream", "local") if local[0] <= min(upstream) else ()
 
 
-def _pieces_of(entry: Entry, owners: list[Piece]) -> list[Piece]:
+def _entry_pieces_with_comments(entry: Entry, owners: list[Piece]) -> list[Piece]:
     """Return an entry's pieces with the comments added above it; none if it is not all new."""
     start, side = entry.start, owners[entry.start].added_by
     if any(p.added_by != side or p.collision for p in owners[start : entry.end]):

@@ -58,7 +58,9 @@ def edits_between(original: list[str], changed: list[str]) -> list[LineEdit]:
     if doubtful:
         parents = _parent_lines(original)
         headers = {original[parents[a]] for a in strays}
-        pairs = _unchanged_lines(*(_with_headers(text, headers) for text in (original, changed)))
+        pairs = _unchanged_lines(
+            *(_tag_lines_with_headers(text, headers) for text in (original, changed))
+        )
         strays = _in_other_blocks(original, changed, pairs)
     edits: list[LineEdit] = []
     i = j = 0
@@ -103,7 +105,7 @@ def _has_new_parent(lines: list[str], unchanged: Sequence[int]) -> bool:
     return False
 
 
-def _with_headers(lines: list[str], headers: set[str]) -> list[str]:
+def _tag_lines_with_headers(lines: list[str], headers: set[str]) -> list[str]:
     """Make the lines below these headers differ from equal lines elsewhere."""
     parents = {n: lines[at] for n, at in _parent_lines(lines).items() if lines[at] in headers}
     return [line + parents.get(number, "") for number, line in enumerate(lines)]
@@ -169,7 +171,7 @@ def align_insertions(original: list[str], sides: list[list[LineEdit]]) -> list[l
     Otherwise a block that ends like the lines above it would escape the collision.
     """
 
-    def lowest_points(edits: list[LineEdit]) -> dict[int, int]:
+    def latest_insertion_points(edits: list[LineEdit]) -> dict[int, int]:
         limits = [edit.start - 1 for edit in edits[1:]] + [len(original)]
         return {
             min(_slide_range(original, edit)[1], limits[i]): i
@@ -178,25 +180,28 @@ def align_insertions(original: list[str], sides: list[list[LineEdit]]) -> list[l
         }
 
     upstream, local = (side.copy() for side in sides)
-    theirs, ours = map(lowest_points, sides)
+    theirs, ours = map(latest_insertion_points, sides)
     for point in theirs.keys() & ours.keys():
         pair = (upstream, theirs[point]), (local, ours[point])
         start = max(edits[i].start for edits, i in pair)
         for edits, i in pair:
             edits[i] = _shift_edit(edits[i], start - edits[i].start)
-    return [[p for edit in side for p in _split_head(original, edit)] for side in (upstream, local)]
+    return [
+        [p for edit in side for p in _split_previous_block_lines(original, edit)]
+        for side in (upstream, local)
+    ]
 
 
-def _split_head(original: list[str], edit: LineEdit) -> list[LineEdit]:
+def _split_previous_block_lines(original: list[str], edit: LineEdit) -> list[LineEdit]:
     """Split off the lines that an edit appends to the block above the block that it replaces."""
-    size = _nested_lines(edit.lines, original[edit.start : edit.end])
+    size = _count_nested_lines(edit.lines, original[edit.start : edit.end])
     if not size:
         return [edit]
     head = LineEdit(edit.start, edit.start, edit.lines[:size])
     return [head, edit._replace(lines=edit.lines[size:])]
 
 
-def _nested_lines(lines: Sequence[str], block: list[str]) -> int:
+def _count_nested_lines(lines: Sequence[str], block: list[str]) -> int:
     """Count the first `lines` that are nested deeper than the header of `block`, if it has one."""
     header = min(_parent_lines(block).values(), default=None) if lines else None
     if header is None or any(_level_in_block(line) is not None for line in block[:header]):
@@ -379,13 +384,13 @@ def slides_over(original: list[str], moved: Iterable[LineEdit], others: list[Lin
     return any(
         start < edit.end and edit.start < end
         if edit.start < edit.end
-        else start <= edit.start <= end and _starts_deeper(edit.lines, lines)
+        else start <= edit.start <= end and _starts_more_indented(edit.lines, lines)
         for start, end, lines in spans
         for edit in others
     )
 
 
-def _starts_deeper(lines: Sequence[str], block: Sequence[str]) -> bool:
+def _starts_more_indented(lines: Sequence[str], block: Sequence[str]) -> bool:
     """Return whether `lines` start deeper than some line of `block`."""
     new, old = ([n for n in map(_level_in_block, x) if n is not None] for x in (lines, block))
     return bool(new and old) and new[0] > min(old)

@@ -165,7 +165,7 @@ def _merge(
     merge = TextMerge("".join(out), tuple(collisions))
     if collisions and markers is None:
         sides = Sides(tuple(original), tuple(upstream), tuple(local))
-        if not _keeps_json(sides, merge, on_conflict):
+        if not _keeps_json_valid(sides, merge, on_conflict):
             text = "".join(
                 sides.upstream if _hunk_winner(sides, on_conflict)[0] == "upstream" else local
             )
@@ -194,7 +194,9 @@ def _merged_pieces(
     yield Piece(tuple(original[position:]))
 
 
-def _keeps_json(sides: Sides[tuple[str, ...]], merge: TextMerge, on_conflict: OnConflict) -> bool:
+def _keeps_json_valid(
+    sides: Sides[tuple[str, ...]], merge: TextMerge, on_conflict: OnConflict
+) -> bool:
     """Return False if the inputs are JSON but the result, for either winner, is not."""
     if not all(map(_is_json, sides.map("".join))):
         return True

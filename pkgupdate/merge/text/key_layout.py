@@ -51,7 +51,10 @@ def _section_lines(
     sides: Sides[list[Statement]], merged: Mapping[Name, Statement]
 ) -> Iterator[str]:
     original, upstream, local = sides
-    in_upstream, in_local = _match(original, upstream), _match(original, local)
+    in_upstream, in_local = (
+        _match_statements(original, upstream),
+        _match_statements(original, local),
+    )
     retained = {s.path for s in local if s.path in merged} - {s.path for s in upstream}
     owners = _statement_owners(original)
     removed = {k for i, k in in_local.items() if i not in in_upstream and owners[i] not in retained}
@@ -91,7 +94,7 @@ def _upstream_insertions(
             pending += [statement] * (not statement.path or statement.path in merged)
         if (k := shared.get(j, twins.get(j))) is not None:
             comments[in_local[above] if is_rewrite else k] += pending
-            pending, point = [], _after_additions(local, k + 1, known)
+            pending, point = [], _skip_local_additions(local, k + 1, known)
         elif statement.path in merged:
             keys[point] += [*pending, statement]
             pending = []
@@ -109,11 +112,11 @@ def _match_commented_out_settings(
 ) -> dict[int, int]:
     """Match a setting on one side to its commented-out form on the other, such as `;port = 80`."""
 
-    def by_setting(statements: list[Statement], skipped: Container[int]) -> dict[str, int]:
+    def index_by_setting(statements: list[Statement], skipped: Container[int]) -> dict[str, int]:
         found = ((_SETTING.match(s.text), i) for i, s in enumerate(statements) if i not in skipped)
         return {setting[1]: i for setting, i in found if setting}
 
-    theirs, ours = by_setting(upstream, shared), by_setting(local, {*shared.values()})
+    theirs, ours = index_by_setting(upstream, shared), index_by_setting(local, {*shared.values()})
     return {j: ours[name] for name, j in theirs.items() if name in ours}
 
 
@@ -121,7 +124,7 @@ def _without_double_blank(new: list[Statement], local: list[Statement], at: int)
     return [] if at and local[at - 1].is_blank and all(s.is_blank for s in new) else new
 
 
-def _after_additions(local: list[Statement], start: int, known: set[int]) -> int:
+def _skip_local_additions(local: list[Statement], start: int, known: set[int]) -> int:
     """Skip the keys that local added at `start`."""
     for k in range(start, len(local)):
         if k in known:
@@ -143,7 +146,7 @@ def _statement_tokens(statements: list[Statement]) -> list[Hashable]:
     return [statement.path or statement.text.strip() for statement in statements]
 
 
-def _match(old: list[Statement], new: list[Statement]) -> dict[int, int]:
+def _match_statements(old: list[Statement], new: list[Statement]) -> dict[int, int]:
     return dict(align(_statement_tokens(old), _statement_tokens(new))) | _unique_pairs(old, new)
 
 

@@ -60,11 +60,11 @@ def merge_keys(
     files = Sides(original, upstream, local)
     if _adds_repeated_option(files, format):
         return None
-    merged, decisions = _decide_all(files, format, judge, merge_data)
+    merged, decisions = _decide_all_keys(files, format, judge, merge_data)
     values = {path: s.value for path, s in merged.items() if s.value is not MISSING}
     for text in _candidate_texts(texts, files, merged):
         result = parse_config(text, format)
-        if result and result.values == values and not _breaks_order(files, result, format):
+        if result and result.values == values and not _breaks_variable_order(files, result, format):
             return KeyMerge(text, decisions)
     return None
 
@@ -78,7 +78,7 @@ def _adds_repeated_option(files: Sides[ConfigFile], format: str) -> bool:
     )
 
 
-def _breaks_order(files: Sides[ConfigFile], result: ConfigFile, format: str) -> bool:
+def _breaks_variable_order(files: Sides[ConfigFile], result: ConfigFile, format: str) -> bool:
     """Return whether an env file newly uses a variable above its definition, where it is empty."""
     if format != "env" or not (found := _forward_references(result)):
         return False
@@ -103,7 +103,7 @@ def breaks_format(texts: Sides[str], merged: str, format: str) -> bool:
     files = Sides(original, upstream, local)
     if not result:
         return not _adds_repeated_option(files, format)
-    return _breaks_order(files, result, format)
+    return _breaks_variable_order(files, result, format)
 
 
 def _candidate_texts(
@@ -122,7 +122,7 @@ def _candidate_texts(
     yield text if has_end else text.removesuffix("\n").removesuffix("\r")
 
 
-def _decide_all(
+def _decide_all_keys(
     files: Sides[ConfigFile], format: str, judge: JudgeKey, merge_data: MergeData
 ) -> tuple[dict[Name, Statement], list[Decision]]:
     """Return the resulting assignments and headers by path, and the decisions."""

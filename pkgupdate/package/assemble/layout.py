@@ -121,9 +121,9 @@ def lay_out(
         local = sources.local.body(path)
         joined = None
         if local is not None:
-            joined = _changed_file(path, local, items, sources)
+            joined = _render_changed_file(path, local, items, sources)
         elif upstream := sources.upstream.body(path):
-            joined = _new_file(path, _with_local_line_endings(path, upstream, items), items)
+            joined = _render_new_file(path, _with_local_line_endings(path, upstream, items), items)
         if joined:
             joined = _prepend_header(path, joined, items, sources, policy)
             joined = _with_upstream_layout(path, joined, items, sources)
@@ -368,7 +368,7 @@ def _trailing_blank_lines(header: str) -> str:
     return "".join(lines[len([*dropwhile(str.isspace, reversed(lines))]) :])
 
 
-def _changed_file(
+def _render_changed_file(
     path: str, stream: Stream, items: list[Merged], sources: PackageVersions
 ) -> Joined | None:
     replacements: dict[int, str | None] = {}
@@ -457,7 +457,7 @@ def _with_local_line_endings(path: str, stream: Stream, items: list[Merged]) -> 
     return stream
 
 
-def _new_file(path: str, stream: Stream, items: list[Merged]) -> Joined | None:
+def _render_new_file(path: str, stream: Stream, items: list[Merged]) -> Joined | None:
     replacements: dict[int, str | None] = {}
     decided: dict[int, str | None] = {}
     kept_content = False

@@ -132,7 +132,7 @@ class _Targets:
             entries = [e for e in entries if e.path[3:] == ("configPath",)]
         listed = {(id(entry.collection), entry.text) for entry in entries}
         for entry in entries:
-            text, note = self._new_text(entry, path)
+            text, note = self._new_entry_text(entry, path)
             if text == entry.text and not note:
                 continue
             if note and is_kptfile(path):  # `keep_function_configs` restores the file
@@ -157,13 +157,13 @@ class _Targets:
                 edits = (SetValue(entry.collection, entry.position, FromData(verdict.result)),)
             yield verdict.decision(edits=edits, note=note)
 
-    def _new_text(self, entry: NamedFile, path: str) -> tuple[str | None, str]:
+    def _new_entry_text(self, entry: NamedFile, path: str) -> tuple[str | None, str]:
         """Return an entry's new text (None if its target is gone) and a note."""
         if text := self._renamed.get((path, entry.home, entry.text)):
             return text, ""
         target = entry.target(path)
         if self._is_valid_target(target, entry):
-            note = self._why_unread(entry.name, target)
+            note = self._load_restriction_reason(entry.name, target)
             is_known = note and any(side.target_of(entry, path) for side in self._sides)
             return entry.text, "" if is_known else note
         found = self._new_targets(entry, path)
@@ -175,7 +175,7 @@ class _Targets:
             parts = f"; its content is in {', '.join(found)} now" if found else ""
             return None, f"references `{entry.name}`, which no longer exists{parts}"
         name = relative_path(found[0], posixpath.dirname(path))
-        return entry.renamed(name), self._why_unread(name, found[0])
+        return entry.renamed(name), self._load_restriction_reason(name, found[0])
 
     def _is_valid_target(self, path: str, entry: NamedFile) -> bool:
         """Return whether a path exists and is a valid target for the entry."""
@@ -192,7 +192,7 @@ class _Targets:
         found = (p for p in places if any(self._is_valid_target(each, entry) for each in p))
         return next(found, ()) if places else None
 
-    def _why_unread(self, name: str, path: str) -> str:
+    def _load_restriction_reason(self, name: str, path: str) -> str:
         """Explain why kustomize's load restrictions reject a file; empty if they do not."""
         if not name.startswith("../") or path not in self._files:
             return ""

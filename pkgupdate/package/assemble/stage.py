@@ -34,9 +34,9 @@ def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
     if draft.resources:
         _lay_out_resources(loaded, draft)
     if policy.refinements.follows_files:
-        _follow_directories(loaded, draft)
+        _follow_directory_renames(loaded, draft)
         if writes:
-            _follow_references(loaded, matched, draft)
+            _update_file_references(loaded, matched, draft)
     kptfiles = {path_in(folder, KPTFILE) for folder in folders_of(loaded.changed)}
     for path in sorted(kptfiles & local.paths):
         _merge_moved_setters(path, loaded, draft)
@@ -57,7 +57,7 @@ def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
     return draft
 
 
-def _follow_references(loaded: Loaded, matched: Matched, draft: Draft) -> None:
+def _update_file_references(loaded: Loaded, matched: Matched, draft: Draft) -> None:
     """Keep the file references of kustomizations and pipelines valid."""
     pipelines = _pipelines_at_risk(loaded.sources, draft)
     if pipelines or any(map(is_kustomization, loaded.sources.local.paths | draft.files.keys())):
@@ -96,13 +96,13 @@ def _lay_out_resources(loaded: Loaded, draft: Draft) -> None:
             continue
         content = file.text.encode()
         if route_of(path) is Route.JSON:
-            _require_json(path, content, sources)
+            _require_valid_json(path, content, sources)
         kind, decisions = FileMerger(sources, policy).merge_mode(path)
         draft.decisions.extend((*file.decisions, *decisions))
         draft.files[path] = FileState(kind, content, file.documents)
 
 
-def _require_json(path: str, content: bytes, sources: PackageVersions) -> None:
+def _require_valid_json(path: str, content: bytes, sources: PackageVersions) -> None:
     """Raise NotMergeable if merging, rather than one of the sides, produced invalid JSON."""
     original, upstream, local = sources.map(lambda source: source.state(path))
     if local:
@@ -122,7 +122,7 @@ def _json_error(content: bytes) -> str:
     return ""
 
 
-def _follow_directories(loaded: Loaded, draft: Draft) -> None:
+def _follow_directory_renames(loaded: Loaded, draft: Draft) -> None:
     """Move locally added files along with a directory that upstream renamed."""
     local, files = loaded.sources.local, draft.files
     for move in find_additions_to_move(loaded):

@@ -87,8 +87,8 @@ def _apply(row: Row, data: Any) -> Iterator[str]:
             )
             yield f"not allowed: {' while '.join(facts)}"
     for column, rule in (
-        ("ordered", _check_order),
-        ("unique", _check_unique),
+        ("ordered", _check_value_order),
+        ("unique", _check_unique_items),
         ("members", _check_membership),
     ):
         for entry in row.get(column, ()):
@@ -114,21 +114,23 @@ def _quantity_exceeds(low: Any, high: Any) -> bool:
     return one is not None and other is not None and one > other
 
 
-def _or_default(data: Any, field: str) -> Any:
+def _field_or_default(data: Any, field: str) -> Any:
     path, has_default, default = field.partition("=")
     return default if (value := get(data, path)) is None and has_default else value
 
 
-def _check_order(data: Any, fields: Any) -> Iterator[str]:
-    high, name = _or_default(data, fields[1]), fields[1].partition("=")[0]
+def _check_value_order(data: Any, fields: Any) -> Iterator[str]:
+    high, name = _field_or_default(data, fields[1]), fields[1].partition("=")[0]
     for low in values(data, fields[0]):
         if _quantity_exceeds(low, high):
             yield f"{_quote_path(fields[0])} ({low}) exceeds `{name}` ({high})"
 
 
-def _check_unique(data: Any, rule: Any) -> Iterator[str]:
+def _check_unique_items(data: Any, rule: Any) -> Iterator[str]:
     items = (item for item in values(data, *rule["items"]) if get(item, rule["keys"][0]))
-    counts = Counter(tuple(str(_or_default(item, key)) for key in rule["keys"]) for item in items)
+    counts = Counter(
+        tuple(str(_field_or_default(item, key)) for key in rule["keys"]) for item in items
+    )
     for key, count in counts.items():
         if count > 1:
             yield f"{count} {_quote_path(rule['items'][0])} have the {rule['keys'][0]} {key[0]}"
@@ -143,7 +145,7 @@ def _check_membership(data: Any, rule: Any) -> Iterator[str]:
             yield f"{field} is {name}, which is not in {allowed}"
 
 
-def _check_requests(container: Any) -> Iterator[str]:
+def _check_requests_within_limits(container: Any) -> Iterator[str]:
     limits = dict(labels_at(container, "resources.limits"))
     requests = dict(labels_at(container, "resources.requests"))
     names = {name.partition("-")[0] for name in limits | requests}
@@ -159,11 +161,11 @@ def _check_requests(container: Any) -> Iterator[str]:
             yield f"the {name} request ({request}) needs an equal limit"
 
 
-def _pod_resources(pod: Any) -> Iterator[str]:
-    yield from _check_requests(pod)
+def _check_pod_resources(pod: Any) -> Iterator[str]:
+    yield from _check_requests_within_limits(pod)
     for name in ("cpu", "memory") if "resources" in pod else ():
         limit, request = f"resources.limits.{name}", f"resources.requests.{name}"
-        yield from _check_order(pod, (f"containers.*.{limit}", limit))
+        yield from _check_value_order(pod, (f"containers.*.{limit}", limit))
         total = sum(
             parse_quantity(amount) or 0 for amount in values(pod, f"containers.*.{request}")
         )
@@ -171,7 +173,7 @@ def _pod_resources(pod: Any) -> Iterator[str]:
             yield f"the containers request more {name} than the pod"
 
 
-def _host_network(pod: Any) -> Iterator[str]:
+def _check_host_network(pod: Any) -> Iterator[str]:
     if not condition_holds(pod, "hostNetwork"):
         return
     for port in values(pod, "containers.*.ports.*"):
@@ -195,7 +197,7 @@ def _check_devices(container: Any) -> Iterator[str]:
             yield f"{used} is in both `volumeMounts` and `volumeDevices`"
 
 
-def _block_volumes(pod: Any) -> Iterator[str]:
+def _check_block_volumes(pod: Any) -> Iterator[str]:
     devices = values(pod, "*.*.volumeDevices.*.name")
     for volume in values(pod, "volumes.*"):
         if get(volume, "name") in devices and not values(
@@ -220,19 +222,22 @@ def _check_selector(spec: Any) -> Iterator[str]:
         yield f"`selector` does not match the template's label `{key}`"
 
 
-def _progress_deadline(spec: Any) -> Iterator[str]:
-    ready, deadline = get(spec, "minReadySeconds"), _or_default(spec, "progressDeadlineSeconds=600")
+def _check_progress_deadline(spec: Any) -> Iterator[str]:
+    ready, deadline = (
+        get(spec, "minReadySeconds"),
+        _field_or_default(spec, "progressDeadlineSeconds=600"),
+    )
     if _quantity_exceeds(ready, deadline) or str(ready) == str(deadline):
         yield f"`progressDeadlineSeconds` ({deadline}) must exceed `minReadySeconds` ({ready})"
 
 
-def _port_names(spec: Any) -> Iterator[str]:
+def _check_port_names(spec: Any) -> Iterator[str]:
     ports = values(spec, "ports.*")
     if len(ports) > 1 and not all(get(port, "name") for port in ports):
         yield "with several `ports`, each needs a name"
 
 
-def _limit_range(limit: Any) -> Iterator[str]:
+def _check_limit_range(limit: Any) -> Iterator[str]:
     for low, high in combinations(("min", "defaultRequest", "default", "max"), 2):
         bounds = dict(labels_at(limit, high))
         for name, amount in sorted(labels_at(limit, low)):
@@ -240,22 +245,22 @@ def _limit_range(limit: Any) -> Iterator[str]:
                 yield f"`{low}.{name}` ({amount}) exceeds `{high}.{name}` ({bounds[name]})"
 
 
-def _data_keys(config_map: Any) -> Iterator[str]:
+def _check_data_keys(config_map: Any) -> Iterator[str]:
     text, binary = (dict(labels_at(config_map, field)) for field in ("data", "binaryData"))
     for key in sorted(text.keys() & binary.keys()):
         yield f"the key `{key}` is in both `data` and `binaryData`"
 
 
 _CODE: Final[Mapping[str, Callable[[Any], Iterator[str]]]] = {
-    "requests": _check_requests,
-    "pod_resources": _pod_resources,
-    "host_network": _host_network,
+    "requests": _check_requests_within_limits,
+    "pod_resources": _check_pod_resources,
+    "host_network": _check_host_network,
     "sysctls": _check_sysctls,
     "devices": _check_devices,
-    "block_volumes": _block_volumes,
+    "block_volumes": _check_block_volumes,
     "selector": _check_selector,
-    "progress_deadline": _progress_deadline,
-    "port_names": _port_names,
-    "limit_range": _limit_range,
-    "data_keys": _data_keys,
+    "progress_deadline": _check_progress_deadline,
+    "port_names": _check_port_names,
+    "limit_range": _check_limit_range,
+    "data_keys": _check_data_keys,
 }

@@ -97,7 +97,7 @@ def _find_violations(resource: Manifest, crd: Manifest) -> Violations:
             if (
                 error.instance is not None
             ):  # `_prune_and_default` leaves only the nulls that are allowed
-                at = _named_path(stored, list(error.absolute_path))
+                at = _path_with_item_names(stored, list(error.absolute_path))
                 is_missing = error.validator == "required"
                 found[at, error.message if is_missing else error.validator] = _describe_violation(
                     error
@@ -128,7 +128,7 @@ def _prune_and_default(value: Any, schema: Any, at: Path, found: Violations) -> 
     return result
 
 
-def _named_path(data: Any, steps: list[str | int]) -> Path:
+def _path_with_item_names(data: Any, steps: list[str | int]) -> Path:
     """Address list items by name, so that a violation is the same after its item moves."""
     path: Path = ()
     for step in steps:

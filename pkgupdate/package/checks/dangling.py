@@ -53,7 +53,7 @@ class _Resolver:
 
 def ports_and_selectors(ctx: CheckContext) -> Iterator[Finding]:
     """Report ports and label selectors that lose their target, unless they dangle upstream too."""
-    paths = [path for path in ctx.changed if _is_relevant(ctx.local.text(path))]
+    paths = [path for path in ctx.changed if _may_affect_references(ctx.local.text(path))]
     if not _removes_ports(ctx, paths) and not _removes_selected_labels(ctx, paths):
         return
     before, after, upstream = map(_Resolver, (ctx.local, ctx.result, ctx.upstream))
@@ -63,13 +63,13 @@ def ports_and_selectors(ctx: CheckContext) -> Iterator[Finding]:
         if ref in ctx.upstream.references and not upstream.resolves(ref):
             continue
         if not ref.port:
-            message = _selector_message(ref, before.targets(ref)[0], after)
+            message = _dangling_selector_message(ref, before.targets(ref)[0], after)
             yield Finding(place_of(owner), message, ref.path)
         elif (targets := after.targets(ref)) or ref.name:  # otherwise the selector is reported
-            yield Finding(place_of(owner), _port_message(ref, targets), ref.path)
+            yield Finding(place_of(owner), _dangling_port_message(ref, targets), ref.path)
 
 
-def _is_relevant(text: str) -> bool:
+def _may_affect_references(text: str) -> bool:
     return bool(_RELEVANT.search(text)) and any(
         kind not in profiles.names("references", "opaque") for kind in _KIND.findall(text) or [""]
     )
@@ -92,7 +92,8 @@ def _removes_selected_labels(ctx: CheckContext, paths: list[str]) -> bool:
     removed = (before - after).keys()
     texts = (ctx.result.text(path) or ctx.local.text(path) for path in ctx.local.paths if removed)
     return any(
-        removed & _count_labels(_SELECTORS, [text]).keys() for text in filter(_is_relevant, texts)
+        removed & _count_labels(_SELECTORS, [text]).keys()
+        for text in filter(_may_affect_references, texts)
     )
 
 
@@ -101,7 +102,7 @@ def _count_labels(blocks: Pattern[str], texts: Iterable[str]) -> Counter[tuple[s
     return Counter(label for block in found for label in _LABEL.findall(block))
 
 
-def _port_message(ref: Reference, targets: list[PortTarget]) -> str:
+def _dangling_port_message(ref: Reference, targets: list[PortTarget]) -> str:
     if not targets:
         return f"references {ref.kind} `{ref.name}`, which this update removes"
     owner, ports = targets[0].owner, sorted({port for target in targets for port in target.ports})
@@ -109,7 +110,7 @@ def _port_message(ref: Reference, targets: list[PortTarget]) -> str:
     return f"{owner.kind} {owner.name} no longer has port {ref.port}{others}"
 
 
-def _selector_message(ref: Reference, old: PortTarget, result: _Resolver) -> str:
+def _dangling_selector_message(ref: Reference, old: PortTarget, result: _Resolver) -> str:
     new = result.labels_by_owner.get(old.owner.id)
     labels = [f"{key}: {new[key]}" for key, _ in sorted(ref.labels) if new and key in new]
     other = "is removed" if new is None else "has different labels"

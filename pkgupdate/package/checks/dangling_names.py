@@ -69,7 +69,11 @@ def removed_keys(ctx: CheckContext) -> Iterator[Finding]:
         and _data_keys([old]) - _data_keys([new])
     }
     for owner, ref in _references_to(ctx, names):
-        if ref.key and _has_key(ref, ctx.before) and not _has_key(ref, ctx.result):
+        if (
+            ref.key
+            and _referenced_key_exists(ref, ctx.before)
+            and not _referenced_key_exists(ref, ctx.result)
+        ):
             yield Finding(
                 place_of(owner),
                 f"this update removes the key `{ref.key}` from {ref.kind} `{ref.name}`",
@@ -82,7 +86,7 @@ def _data_keys(manifests: Iterable[Manifest]) -> set[object]:
     return {path[-1] for m in manifests for field in fields for path, _ in select(m.data, field)}
 
 
-def _has_key(ref: Reference, index: ReferenceIndex) -> bool:
+def _referenced_key_exists(ref: Reference, index: ReferenceIndex) -> bool:
     return ref.key in _data_keys(index.named(ref.kind, ref.name, ref.namespace))
 
 

@@ -31,7 +31,7 @@ def _block_end(text: str, start: int, indent: int) -> int:
 
 def excerpt(text: str, path: str) -> str:
     """Return a part of the text that determines the value at a path."""
-    if _is_indirect(text):
+    if _has_alias_or_complex_key(text):
         return text
     text = f"\n{text}"
     for key in parse_pattern(path):
@@ -46,7 +46,7 @@ def excerpt(text: str, path: str) -> str:
 
 
 @lru_cache(maxsize=2)  # checks compare many fields of the same two versions
-def _is_indirect(text: str) -> bool:
+def _has_alias_or_complex_key(text: str) -> bool:
     return bool(_ODD_KEY.search(text) or ("*" in text and _ALIAS.search(text)))
 
 

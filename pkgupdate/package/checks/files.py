@@ -37,7 +37,7 @@ def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
             other
             for key in _variant_keys(path)
             for other in variants.get(key, ())
-            if _is_copy(ctx, path, other)
+            if _is_new_variant_copy(ctx, path, other)
         ]
         if copies:
             note = f"upstream's changes were not applied to a possible copy: {', '.join(copies)}"
@@ -50,7 +50,7 @@ def _variant_keys(path: str) -> Iterator[tuple[str, str]]:
     return (("/".join(names[:i]), "/".join(names[i + 1 :])) for i in range(len(names)))
 
 
-def _is_copy(ctx: CheckContext, path: str, other: str) -> bool:
+def _is_new_variant_copy(ctx: CheckContext, path: str, other: str) -> bool:
     """Return whether `other` is a new variant with a similar resource of the same name."""
     if not are_variants(path, other) or any(
         other in paths for paths in ctx.local_successors().files.values()

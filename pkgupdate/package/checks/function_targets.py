@@ -36,7 +36,7 @@ def unmatched_functions(ctx: CheckContext) -> Iterator[Finding]:
                     yield Finding(Place(file), f"matches no {what} after this update", at)
             for at, text in _target_fields(data, "searched"):
                 for name in _ITEM_NAME.findall(str(text)) or [str(text)]:
-                    if _is_dropped(ctx, folder, name):
+                    if _is_name_dropped_upstream(ctx, folder, name):
                         message = f"looks for `{name}`, which upstream renamed or removed"
                         yield Finding(Place(file), message, at)
 
@@ -77,7 +77,7 @@ def _is_selected(resource: Manifest, selector: Any) -> bool:
     )
 
 
-def _is_dropped(ctx: CheckContext, folder: str, name: str) -> bool:
+def _is_name_dropped_upstream(ctx: CheckContext, folder: str, name: str) -> bool:
     """Return whether upstream's resources no longer mention a name. Local ones may be rendered."""
     original, upstream, result = (
         (m for m in side.manifests if is_below(m.file, folder) and is_deployed(m))

@@ -38,7 +38,7 @@ def pending_setters(ctx: CheckContext) -> Iterator[Finding]:
             and (runs := ctx.setters().around(manifest.file))
         ):
             with suppress(DocumentError):
-                if count := _count_pending(manifest.part.document, runs[0]):
+                if count := _count_stale_setter_values(manifest.part.document, runs[0]):
                     what = f"{count} values are" if count > 1 else "a value is"
                     yield Finding(
                         place_of(manifest),
@@ -46,7 +46,7 @@ def pending_setters(ctx: CheckContext) -> Iterator[Finding]:
                     )
 
 
-def _count_pending(document: Document, setters: Setters) -> int:
+def _count_stale_setter_values(document: Document, setters: Setters) -> int:
     """Count the values that match the old setters but not the new ones."""
     substituted = {
         (id(slot.collection), slot.position)

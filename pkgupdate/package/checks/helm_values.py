@@ -45,7 +45,11 @@ def moved_values(ctx: CheckContext) -> Iterator[Finding]:
         local, result = _file_values(ctx.local, file), _file_values(ctx.result, file)
         added = upstream.keys() - original.keys()
         for old in sorted(key for key in removed & local.keys() if local[key] != original[key]):
-            new = [key for key in added if upstream[key] == original[old] and _is_related(key, old)]
+            new = [
+                key
+                for key in added
+                if upstream[key] == original[old] and _are_key_names_related(key, old)
+            ]
             if len(new) == 1 and result.get(new[0]) == original[old]:
                 yield Finding(
                     Place(file),
@@ -54,7 +58,7 @@ def moved_values(ctx: CheckContext) -> Iterator[Finding]:
                 )
 
 
-def _is_related(one: _Keys, other: _Keys) -> bool:
+def _are_key_names_related(one: _Keys, other: _Keys) -> bool:
     short, long = sorted((one[-1].lower(), other[-1].lower()), key=len)
     return short in long
 

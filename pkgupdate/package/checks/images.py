@@ -98,7 +98,7 @@ def _closest_image(image: str, candidates: Iterable[str]) -> str:
     """Return the candidate that shares the most final path components; empty if none shares any."""
     parts = image.split("/")
     return max(
-        sorted(name for name in candidates if _base_name(name) == _base_name(image)),
+        sorted(name for name in candidates if _image_base_name(name) == _image_base_name(image)),
         key=lambda name: sum(name.split("/")[-n:] == parts[-n:] for n in range(1, len(parts) + 1)),
         default="",
     )
@@ -117,20 +117,26 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
             path, ctx.local.text(path)
         ):
             files[image].append(path)
-    if not files or not any(_may_mirror(ctx, path, referenced) for path in ctx.customized_files):
+    if not files or not any(
+        _may_rename_images(ctx, path, referenced) for path in ctx.customized_files
+    ):
         return
     sides = ctx.original, ctx.local, ctx.result
     pods, functions = (
         [_effective_images(side, route, referenced) for side in sides] for route in _ROUTES
     )
     collided = {*_images_in_collisions(ctx.decisions)}
-    for image, reason in _find_unmirrored(pods, functions):
-        if users := [path for path in files[image] if (path, _base_name(image)) not in collided]:
+    for image, reason in _find_unmirrored_images(pods, functions):
+        if users := [
+            path for path in files[image] if (path, _image_base_name(image)) not in collided
+        ]:
             count = f" (in {len(users)} files)" if len(users) > 1 else ""
             yield Finding(Place(users[0]), f"{image}{count} is {reason}")
 
 
-def _may_mirror(ctx: CheckContext, path: str, referenced: Callable[[str, str], Set[str]]) -> bool:
+def _may_rename_images(
+    ctx: CheckContext, path: str, referenced: Callable[[str, str], Set[str]]
+) -> bool:
     """Return whether the local edits to a file may change the name of an image."""
     if is_kustomization(path):
         return "newName" in ctx.original.text(path) + ctx.local.text(path)
@@ -139,18 +145,20 @@ def _may_mirror(ctx: CheckContext, path: str, referenced: Callable[[str, str], S
     )
 
 
-def _find_unmirrored(pods: list[Set[str]], functions: list[Set[str]]) -> Iterator[tuple[str, str]]:
+def _find_unmirrored_images(
+    pods: list[Set[str]], functions: list[Set[str]]
+) -> Iterator[tuple[str, str]]:
     """Yield images with reasons, given the images of the original, local and result."""
     original, local, result = (a | b for a, b in zip(pods, functions, strict=True))
     of_pods, of_functions = (
         _Mirror.between(*(kind[:2] if kind[0] else (original, local))) for kind in (pods, functions)
     )
-    moved = {*map(_base_name, (original & local) - result)}
+    moved = {*map(_image_base_name, (original & local) - result)}
     for image in sorted(result - local):
         mirror = of_pods if image in pods[-1] else of_functions
         if image in original and (replacement := _closest_image(image, local - original)):
             yield image, f"upstream's image; the local package used {replacement}"
-        elif _base_name(image) not in moved and mirror.replaces(_registry_host(image)):
+        elif _image_base_name(image) not in moved and mirror.replaces(_registry_host(image)):
             yield image, f"new; other images come from {', '.join(sorted(mirror.registries))}"
 
 
@@ -171,12 +179,14 @@ class _Mirror(NamedTuple):
         """Match original and local images by their final path component."""
         upstreams, own = {*map(_registry_host, original)}, local - original
         mirrors = {name for name in own if _registry_host(name) not in upstreams}
-        common = {*map(_base_name, mirrors)} & {*map(_base_name, original - local)}
+        common = {*map(_image_base_name, mirrors)} & {*map(_image_base_name, original - local)}
         return cls(
-            {_registry_host(name) for name in mirrors if _base_name(name) in common},
+            {_registry_host(name) for name in mirrors if _image_base_name(name) in common},
             {*map(_registry_host, own)},
             Counter(
-                _registry_host(name) for name in original - local if _base_name(name) in common
+                _registry_host(name)
+                for name in original - local
+                if _image_base_name(name) in common
             ),
             Counter(map(_registry_host, original & local)),
         )
@@ -207,8 +217,8 @@ def _effective_images(
         new = full_name(str(entry.get("newName", name)))
         if new != full_name(name) or new not in renamed:
             renamed[full_name(name)] = new
-    known = {*map(_base_name, images)}
-    of_remote_bases = {new for name, new in renamed.items() if _base_name(name) not in known}
+    known = {*map(_image_base_name, images)}
+    of_remote_bases = {new for name, new in renamed.items() if _image_base_name(name) not in known}
     return of_remote_bases.union(renamed.get(name, name) for name in images)
 
 
@@ -225,7 +235,7 @@ def _registry_host(image: str) -> str:
     return image.partition("/")[0]
 
 
-def _base_name(image: str) -> str:
+def _image_base_name(image: str) -> str:
     return image.rpartition("/")[2]
 
 

@@ -23,20 +23,23 @@ _NAMESPACE: Final = regex(
 
 def vacated_namespaces(ctx: CheckContext) -> Iterator[Finding]:
     """Report new resources and new `namespace` fields, such as the subject of a RoleBinding."""
-    for finding, is_field in _stale_uses(ctx):
+    for finding, is_field in _uses_of_vacated_namespaces(ctx):
         file = finding.place.file
-        if not is_field or not (_is_rendered(file, ctx.result) or _is_built(file, ctx.result)):
+        if not is_field or not (
+            _pipeline_sets_namespace(file, ctx.result)
+            or _kustomization_sets_namespace(file, ctx.result)
+        ):
             yield finding
 
 
 def placeholder_namespaces(ctx: CheckContext) -> Iterator[Finding]:
     """Report additions that stay in upstream's namespace until `set-namespace` runs again."""
-    for finding, is_field in _stale_uses(ctx):
-        if is_field and _is_rendered(finding.place.file, ctx.result):
+    for finding, is_field in _uses_of_vacated_namespaces(ctx):
+        if is_field and _pipeline_sets_namespace(finding.place.file, ctx.result):
             yield finding._replace(message=f"{finding.message}, until you render the package")
 
 
-def _stale_uses(ctx: CheckContext) -> Iterator[tuple[Finding, bool]]:
+def _uses_of_vacated_namespaces(ctx: CheckContext) -> Iterator[tuple[Finding, bool]]:
     """Yield each new use of a vacated namespace, and whether it is in a `namespace` field."""
     uses = [
         (new, use)
@@ -83,12 +86,12 @@ def _namespace_replacements(ctx: CheckContext) -> dict[str, str]:
     return {old: new for (old, new), count in reversed(moved.most_common()) if count > stayed[old]}
 
 
-def _is_rendered(file: str, index: ReferenceIndex) -> bool:
+def _pipeline_sets_namespace(file: str, index: ReferenceIndex) -> bool:
     """Return whether an enclosing pipeline sets the namespace."""
     return any("set-namespace" in index.text(path_in(f, KPTFILE)) for f in folders_of([file]))
 
 
-def _is_built(file: str, index: ReferenceIndex) -> bool:
+def _kustomization_sets_namespace(file: str, index: ReferenceIndex) -> bool:
     """Return whether an enclosing kustomization sets the namespace."""
     texts = (index.text(path_in(f, "kustomization.yaml")) for f in folders_of([file]))
     return any("\nnamespace:" in f"\n{text}" for text in texts)

@@ -53,7 +53,7 @@ def _target_selects(target: Any, manifest: Manifest) -> bool:
     ) and not (get(target, "labelSelector") or get(target, "annotationSelector"))
 
 
-def _own_patches(ctx: CheckContext) -> Iterator[tuple[Manifest, Any]]:
+def _local_only_patches(ctx: CheckContext) -> Iterator[tuple[Manifest, Any]]:
     """Yield the patches of the result that upstream does not have."""
     upstream = {(patch.text, str(target)) for patch, target in patches_in(ctx.upstream)}
     return (
@@ -63,7 +63,7 @@ def _own_patches(ctx: CheckContext) -> Iterator[tuple[Manifest, Any]]:
 
 def removed_targets(ctx: CheckContext) -> Iterator[Finding]:
     """Report local patches whose target the update removes or renames."""
-    for patch, target in _own_patches(ctx):
+    for patch, target in _local_only_patches(ctx):
         target = target or {"kind": patch.kind, "name": patch.name}
         removed = [old for old in ctx.resources.removed if _target_selects(target, old)]
         remaining = (m for m in ctx.result.manifests if m.name and _target_selects(target, m))
@@ -96,7 +96,7 @@ def shifted_indexes(ctx: CheckContext) -> Iterator[Finding]:
         _NEEDS_TARGET.search(ctx.local.text(path)) for path in ctx.customized_files
     ):
         return
-    for patch, target in _own_patches(ctx):
+    for patch, target in _local_only_patches(ctx):
         for old, new in (pair for pair in edited if _target_selects(target, pair[1])):
             for operation in values(patch.data, "*"):
                 for pointer in map(str, values(operation, "path", "from")):

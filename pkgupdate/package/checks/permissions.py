@@ -43,11 +43,15 @@ def changed_permissions(ctx: CheckContext) -> Iterator[Finding]:
                     d.kind is Kind.COLLISION and d.path[:1] != ("metadata",)
                     for d in merged.decisions
                 )
-                for message in _compare(texts, row["rules"], collided=collided):
+                for message in _describe_permission_differences(
+                    texts, row["rules"], collided=collided
+                ):
                     yield Finding(Place(local.path, str(local.identity)), message)
 
 
-def _compare(texts: Iterable[str], rules: profiles.Row, *, collided: bool) -> list[str]:
+def _describe_permission_differences(
+    texts: Iterable[str], rules: profiles.Row, *, collided: bool
+) -> list[str]:
     """Describe unintended differences. A collision gets reviewed anyway, so only losses count."""
     documents = [Manifest(Part(text, "", 1), None).data for text in texts]
     versions = [
@@ -127,11 +131,11 @@ def _includes_permission(other: str, part: str) -> bool:
         return True
     wide, narrow = ({*words.split(" ")} for words in (other, part))
     return {w for w in wide if "=" not in w} == {w for w in narrow if "=" not in w} and all(
-        any(_is_within(word, condition) for word in narrow) for condition in wide
+        any(_is_within_cidr(word, condition) for word in narrow) for condition in wide
     )
 
 
-def _is_within(part: str, whole: str) -> bool:
+def _is_within_cidr(part: str, whole: str) -> bool:
     prefix = "cidr="
     are_networks = part.startswith(prefix) and whole.startswith(prefix)
     return part == whole or (

@@ -36,7 +36,9 @@ def removed_apis(ctx: CheckContext) -> Iterator[Finding]:
 def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report the first resources that need server-side apply. Later ones are not reported."""
     paths = [c.path for c in ctx.changes if c.path.endswith((".yaml", ".yml", ".json"))]
-    large = [p for p in paths if _may_exceed(ctx.full_text(p)) and not ctx.is_ignored(p)]
+    large = [
+        p for p in paths if _may_exceed_annotation_limit(ctx.full_text(p)) and not ctx.is_ignored(p)
+    ]
     before = (
         m for p in paths if large for m in oversized_in_file(p, ctx.sources.local.text(p) or "")
     )
@@ -46,23 +48,28 @@ def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
             yield Finding(place_of(resource), message)
 
 
-def _may_exceed(text: str) -> bool:
+def _may_exceed_annotation_limit(text: str) -> bool:
     return len(text) > MAX_ANNOTATIONS * 0.6  # quotes and escapes make JSON longer than YAML
 
 
 def oversized_in_file(path: str, text: str) -> Iterator[Manifest]:
     """Yield the resources of a file that are too large for client-side apply."""
-    for resource in split(path, text) if _may_exceed(text) else ():
+    for resource in split(path, text) if _may_exceed_annotation_limit(text) else ():
         if not resource.name or "ServerSideApply=true" in resource.text:
             continue
         # Parsing is slow, so the text without comments and indentation decides the clear cases.
-        words = _LAYOUT.sub(" ", resource.text) if _may_exceed(resource.text) else ""
+        words = (
+            _LAYOUT.sub(" ", resource.text) if _may_exceed_annotation_limit(resource.text) else ""
+        )
         is_certain = len(words) > MAX_ANNOTATIONS * 1.2
-        if is_certain or (_may_exceed(words) and _recorded_size(resource) > MAX_ANNOTATIONS):
+        if is_certain or (
+            _may_exceed_annotation_limit(words)
+            and _applied_annotations_size(resource) > MAX_ANNOTATIONS
+        ):
             yield resource
 
 
-def _recorded_size(resource: Manifest) -> int:
+def _applied_annotations_size(resource: Manifest) -> int:
     """Return the size of the annotations after `kubectl apply`. Go escapes `<`, `>` and `&`."""
     text = json.dumps(resource.data, separators=(",", ":"), ensure_ascii=False)
     own = len(str(get(resource.data, "metadata.annotations") or ""))

@@ -11,7 +11,7 @@ from pkgupdate.package.checks.registry import CHECKS, Probe
 from pkgupdate.package.load.links import outside_links
 
 
-def _run_probe(probe: Probe, ctx: CheckContext) -> list[Finding]:
+def _run_check(probe: Probe, ctx: CheckContext) -> list[Finding]:
     return list(probe.detect(ctx)) if (ctx.is_complete or probe.note) and probe.when(ctx) else []
 
 
@@ -26,7 +26,7 @@ def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
     checks = (check for check in CHECKS if not is_ignored_everywhere(check, ctx.policy))
     probes = [(check, probe) for check in checks for probe in CHECKS[check]]
     for check, probe in probes if ctx.results or ctx.merged else ():
-        for finding in _run_probe(probe, ctx):
+        for finding in _run_check(probe, ctx):
             ctx.reported.add((probe.detect, finding.place.file))
             about, place = finding.decision, finding.place
             if not about or about.kind is not Kind.COLLISION:

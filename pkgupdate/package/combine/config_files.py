@@ -26,7 +26,7 @@ def merge_config_file(texts: Sides[str], file: Case, policy: Policy) -> KeyMerge
     if whole.rule is not Rule.KEYS:
         return None
 
-    def judge_one(outcome: Outcome, key: Path, values: Sides[MaybeValue]) -> Verdict:
+    def judge_key_outcome(outcome: Outcome, key: Path, values: Sides[MaybeValue]) -> Verdict:
         if outcome.kind is Kind.COLLISION:  # as in any text file; it may hold credentials
             outcome = outcome._replace(winner="local")
         return judge_key(outcome, policy, Case(file.place, key, values=values))
@@ -34,7 +34,7 @@ def merge_config_file(texts: Sides[str], file: Case, policy: Policy) -> KeyMerge
     def merge_data(documents: Sides[Document | None], policy: Policy) -> list[Decision]:
         return merge_documents(documents, Place(""), Schema(is_known=False), policy)
 
-    merged = merge_keys(texts, format_of(file.place.file), judge_one, merge_data)
+    merged = merge_keys(texts, format_of(file.place.file), judge_key_outcome, merge_data)
     if merged is None:
         return None
     decisions = [decision._replace(is_secret=_is_secret(decision)) for decision in merged.decisions]

@@ -61,7 +61,7 @@ class FileMerger:
             return merge
         if outcome.rule is Rule.EDIT_EDIT:
             assert before is not None
-            return self._both_edited(file, before, outcome)
+            return self._merge_edited_on_both_sides(file, before, outcome)
         return self._take_winner(file, judge(outcome, self._policy, file.case))
 
     def withhold(self, paths: Sides[str], note: str) -> FileMerge:
@@ -138,7 +138,9 @@ class FileMerger:
             note = f"{note}; {pointer}" if note else pointer
         return FileMerge(file.path, state, [verdict.decision(note=note)])
 
-    def _both_edited(self, file: _File, local: FileState, outcome: Outcome) -> FileMerge:
+    def _merge_edited_on_both_sides(
+        self, file: _File, local: FileState, outcome: Outcome
+    ) -> FileMerge:
         if any(entry and entry.kind is FileKind.LINK for entry in file.entries):
             return self._merge_symlinks(file, outcome)
         kind, decisions = self._merge_file_mode(file)
@@ -236,7 +238,7 @@ class FileMerger:
         text = merge.text
         if not has_markers:
             text = merge.with_answers(verdict.winner for verdict in verdicts)
-        if not (has_markers and verdicts) and (why := _why_broken(file, texts, text)):
+        if not (has_markers and verdicts) and (why := _broken_syntax_note(file, texts, text)):
             whole = judge(forced_collision(Rule.NOT_YAML, "local"), policy, file.case)
             decisions.append(whole.decision(note=f"{why}; its lines cannot be merged"))
             return upstream if whole.winner == "upstream" else local
@@ -258,7 +260,7 @@ def _hunk_decisions(verdicts: list[Verdict], first_note: str, has_markers: bool)
     return [first._replace(note="; ".join(filter(None, (first_note, note)))), *rest]
 
 
-def _why_broken(file: _File, texts: Sides[str], merged: str) -> str:
+def _broken_syntax_note(file: _File, texts: Sides[str], merged: str) -> str:
     """Return a note if a line merge made valid files invalid."""
     if format := format_of(file.path):
         from pkgupdate.merge.text.keys import breaks_format

@@ -145,7 +145,7 @@ class UnitMerger:
         assert local
         if upstream:
             return self._resolve_path(unit, upstream, local)[0]
-        return None if self._deleted_upstream(unit, local).text is None else local.path
+        return None if self._decide_upstream_deletion(unit, local).text is None else local.path
 
     def has_to_parse(self, unit: Unit) -> bool:
         """Return whether merging a unit needs parsing, which dominates its cost."""
@@ -166,12 +166,12 @@ class UnitMerger:
             return (
                 self._merge_addition(unit, upstream)
                 if original is None
-                else self._deleted_locally(unit)
+                else self._decide_local_deletion(unit)
             )
         if upstream is None:
             if original is None:
                 return Merged(unit, local.part.text, local.path)
-            return self._deleted_upstream(unit, local)
+            return self._decide_upstream_deletion(unit, local)
         return self._merge_shared_resource(unit, upstream, local)
 
     def _merge_addition(self, unit: Unit, upstream: Resource) -> Merged:
@@ -199,7 +199,7 @@ class UnitMerger:
             return upstream.part.text
         return add_merge_comment(upstream.part.text, *identity.merge_comment)
 
-    def _deleted_locally(self, unit: Unit) -> Merged:
+    def _decide_local_deletion(self, unit: Unit) -> Merged:
         original, upstream, _ = unit
         assert original and upstream
         if original.core == upstream.core or self._changed_by_setters_only(original, upstream):
@@ -225,7 +225,7 @@ class UnitMerger:
         runs = upstream_setters(self._setters.get(upstream.path, ()))
         return bool(runs) and has_same_data(original.part, upstream.part, runs)
 
-    def _deleted_upstream(self, unit: Unit, local: Resource) -> Merged:
+    def _decide_upstream_deletion(self, unit: Unit, local: Resource) -> Merged:
         outcome = resource_outcome(unit)
         if outcome.rule is Rule.DELETE_EDIT and (
             own := self._rule_explaining_edits(unit.original, local)
@@ -469,7 +469,7 @@ def _parse_versions(unit: Unit, policy: Policy) -> Sides[Document | None]:
 
     original = unit.original
 
-    def parse(resource: Resource | None) -> Document | None:
+    def parse_resource(resource: Resource | None) -> Document | None:
         if resource is None:
             return None
         if resource is unit.local and original and original.part.text == resource.part.text:
@@ -481,7 +481,7 @@ def _parse_versions(unit: Unit, policy: Policy) -> Sides[Document | None]:
                 raise
             raise _not_mergeable_error(unit, Reason.of_part(e, resource.part)) from e
 
-    documents = unit.map(parse)
+    documents = unit.map(parse_resource)
     # A duplicate key means a line merge, but that cannot enforce a policy.
     needs_fields = policy.protected or policy.rules
     if not (needs_fields and duplicates_are_unchanged([d] for d in documents if d)):

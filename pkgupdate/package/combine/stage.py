@@ -38,7 +38,7 @@ def combine(loaded: Loaded, matched: Matched) -> Draft:
     """Merge the files and resources. Raises NotMergeable."""
     draft = Draft(dict.fromkeys(loaded.deleted), [], [*matched.notes], {})
     merger = FileMerger(loaded.sources, loaded.policy)
-    merges = [m for move in matched.moves for m in _merge_moved(move.paths, merger, loaded)]
+    merges = [m for move in matched.moves for m in _merge_renamed_file(move.paths, merger, loaded)]
     for merge in (*merges, *(_merge_file(path, merger, loaded) for path in matched.files)):
         draft.files[merge.path] = merge.state
         match, review = (
@@ -91,7 +91,7 @@ def _merge_file(path: str, merger: FileMerger, loaded: Loaded) -> FileMerge:
     return merger.merge(paths, note=reason.note)
 
 
-def _merge_moved(paths: Sides[str], merger: FileMerger, loaded: Loaded) -> list[FileMerge]:
+def _merge_renamed_file(paths: Sides[str], merger: FileMerger, loaded: Loaded) -> list[FileMerge]:
     """Merge a file that a side renamed: remove the local path, then write the winning one."""
     verdict = judge_move(paths, Rule.FILE_MOVED, loaded.policy)
     new_path = paths.upstream if verdict.winner == "upstream" else ""

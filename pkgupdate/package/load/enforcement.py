@@ -27,7 +27,9 @@ def protections_in(path: str, content: bytes, policy: Policy) -> Iterator[str]:
     fields = _FIELD.findall("\n".join(filter(str.strip, lenient_text(content).split("\n"))))
     kinds, names = ({value for key, value in fields if key == of} for of in ("kind", "name"))
     for target in policy.protected:
-        if (target.path and target.names("", path)) or _may_select(target, path, kinds, names):
+        if (target.path and target.names("", path)) or _target_may_select_file(
+            target, path, kinds, names
+        ):
             yield str(target)
     for rule in policy.rules if kinds else ():
         if rule.then not in (Then.UPSTREAM, Then.SKIP) and rule.name != KEEP_LOCAL.name:
@@ -50,7 +52,7 @@ def why_fields_unreadable(path: str, sources: PackageVersions) -> str:
     return f"the key {key!r} appears twice (line {line})"
 
 
-def _may_select(target: Target, path: str, kinds: set[str], names: set[str]) -> bool:
+def _target_may_select_file(target: Target, path: str, kinds: set[str], names: set[str]) -> bool:
     if target.directory and not path.startswith(f"{target.directory}/"):
         return False
     *before, name = target.resource.split("/")

@@ -114,7 +114,9 @@ def is_unchanged(original: Part, local: Part) -> bool:
         one, other = original.document, local.document
     except DocumentError:
         return False
-    return _is_same(one.data, other.data) and _count_comments(one) == _count_comments(other)
+    return _is_same_ignoring_kpt_metadata(one.data, other.data) and _count_comments(
+        one
+    ) == _count_comments(other)
 
 
 def has_same_data(
@@ -138,10 +140,10 @@ def has_same_data(
     data = revert_setter_changes(before, after, setters) if isinstance(after, Slot) else other.data
     for without in ignoring:
         data = without(one.data, data)
-    return _is_same(one.data, data)
+    return _is_same_ignoring_kpt_metadata(one.data, data)
 
 
-def _is_same(original: MaybeValue, local: MaybeValue) -> bool:
+def _is_same_ignoring_kpt_metadata(original: MaybeValue, local: MaybeValue) -> bool:
     """Compare data, ignoring what kpt added or dropped."""
     before, now = without_fetch_metadata(original), without_fetch_metadata(local)
     return before == (with_nulls_of(before, now) if IDENTIFIER in _annotations_map(local) else now)

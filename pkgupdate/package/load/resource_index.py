@@ -151,12 +151,12 @@ class LocalFinder:
             self._resources[directory] = [
                 resource
                 for path in self._files_by_directory.get(directory, ())
-                if self._is_own(path)
+                if self._belongs_to_this_package(path)
                 for resource in resources_of(self._sources.local, path)
             ]
         return self._resources[directory]
 
-    def _is_own(self, path: str) -> bool:
+    def _belongs_to_this_package(self, path: str) -> bool:
         entry = self._sources.local.entry(path)
         is_link = entry is None or entry.kind is FileKind.LINK
         return not is_link and entry != self._sources.original.entry(path)

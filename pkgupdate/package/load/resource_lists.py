@@ -36,7 +36,7 @@ def align_lists(sources: PackageVersions, paths: Iterable[str]) -> None:
                 for part in _nonempty_documents(s, path)
                 for item in _list_items(part)
             )
-            files = _files_with(sources, {*map(identity_of, items)} - {None})
+            files = _files_with_changed_identities(sources, {*map(identity_of, items)} - {None})
             if not files or all(original.entry(p) == local.entry(p) for p in (path, *files)):
                 continue
             if all(original.entry(p) == upstream.entry(p) for p in (path, *files)):
@@ -67,7 +67,9 @@ def _list_items(part: Part) -> list[Value]:
     return items if isinstance(items, list) and all(map(identity_of, items)) else []
 
 
-def _files_with(sources: PackageVersions, identities: set[Identity | None]) -> set[str]:
+def _files_with_changed_identities(
+    sources: PackageVersions, identities: set[Identity | None]
+) -> set[str]:
     """Return the files in which some versions, but not all, have one of these as a document."""
     found = set()
     for path in set().union(*(source.paths for source in sources)) if identities else ():
@@ -93,13 +95,17 @@ def _wrap_in_list(source: PackageVersion, path: str, model: Part) -> None:
     dash, items = block[2], ""
     for text in (first, *(part.text for part in parts[1:])):
         comments, body = cut_header(without_marker(_with_final_newline(text)))
-        items += _indent(comments, dash.index("-")) + dash + _indent(body, len(dash)).lstrip(" ")
+        items += (
+            _indent_text(comments, dash.index("-"))
+            + dash
+            + _indent_text(body, len(dash)).lstrip(" ")
+        )
     text = header + frame[: block.start(1)] + items + frame[block.end(1) :]
     if _list_items(Stream(text).parts[0]) == [part.document.data for part in parts]:
         source.replace_text(path, text)
 
 
-def _indent(text: str, width: int) -> str:
+def _indent_text(text: str, width: int) -> str:
     return re.sub(r"(?m)^(?=[^\r\n])", " " * width, text)
 
 

@@ -130,7 +130,7 @@ def _locate_setters(source: PackageVersion, kptfile: str) -> _Location | None:
     function = _find_mutator(_first_document_data(source, kptfile))
     if function is None:
         return None
-    if not _has_reference(function):
+    if not _has_external_config(function):
         from pkgupdate.kptfile.function_identity import key_by_image
 
         key = key_by_name(function) or key_by_image(function)
@@ -144,7 +144,7 @@ def _locate_setters(source: PackageVersion, kptfile: str) -> _Location | None:
     return _Location(function, place, ("data",), _config_map_data(resources[0].part.document.data))
 
 
-def _has_reference(function: Mapping[Value, Value]) -> bool:
+def _has_external_config(function: Mapping[Value, Value]) -> bool:
     """Return whether a function's config is outside the Kptfile."""
     return any(key in function for key in _REFERENCES)
 
@@ -321,13 +321,13 @@ class PackageSetters:
             if documents.local is None or _has_selectors(functions.local):
                 return None
             moved = moved_setters(kptfile, self._sources, self._policy)
-            is_inline = not _has_reference(functions.local)
+            is_inline = not _has_external_config(functions.local)
             inline = functions.map(lambda f: f and f.get("configMap"))
             if is_inline and documents.upstream is None:
                 return _build_setters(inline, inline.local)
             if is_inline or moved:
                 merged = self._merged_function(directory, documents, moved) or {}
-                if moved and _has_reference(merged) is (moved.place.file != kptfile):
+                if moved and _has_external_config(merged) is (moved.place.file != kptfile):
                     self._left.add(moved.origin)
                     return self._merge_moved_setters(moved)
                 if is_inline:
@@ -365,7 +365,7 @@ class PackageSetters:
         function = self._merged_function(directory, documents) if is_new else None
         if function is None or _has_selectors(function):
             return None
-        if _has_reference(function):
+        if _has_external_config(function):
             found = self._merge_file_setters(
                 self._sources.map(lambda s: _referenced_configs(s, directory, function))
             )

@@ -154,7 +154,7 @@ def load(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
         loaded.deleted, decisions = decide_subpackages(sources, policy, loaded.pipeline_edits)
         loaded.decisions += decisions
     loaded.changed = sorted(set(_changed_paths(sources, policy)))
-    _check_lengths(loaded)
+    _check_line_counts(loaded)
     has_gaps = not sources.local.paths >= sources.original.paths.intersection(loaded.changed)
     added = sorted(sources.local.paths - sources.original.paths) if has_gaps else []
     if converted := [
@@ -170,7 +170,7 @@ def load(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
     return loaded
 
 
-def _check_lengths(loaded: Loaded) -> None:
+def _check_line_counts(loaded: Loaded) -> None:
     """Refuse files with too many lines, except text that is copied or kept as it is."""
     sources = loaded.sources
     for path in loaded.changed:

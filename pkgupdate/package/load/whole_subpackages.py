@@ -90,11 +90,11 @@ def _decide_subpackage(
     kptfile = f"{directory}/{KPTFILE}"
     was_package = kptfile in files.original
     if was_package and kptfile in files.local and not files.upstream:
-        return _deleted_upstream(directory, files, sources, policy, edits_in)
+        return _decide_upstream_deletion(directory, files, sources, policy, edits_in)
     if was_package and kptfile in files.upstream and not files.local:
-        return _deleted_locally(directory, files, sources, policy)
+        return _decide_local_deletion(directory, files, sources, policy)
     if not was_package and kptfile in files.upstream and kptfile in files.local:
-        return _added_twice(directory, sources, policy)
+        return _decide_added_on_both_sides(directory, sources, policy)
     if len({source.entry(kptfile) for source in sources} - {None}) == len(sources):
         return _decide_repinned_by_both(directory, files, sources, policy)
     return None
@@ -125,7 +125,7 @@ def _decide_repinned_by_both(
     return _Decided(verdict.decision(note=note), is_deleted=is_taken, is_merged=is_taken)
 
 
-def _deleted_upstream(
+def _decide_upstream_deletion(
     directory: str,
     files: Sides[set[str]],
     sources: PackageVersions,
@@ -187,7 +187,7 @@ def _resource_keys(source: PackageVersion, paths: Set[str]) -> Iterator[Hashable
                     yield resource.identity if resource.identity.is_of_cluster else resource.core
 
 
-def _deleted_locally(
+def _decide_local_deletion(
     directory: str, files: Sides[set[str]], sources: PackageVersions, policy: Policy
 ) -> _Decided:
     original, upstream = sources.original, sources.upstream
@@ -202,7 +202,9 @@ def _deleted_locally(
     return _Decided(verdict.decision(), is_merged=comes_back)
 
 
-def _added_twice(directory: str, sources: PackageVersions, policy: Policy) -> _Decided | None:
+def _decide_added_on_both_sides(
+    directory: str, sources: PackageVersions, policy: Policy
+) -> _Decided | None:
     """Collide if both sides added packages with different names or upstreams at one path."""
     kptfiles = [kptfile_in(source, directory) for source in (sources.upstream, sources.local)]
     (upstream, theirs), (local, ours) = map(_package_identity, kptfiles)

@@ -179,7 +179,7 @@ def _root_yaml_files(original: PackageVersion, is_plain: Callable[[str], bool]) 
     return {p for p in original.paths if "/" not in p and p != KPTFILE and not is_plain(p)}
 
 
-def _all_files(m: DirectoryMatcher) -> Pairs[str]:
+def _match_by_all_files_moved(m: DirectoryMatcher) -> Pairs[str]:
     """Propose the directory to which every file moved under its name, by an exact match."""
     is_exact = m.side.guessed_files.isdisjoint(m.names)
     return ((m.old[0], to) for to, moved in m.moved.items() if is_exact and moved == {*m.names})
@@ -197,7 +197,7 @@ def _same_file_names(m: DirectoryMatcher) -> Pairs[str]:
             yield m.old[0], place
 
 
-def _same_kustomization(m: DirectoryMatcher) -> Pairs[str]:
+def _match_by_kustomization(m: DirectoryMatcher) -> Pairs[str]:
     own = (p for p in m.names if is_kustomization(p) and posixpath.dirname(p) == m.old[0])
     places = {posixpath.dirname(new) for path in own for new in m.successors.get(path, ())}
     return ((m.old[0], place) for place in places & m.moved.keys())
@@ -221,7 +221,7 @@ class DirectoryMatcher(Matcher[str]):
 
 
 DIRECTORY_PASSES: Final[tuple[Pass[DirectoryMatcher, str], ...]] = (
-    Pass("directory-files", "exact", _all_files),
-    Pass("directory-kustomization", "heuristic", _same_kustomization),
+    Pass("directory-files", "exact", _match_by_all_files_moved),
+    Pass("directory-kustomization", "heuristic", _match_by_kustomization),
     Pass("directory-majority", "heuristic", _same_file_names),
 )

@@ -172,7 +172,7 @@ def _same_content_and_path(m: FileMatcher) -> Pairs[str]:
     return ((old, new) for old, new in m.related.items() if m.content(old) == m.content(new))
 
 
-def _same_content(m: FileMatcher) -> Pairs[str]:
+def _match_by_content(m: FileMatcher) -> Pairs[str]:
     return ((old[0], new[0]) for old, new in m.copies() if len(old) == len(new) == 1)
 
 
@@ -180,7 +180,7 @@ def _same_content_and_words(m: FileMatcher) -> Pairs[str]:
     return (pair for group in m.copies() for pair in pairs_by_words(*group))
 
 
-def _similar_lines(m: FileMatcher) -> Pairs[str]:
+def _match_by_similar_lines(m: FileMatcher) -> Pairs[str]:
     """Match by lines, ignoring those shared with files of the same type and directory."""
 
     def directory_and_suffix(path: str) -> tuple[str, str]:
@@ -207,8 +207,8 @@ def _tie_with_related_path(m: FileMatcher) -> Pairs[str]:
 
 FILE_PASSES: Final[tuple[Pass[FileMatcher, str], ...]] = (
     Pass("file-content", "exact", _same_content_and_path),
-    Pass("file-content", "exact", _same_content),
+    Pass("file-content", "exact", _match_by_content),
     Pass("file-path-words", "heuristic", _same_content_and_words),
-    Pass("file-similar", "heuristic", _similar_lines),
+    Pass("file-similar", "heuristic", _match_by_similar_lines),
     Pass("file-similar", "heuristic", _tie_with_related_path),
 )

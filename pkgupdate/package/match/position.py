@@ -38,7 +38,7 @@ def match_by_position(upstream: ResourceMatcher, local: ResourceMatcher) -> None
                 score = max(score, _content_score(twin, new))
             is_similar = score >= SIMILAR_IN_PLACE and not _must_not_follow(old, new)
             agrees = twin is not None and twin.identity == new.identity
-            if agrees or (is_similar and not _is_contradicted(m, other, old, new)):
+            if agrees or (is_similar and not _is_match_contradicted(m, other, old, new)):
                 pairs.append((old, new))
         m.accept(POSITION, (pair for pair in pairs if m is local or pair[0] in local.pairs))
 
@@ -106,7 +106,7 @@ def _must_not_follow(old: Resource, new: Resource) -> bool:
     )
 
 
-def _is_contradicted(
+def _is_match_contradicted(
     m: ResourceMatcher, other: ResourceMatcher, old: Resource, new: Resource
 ) -> bool:
     """Return whether the rest of the package shows that the two are different resources."""

@@ -139,14 +139,14 @@ def are_similar(old: Resource, new: Resource) -> bool:
     return similarity(old.features, new.features) >= thresholds.SIMILAR_NAMESAKE
 
 
-def _same_text(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_by_same_text(m: ResourceMatcher) -> Pairs[Resource]:
     """Match equal documents in a file, unless only their order can show which copy changed."""
     for olds, news in m.groups(lambda r: (r.path, r.core)):
         if len(olds) == len(news) or len(m.copies(olds[0])) > 1:
             yield from zip(olds, news, strict=False)
 
 
-def _same_identity(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+def _match_by_identity(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     """Match by identity within a file, and equally many copies by their order."""
     for olds, news in m.groups(
         lambda r: (r.path, r.identity, r.part.is_empty),
@@ -184,7 +184,7 @@ def _extended_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
     return m.by_key(lambda r: (r.path, kind_of(r)) if r.name_setters else None, when=is_extended)
 
 
-def _lone_document(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_lone_document(m: ResourceMatcher) -> Pairs[Resource]:
     """Match the last document of a file if it gained or lost its identity or name.
 
     An unnamed resource may also change kind within its group, as from Kustomization to Component.
@@ -200,7 +200,7 @@ def _lone_document(m: ResourceMatcher) -> Pairs[Resource]:
     return m.by_key(lambda r: (r.path, r.part.is_empty), when=is_compatible)
 
 
-def _moved_config(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_moved_function_config(m: ResourceMatcher) -> Pairs[Resource]:
     moved = m.config_paths
     return m.by_key(
         lambda r: (moved[r.path], kind_of(r)) if r.path in moved and r.identity else None,
@@ -208,7 +208,7 @@ def _moved_config(m: ResourceMatcher) -> Pairs[Resource]:
     )
 
 
-def _same_directory(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_in_same_directory(m: ResourceMatcher) -> Pairs[Resource]:
     return m.by_key(lambda r: (r.directory, r.identity) if r.is_named else None)
 
 
@@ -227,7 +227,7 @@ def _match_in_related_paths(
         yield from ((old, new) for old in before[path] for new in after[new_path, identity(old)])
 
 
-def _moved_directory(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+def _match_in_moved_directory(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     return (
         pair
         for pair in _match_in_related_paths(m, paths.in_moved_folders, identity)
@@ -235,7 +235,7 @@ def _moved_directory(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resou
     )
 
 
-def _renamed_directory(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_in_renamed_directory(m: ResourceMatcher) -> Pairs[Resource]:
     pairs = _match_in_related_paths(m, paths.in_renamed_folders, _identity)
     return (pair for pair in pairs if m.is_in_renamed_directory(*pair))
 
@@ -272,7 +272,7 @@ def _same_identity_elsewhere(identity: Key[Resource], m: ResourceMatcher) -> Pai
     )
 
 
-def _renamed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_in_renamed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
     def renamed_identity(r: Resource) -> Hashable:
         if (
             r.identity
@@ -285,30 +285,32 @@ def _renamed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
         yield from m.by_key(renamed_identity, lambda r: (r.path, r.identity))
 
 
-def _changed_group(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
-    return m.by_key(partial(_identity_without, "group", scope), when=m.is_moved)
+def _match_across_api_groups(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+    return m.by_key(partial(_identity_without_field, "group", scope), when=m.is_moved)
 
 
-def _retired_group(m: ResourceMatcher) -> Pairs[Resource]:
-    pairs = _changed_group(_file, m)
+def _match_retired_api_group(m: ResourceMatcher) -> Pairs[Resource]:
+    pairs = _match_across_api_groups(_file, m)
     return ((a, b) for a, b in pairs if a.identity and a.identity.group in profile("retired_group"))
 
 
-def _changed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_across_namespaces(m: ResourceMatcher) -> Pairs[Resource]:
     return m.by_key(
-        partial(_identity_without, "namespace", _file),
+        partial(_identity_without_field, "namespace", _file),
         when=lambda old, new: m.is_moved(old, new) and not m.around.is_per_tenant(old),
     )
 
 
-def _identity_without(field: str, scope: Key[Resource], r: Resource) -> Hashable:
+def _identity_without_field(field: str, scope: Key[Resource], r: Resource) -> Hashable:
     fields = (f for f in ("group", "kind", "namespace", "name") if f != field)
     return (scope(r), *(getattr(r.identity, f) for f in fields)) if r.is_named else None
 
 
-def _confirmed_renames(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+def _match_confirmed_renames(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     """Match resources whose strings differ only by the name, if the package confirms a rename."""
-    for olds, news in m.groups(partial(_identity_without, "name", lambda r: (scope(r), r.role))):
+    for olds, news in m.groups(
+        partial(_identity_without_field, "name", lambda r: (scope(r), r.role))
+    ):
         size, similar = len(olds) * len(news), []
         named = map(_pair_with_names, (olds, news))
         for (old, a), (new, b) in product(*named) if size <= thresholds.MAX_NAME_PAIRS else ():
@@ -356,7 +358,7 @@ def _group_unnamed_by_kind(
             yield olds, news
 
 
-def _similar_unnamed(
+def _match_similar_unnamed(
     scope: Key[Resource], m: ResourceMatcher, *, by_lines: bool = False
 ) -> Pairs[Resource]:
     """Match unnamed documents by their values, or by their lines, which survive a new top key."""
@@ -408,12 +410,12 @@ _identity, _fetched, _file, _directory = map(
 
 ResourcePass: TypeAlias = Pass[ResourceMatcher, Resource]
 _EQUAL: Final[tuple[ResourcePass, ...]] = (
-    Pass("resource-text", "exact", _same_text),
-    Pass("resource-identity", "exact", partial(_same_identity, _identity)),
-    Pass("resource-merge-comment", "declared", partial(_same_identity, _fetched)),
+    Pass("resource-text", "exact", _match_by_same_text),
+    Pass("resource-identity", "exact", partial(_match_by_identity, _identity)),
+    Pass("resource-merge-comment", "declared", partial(_match_by_identity, _fetched)),
 )
-_LONE: Final[ResourcePass] = Pass("resource-lone-document", "heuristic", _lone_document)
-_SAME_DIRECTORY: Final[ResourcePass] = Pass("resource-identity", "exact", _same_directory)
+_LONE: Final[ResourcePass] = Pass("resource-lone-document", "heuristic", _match_lone_document)
+_SAME_DIRECTORY: Final[ResourcePass] = Pass("resource-identity", "exact", _match_in_same_directory)
 ADDITION_PASSES: Final = (*_EQUAL, _LONE, _SAME_DIRECTORY)
 """For resources that both sides added."""
 NAME_PASSES: Final[tuple[ResourcePass, ...]] = (
@@ -422,30 +424,38 @@ NAME_PASSES: Final[tuple[ResourcePass, ...]] = (
     Pass("resource-name-pattern", "declared", _same_name_without_setters),
     Pass("resource-extended-pattern", "heuristic", _extended_name_pattern),
     _LONE,
-    Pass("resource-config-path", "declared", _moved_config),
+    Pass("resource-config-path", "declared", _match_moved_function_config),
 )
 MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
     _SAME_DIRECTORY,
-    Pass("resource-directory", "heuristic", partial(_moved_directory, _identity)),
-    Pass("resource-directory", "heuristic", partial(_moved_directory, _identity_without_namespace)),
-    Pass("resource-directory", "heuristic", _renamed_directory),
+    Pass("resource-directory", "heuristic", partial(_match_in_moved_directory, _identity)),
+    Pass(
+        "resource-directory",
+        "heuristic",
+        partial(_match_in_moved_directory, _identity_without_namespace),
+    ),
+    Pass("resource-directory", "heuristic", _match_in_renamed_directory),
     Pass("resource-text", "exact", _same_text_elsewhere),
     Pass("resource-path-words", "heuristic", _same_path_words),
     Pass("resource-path-words", "heuristic", _same_file_name_words),
     Pass("resource-identity", "exact", partial(_same_identity_elsewhere, _identity)),
-    Pass("resource-namespace", "heuristic", _renamed_namespace),
-    Pass("resource-retired-group", "declared", _retired_group),
-    Pass("resource-group", "heuristic", partial(_changed_group, _file)),
-    Pass("resource-namespace", "heuristic", _changed_namespace),
-    Pass("resource-references", "heuristic", partial(_confirmed_renames, _file)),
+    Pass("resource-namespace", "heuristic", _match_in_renamed_namespace),
+    Pass("resource-retired-group", "declared", _match_retired_api_group),
+    Pass("resource-group", "heuristic", partial(_match_across_api_groups, _file)),
+    Pass("resource-namespace", "heuristic", _match_across_namespaces),
+    Pass("resource-references", "heuristic", partial(_match_confirmed_renames, _file)),
     Pass("resource-listed-files", "heuristic", _same_listed_files),
-    Pass("resource-similar", "heuristic", partial(_similar_unnamed, _file, by_lines=True)),
-    Pass("resource-similar", "heuristic", partial(_similar_unnamed, _file)),
+    Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _file, by_lines=True)),
+    Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _file)),
     Pass("resource-merge-comment", "declared", partial(_same_identity_elsewhere, _fetched)),
-    Pass("resource-group", "heuristic", partial(_changed_group, _package_scope)),
-    Pass("resource-references", "heuristic", partial(_confirmed_renames, _directory)),
-    Pass("resource-similar", "heuristic", partial(_similar_unnamed, _package_scope, by_lines=True)),
-    Pass("resource-similar", "heuristic", partial(_similar_unnamed, _package_scope)),
+    Pass("resource-group", "heuristic", partial(_match_across_api_groups, _package_scope)),
+    Pass("resource-references", "heuristic", partial(_match_confirmed_renames, _directory)),
+    Pass(
+        "resource-similar",
+        "heuristic",
+        partial(_match_similar_unnamed, _package_scope, by_lines=True),
+    ),
+    Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _package_scope)),
     Pass("resource-file-name", "heuristic", _same_file_name),
 )
 """These run after `NAME_PASSES` on both sides have determined `ResourceMatcher.edited`."""

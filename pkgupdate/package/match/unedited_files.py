@@ -62,13 +62,13 @@ class WholeFiles:
     def _removed_and_added(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
         """Return what upstream removed from and added to a file: identities, or non-KRM texts."""
         if path not in self._differences:
-            self._differences[path] = self._compare(path)
+            self._differences[path] = self._compare_file_versions(path)
         return self._differences[path]
 
     def _changed_resource_files(self) -> Iterable[str]:
         return (p for p in self._loaded.changed if self._loaded.route(p) is Route.RESOURCES)
 
-    def _compare(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
+    def _compare_file_versions(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
         original, upstream, local = self._sources
         is_as_fetched = original.entry(path) == local.entry(path)  # local reads are cheaper
         before = resources_of(local if is_as_fetched else original, path)
@@ -95,14 +95,14 @@ class WholeFiles:
     def _may_be_elsewhere(self, identity: Identity | None, path: str) -> bool:
         """Return whether a new document may match one in a locally edited file."""
         if identity is None:
-            return None in self._moved_away and self._policy.refinements.follows_files
+            return None in self._kinds_moved_upstream and self._policy.refinements.follows_files
         directory = path.rpartition("/")[0]
-        return identity.kind in self._moved_away or (
+        return identity.kind in self._kinds_moved_upstream or (
             identity.is_named and bool(self._loaded.finder.find(identity, directory))
         )
 
     @cached_property
-    def _moved_away(self) -> set[str | None]:
+    def _kinds_moved_upstream(self) -> set[str | None]:
         """The kinds (None for non-KRM YAML) that upstream removed from locally edited files."""
         original, _, local = self._sources
         return {

@@ -161,7 +161,7 @@ def _naming_fields(body: str) -> Mapping[str, str] | None:
         if len(indent) != len(line) - len(content) or _is_other_field(content):
             continue
         field = _FIELD.match(content)
-        if field is None or field["key"] in found or _is_typed(field):
+        if field is None or field["key"] in found or _is_non_string_scalar(field):
             return None
         found[field["key"]] = _matched_value(field)
     return found
@@ -172,7 +172,7 @@ def _is_other_field(content: str) -> bool:
     return key is not None and key[0] not in ("name", "namespace", "generateName")
 
 
-def _is_typed(match: re.Match[str]) -> bool:
+def _is_non_string_scalar(match: re.Match[str]) -> bool:
     """Return whether YAML reads a plain scalar as something other than a string."""
     return not isinstance(resolve_plain(match["v_p"] or "a"), str)
 

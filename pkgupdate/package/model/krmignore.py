@@ -151,7 +151,7 @@ def _compile_segment(glob: str) -> re.Pattern[str]:
         elif char == "?":
             chunks[-1] += "."
         elif char == "[":
-            end = _class_end(glob, position)
+            end = _character_class_end(glob, position)
             chunks[-1] += _character_class(glob[position:end])
             position = end + 1
         else:
@@ -166,7 +166,7 @@ def _compile_segment(glob: str) -> re.Pattern[str]:
     return re.compile(f"{first}{middle}.*{rest[-1]}", re.DOTALL)
 
 
-def _class_end(glob: str, start: int) -> int:
+def _character_class_end(glob: str, start: int) -> int:
     """Find the `]` that closes a character class. Raises re.error without one."""
     position = start + 1 if glob[start : start + 1] in ("!", "^") else start
     end = glob.find("]", position + 1)
