@@ -202,7 +202,7 @@ def _require_command(context: typer.Context) -> None:
 def _build_command(name: str) -> Any:
     """Build a command from its function, with the options that it shares with others."""
     entry = COMMANDS[name]
-    command = _build(_import_function(entry.target), name.split(" ")[-1])
+    command = _build_click_command(_import_function(entry.target), name.split(" ")[-1])
     command.shared = (*entry.options, "common")
     return command
 
@@ -211,7 +211,7 @@ def _shared_options(group: str) -> Iterator[Any]:
     """Yield a group of shared options. Its function's docstring is the heading in the help."""
     module = "source_options" if group == "source" else "options"
     function = _import_function(f"pkgupdate.cli.{module}:{group}_options")
-    for parameter in _build(function, group).params:
+    for parameter in _build_click_command(function, group).params:
         if not parameter.expose_value:
             parameter.rich_help_panel = (function.__doc__ or "").rstrip(".")
             yield parameter
@@ -224,7 +224,7 @@ def _import_function(target: str) -> Callable[..., None]:
 
 
 @cache
-def _build(function: Callable[..., None], name: str) -> Any:
+def _build_click_command(function: Callable[..., None], name: str) -> Any:
     app = typer.Typer(rich_markup_mode=None, add_completion=False, context_settings=_CONTEXT)
     app.command(name, cls=Command)(function)
     command = typer.main.get_command(app)

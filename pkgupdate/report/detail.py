@@ -63,7 +63,7 @@ def expand_to_fields(
     by_path = _changes_by_path(decisions, changes)
     if sum(len(c.after.content) for c in by_path.values() if c.after) > _MAX_TOTAL_SIZE:
         gc.collect()  # the command turns the collector off, so the merge still holds its texts
-    entries = list(_with_changes(decisions, by_path))
+    entries = list(_decisions_with_file_changes(decisions, by_path))
     by_place = _group_by(decisions, _place_of)
     resource_texts = cache(_resource_texts)
 
@@ -72,11 +72,11 @@ def expand_to_fields(
 
     crds = [texts_of(crd, change) for _, change, crd in entries if crd and change and has_notes]
     files = _files_to_compare(entries)
-    compared, notes = _compare_all(files, crds)
+    compared, notes = _diff_files_by_field(files, crds)
     counted: set[tuple[str, str]] = set()
     found: list[Decision] = []
     for decision, change, crd in entries:
-        if change is None or not _is_replaced(decision):
+        if change is None or not _is_replaced_by_upstream(decision):
             found.append(_with_line_count(decision, change))
         elif crd:
             note = notes[texts_of(crd, change)] if has_notes else ""
@@ -97,7 +97,7 @@ def expand_to_fields(
     return list(_label_unnamed_documents(found, by_path))
 
 
-def _with_changes(
+def _decisions_with_file_changes(
     decisions: Sequence[Decision], by_path: Mapping[str, FileChange]
 ) -> Iterator[_Entry]:
     """Yield each decision with the change of its file, and the CRD that it replaces, if any."""
@@ -107,13 +107,15 @@ def _with_changes(
         change = by_path.get(new_path or decision.file)
         if change and new_path and decision.file in by_path:
             change = change._replace(before=by_path[decision.file].before)
-        crd = _replaced_crd(decision, change) if change and _is_replaced(decision) else ""
+        crd = (
+            _replaced_crd(decision, change) if change and _is_replaced_by_upstream(decision) else ""
+        )
         yield decision, change, crd
 
 
 def _with_line_count(decision: Decision, change: FileChange | None) -> Decision:
     """Add the number of changed lines to a decision on a text file."""
-    if not change or not _is_changed_text(decision, change) or _is_document(decision):
+    if not change or not _is_changed_text(decision, change) or _adds_or_removes_document(decision):
         return decision
     notes = filter(None, (_describe_changed_lines(change), decision.note))
     return decision._replace(note="; ".join(notes))
@@ -123,14 +125,14 @@ def _files_to_compare(entries: Iterable[_Entry]) -> dict[_Paths, FileChange]:
     """Return the changed resources of each file in which some were replaced."""
     files: dict[_Paths, FileChange] = {}
     for decision, change, crd in entries:
-        if not change or crd or not _is_replaced(decision):
+        if not change or crd or not _is_replaced_by_upstream(decision):
             continue
         if (paths := (decision.file, change.path)) not in files:
             files[paths] = _keep_changed_resources(change, has_schemas=not decision.resource)
     return files
 
 
-def _compare_all(
+def _diff_files_by_field(
     files: Mapping[_Paths, FileChange], crds: Iterable[tuple[str, ...]]
 ) -> tuple[dict[_Paths, Mapping[Hashable, list[Decision]]], dict[tuple[str, ...], str]]:
     """Return the field decisions of the files within the size limits, and a note for each CRD."""
@@ -173,7 +175,7 @@ def _label_unnamed_documents(
     files: set[tuple[str, bool]] = set()
     for decision in decisions:
         change = by_path.get(decision.file)
-        if not change or not _is_document(decision):
+        if not change or not _adds_or_removes_document(decision):
             yield decision
         elif None not in (change.before, change.after):
             yield decision._replace(subject=Subject.RESOURCE, note=DOCUMENT)
@@ -237,7 +239,7 @@ def _changes_by_path(
     return by_path
 
 
-def _is_replaced(decision: Decision) -> bool:
+def _is_replaced_by_upstream(decision: Decision) -> bool:
     return (
         decision.kind is Kind.APPLIED
         and decision.rule is Rule.UPSTREAM_ONLY
@@ -247,7 +249,7 @@ def _is_replaced(decision: Decision) -> bool:
     )
 
 
-def _is_document(decision: Decision) -> bool:
+def _adds_or_removes_document(decision: Decision) -> bool:
     """Return whether the decision adds or removes a file or an unnamed document."""
     is_whole = decision.subject is Subject.FILE and decision.is_whole and not decision.new_path
     return is_whole and MISSING in (decision.original, decision.upstream)

@@ -70,13 +70,13 @@ def _unchanged_copies(old: list[str], new: list[str]) -> list[int]:
     changed, unchanged = set(), defaultdict(list)
     for was, now in zip(before, after, strict=True) if len(before) == len(after) else ():
         if was.lines != now.lines:
-            changed.add(_entry_of(was, old))
-        elif entry := _entry_of(was, old):
+            changed.add(_first_entry_of_block(was, old))
+        elif entry := _first_entry_of_block(was, old):
             unchanged[entry].append(now.start)
     return sorted(start for entry in unchanged if entry in changed for start in unchanged[entry])
 
 
-def _entry_of(block: _Block, lines: list[str]) -> tuple[object, ...]:
+def _first_entry_of_block(block: _Block, lines: list[str]) -> tuple[object, ...]:
     """Identify what a block begins with: a resource, or else an entry and its parent's line."""
     first = block.lines[0] if block.lines else ""
     if first.startswith(("apiVersion:", "kind:")):
