@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.journal.stopped_walk import keep_walk
 from pkgupdate.merge.decisions import Choices, Rule
+from pkgupdate.merge.policy import Target
 from pkgupdate.operations.batch import Planned, for_each_package
 from pkgupdate.operations.next_steps import keep_functions_hint, next_steps
 from pkgupdate.operations.target import PackageTarget, Targets
@@ -128,7 +129,9 @@ class PackageUpdates:
         plan, error, _ = run_update(
             root, config, plan_with_choices, ask=ask, commit=commit_result, dry_run=self.dry_run
         )
-        plan.notes += _unused_protections(plan)
+        # With several packages, a target of `--protect` may belong to a different package.
+        given = () if self.targets.are_many else config.protected_by_flag
+        plan.notes += _unused_protections(plan, given)
         self.plans[root] = plan
         if plan.is_empty and plan.packages[0].newer:
             self._outdated.append(root)
@@ -146,23 +149,30 @@ class PackageUpdates:
         return PackageReport(str(root), ui.enrich(report, plan, options), error, config.policy())
 
 
-def _unused_protections(plan: Plan) -> Iterator[str]:
-    """Report protections that match nothing, except those that just withheld an addition."""
+def _unused_protections(plan: Plan, given: Sequence[Target]) -> Iterator[str]:
+    """Report protections that match nothing, except those that just withheld an addition.
+
+    given: the targets of `--protect`.
+    """
     policy = read_policy_file(plan.root) if plan.changes else None
-    if policy is None or not policy.protected:
+    if not plan.changes or not (given or (policy and policy.protected)):
         return
-    from pkgupdate.operations.named_places import unknown_protections
+    from pkgupdate.operations.named_places import NamedPlaces, unknown_protections
 
     kept_out = [d for d in plan.decisions if d.rule is Rule.PROTECTED]
-    others = tuple(
-        target
-        for target in policy.protected
-        if not any(
+
+    def is_unused(target: Target) -> bool:
+        return not any(
             target.names(d.resource, d.file) and covers(target.path, d.path) for d in kept_out
         )
-    )
-    for hint in unknown_protections(policy._replace(protected=others)):
-        yield f"a protection in {policy.path} has no effect: {hint}"
+
+    if policy:
+        unused = tuple(filter(is_unused, policy.protected))
+        for hint in unknown_protections(policy._replace(protected=unused)):
+            yield f"a protection in {policy.path} has no effect: {hint}"
+    if unused := tuple(filter(is_unused, given)):
+        hints = filter(None, map(NamedPlaces(plan.root).unknown, unused))
+        yield from (f"--protect has no effect: {hint}" for hint in hints)
 
 
 def _check_commit(root: Path, settings: UpdateOptions) -> None:

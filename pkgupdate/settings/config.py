@@ -57,6 +57,12 @@ class Config:
     def __getitem__(self, name: str) -> Any:
         return self.values[name].value
 
+    @property
+    def protected_by_flag(self) -> tuple[Target, ...]:
+        """The protections that come from no policy file."""
+        stored = [target for policy in self.policies for target in policy.protected]
+        return tuple(target for target in self.protected if target not in stored)
+
     def policy(self, choices: Choices | None = None, *, in_detail: bool = False) -> Policy:
         """Build the merge policy. With `fail` and `ask`, the merge uses the default rules."""
         word = self["on_conflict"]

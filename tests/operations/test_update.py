@@ -298,6 +298,13 @@ def test_plan_show_prints_the_original_report(run: Run, shop: Path, tmp_path: Pa
     assert "\nApplied (" in run("apply", plan).out
 
 
+def test_mistyped_protect_option_is_reported(run: Run, shop: Path) -> None:
+    mistyped = run("update", "shop@v2", "--dry-run", "--protect", "Deployment/wep:spec")
+    assert "--protect has no effect: nothing in the package matches Deployment/wep" in mistyped.out
+    correct = run("update", "shop@v2", "--dry-run", "--protect", "Deployment/web:metadata")
+    assert correct.code == 0 and "no effect" not in correct.out
+
+
 def test_uncommitted_protection_applies(run: Run, shop: Path) -> None:
     image, limit = ["Deployment", "web", "image"], "Deployment web resources.limits.memory"
     assert run("protect", "-p", "shop", *image).code == 0
