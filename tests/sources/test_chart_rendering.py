@@ -1,7 +1,9 @@
 """A chart renders as Helm would deploy it, and no value or hook is mishandled silently."""
 
+import os
 import re
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -119,7 +121,8 @@ def test_deprecation_and_kube_version_are_explained(fork, charts):
     assert "deprecated" in fork.ok("update", "p@2.0.0", "--kube-version=1.30.0")
 
 
-def test_action_merges_a_version_that_renovate_wrote(fork, charts):
+def test_action_merges_a_version_that_renovate_wrote(fork, charts, monkeypatch):
+    monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
     for version in ("1.0.0", "2.0.0"):
         charts.publish(version, config_map(a=version))
     get(fork, charts)
