@@ -75,4 +75,4 @@ def _new_sibling_files(
 
 def _lines(tree: Tree, files: Iterable[str]) -> set[bytes]:
     texts = (tree.read(file) for file in files if file in tree.entries)
-    return {line.strip(b" \t-") for text in texts for line in text.splitlines()} - {b""}
+    return {line.strip(b" \t\r-") for text in texts for line in text.split(b"\n")} - {b""}

@@ -25,7 +25,7 @@ class Trials:
 
     def __init__(self, render: Render, first: bytes, second: bytes) -> None:
         self._render = render
-        one, other = (Counter(output.splitlines()) for output in (first, second))
+        one, other = (Counter(output.split(b"\n")) for output in (first, second))
         self._stable = one & other
         self._random = max((one - other).total(), (other - one).total())
         self.count = 0
@@ -34,7 +34,7 @@ class Trials:
         """Return whether the output is unchanged. A chart that refuses a value reads it."""
         self.count += 1
         try:
-            lines = Counter(self._render(values, apis).splitlines())
+            lines = Counter(self._render(values, apis).split(b"\n"))
         except UpstreamError:
             return False
         return self._stable <= lines and (lines - self._stable).total() <= self._random

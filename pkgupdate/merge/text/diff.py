@@ -89,9 +89,15 @@ def _in_other_blocks(original: list[str], changed: list[str], pairs: Pairs) -> s
         if a in old and b in new:
             was, now = original[old[a]], changed[new[b]]
             is_renamed = after[was] < before[was] and after[now] > before[now]
-            if old[a] in strays or not (was == now or is_renamed or kept.get(old[a]) == new[b]):
+            is_same = was == now or is_renamed or kept.get(old[a]) == new[b]
+            if old[a] in strays or not (is_same or _is_deleted_alone(old[a], kept)):
                 strays.add(a)
     return strays
+
+
+def _is_deleted_alone(line: int, kept: dict[int, int]) -> bool:
+    """Return whether a line's neighbours became adjacent, so no other block is involved."""
+    return line - 1 in kept and kept.get(line + 1) == kept[line - 1] + 1
 
 
 def _has_new_parent(lines: list[str], unchanged: Sequence[int]) -> bool:
