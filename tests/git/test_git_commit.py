@@ -75,8 +75,9 @@ def test_the_commit_names_each_value_that_was_lost(consumer: Repository, tmp_pat
     assert done.returncode == 0, done.stderr
     message = consumer.git("log", "-1", "--format=%B")
     assert len(message.encode()) > 131_072
-    told = " ".join(message.split())
-    assert all(f"| > theirs-{n}-" in told and f" | ours-{n}-" in told for n in range(1_500))
+    text = " ".join(message.split())
+    for n in range(1_500):
+        assert f"| upstream theirs-{n}-" in text and f"(wins) | local ours-{n}-" in text
 
 
 def test_a_staged_submodule_is_not_committed(consumer: Repository) -> None:
