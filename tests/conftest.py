@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import gc
 import os
+import signal
 import socket
 import subprocess
 import sys
@@ -36,6 +37,9 @@ os.environ.pop("CI", None)
 os.environ.pop("COLUMNS", None)
 # Results must not depend on the kustomize on PATH. tests/builds turns builds on, with its own.
 os.environ["PKGUPDATE_BUILD"] = "false"
+# A shell starts background jobs with SIGINT ignored, and the tests of interrupts would inherit that.
+if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
+    signal.signal(signal.SIGINT, signal.default_int_handler)
 
 FORK_SERVER = Path(__file__).with_name("fork_server")
 

@@ -444,6 +444,7 @@ def script(tmp_path: Path) -> Iterator[tuple[subprocess.Popen[str], int]]:
         assert program.stdout
         assert program.stdout.readline() == "ready\n"
         yield program, lifeline
+        program.kill()  # after a failed test, it would wait forever
     os.close(lifeline)
 
 
