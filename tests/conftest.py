@@ -37,7 +37,7 @@ os.environ.pop("CI", None)
 os.environ.pop("COLUMNS", None)
 # Results must not depend on the kustomize on PATH. tests/builds turns builds on, with its own.
 os.environ["PKGUPDATE_BUILD"] = "false"
-# A shell starts background jobs with SIGINT ignored, and the tests of interrupts would inherit that.
+# A shell ignores SIGINT in background jobs, and the tests of interrupts would inherit that.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)
 
