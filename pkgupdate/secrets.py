@@ -178,13 +178,13 @@ def may_have_places(text: str) -> bool:
 
 def holds_secret(text: str) -> bool:
     """Return whether the text contains a Secret, or appears to if it cannot be parsed."""
-    return (may_hold_secret(text) or _looks_secret(text)) and Mask().text(text) != text
+    return (may_hold_secret(text) or looks_secret(text)) and Mask().text(text) != text
 
 
 def secret_spans(text: str, *, is_example: bool = False) -> list[tuple[int, int]] | None:
     """Return the ranges that reports hide, line by line; None if they hide the entire text.
 
-    is_example: the text is a template or documentation, so a Secret in it has no real values.
+    is_example: the text is a template or documentation, which a Secret does not hide entirely.
     """
     shown = _Redactor(lambda _: HIDDEN, is_example=is_example).text(text)
     if shown == text:
@@ -309,7 +309,7 @@ class _Redactor:
 
     def _redact_unparsed(self, text: str, context: str) -> str:
         """Redact unparsed text: entirely if it may hold a Secret, otherwise its passwords."""
-        if self._is_example or not _looks_secret(context):
+        if self._is_example or not looks_secret(context):
             return re.sub(
                 _expand_name_pattern(_PASSWORD_LINE),
                 lambda match: match[1] + self._label(match[2]),
@@ -553,7 +553,7 @@ def _mentions_secret_kind(text: str) -> bool:
     return ("Secret" in text and "kind" in text) or _GENERATOR in text
 
 
-def _looks_secret(text: str) -> bool:
+def looks_secret(text: str) -> bool:
     """Guess whether possibly invalid YAML contains secrets that span lines."""
     plain = _unescape_text(text)
     return any(

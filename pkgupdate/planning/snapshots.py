@@ -91,7 +91,7 @@ def take_snapshot(
     if (old.source, old.version) == (follows.repo, version) and not given.accept_digest:
         _check_digest(tracking.get("digest", ""), download.digest, version)
     files, findings = _upstream_files(download, tracking, old, masker, local, rotate=given.rotate)
-    new = Base(follows.repo, version, old.salt, masker.mask(files))
+    new = Base(follows.repo, version, old.salt, masker.mask(files, download.secrets))
     original = masker.restore(old.files, local)
     notes = [*findings.notes, *_version_warnings(old, new, given)] if new != old else []
     warnings = findings.warnings

@@ -22,6 +22,7 @@ from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.printable import printable
+from pkgupdate.secrets import hide_secrets
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.content import DEFAULT_NAME
 from pkgupdate.sources.helm_chart import Chart, Keys, leaf_values, load_values, served_apis
@@ -185,6 +186,7 @@ class HelmSource:
             version=version if is_exact else str(chart.metadata.get("version", version)),
             unused=unused,
             passwords=_password_candidates(chart, given),
+            secrets=tuple(_secret_values(given)),
         )
 
     def _pull_chart(self, folder: str, version: str) -> Path:
@@ -272,6 +274,15 @@ def _password_candidates(chart: Chart, given: Mapping[Keys, tuple[str, Any]]) ->
         if re.search(password_names(), ".".join(leaf[0]), re.I)
     ]
     return tuple(str(v) for _, v in (*named, *own) if v and type(v) in (str, int))
+
+
+def _secret_values(given: Mapping[Keys, tuple[str, Any]]) -> Iterator[str]:
+    """Yield the user's values that reports would hide, such as `auth.password`."""
+    for keys, (_, value) in given.items():
+        shown = set(map(repr, _walk_values(keys, hide_secrets(value, keys))))
+        for leaf in _walk_values(keys, value):
+            if isinstance(leaf[1], str | int) and repr(leaf) not in shown:
+                yield str(leaf[1])
 
 
 def _walk_values(keys: Keys, value: Any) -> Iterator[tuple[Keys, Any]]:

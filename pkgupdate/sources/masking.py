@@ -37,6 +37,7 @@ from pkgupdate.sources.secret_copies import (
     searchable_forms,
     values_between,
 )
+from pkgupdate.sources.secret_lines import secret_lines
 from pkgupdate.sources.source import Files
 
 PLACEHOLDER: Final = re.compile(r"pkgupdate-secret-[0-9a-f]{32}")
@@ -55,9 +56,13 @@ class Masker:
         self._restored: set[str] = set()
         self._found: set[str] = set()
 
-    def mask(self, files: Files) -> Files:
-        """Replace secret values by placeholders, and remember the values for `restore`."""
+    def mask(self, files: Files, inputs: Iterable[str] = ()) -> Files:
+        """Replace secret values by placeholders, and remember the values for `restore`.
+
+        inputs: secrets that the files were rendered from, which may appear under any name.
+        """
         masked, secrets = self._mask_values(files)
+        secrets.update(*map(searchable_forms, inputs))
         texts = _decode_files(masked) if secrets or self._restored else {}
         if copies := copy_pattern(secrets | self._restored, "\n".join(texts.values())):
             # An existing placeholder matches first, so a hexadecimal secret cannot damage it.
@@ -78,7 +83,7 @@ class Masker:
             if path.endswith((".yaml", ".yml", ".json")):
                 texts = [self._mask_document(part) for part in parts]
             elif path.endswith(".md"):
-                texts = [self._mask_parts(part.text, is_example=True) for part in parts]
+                texts = [self._mask_lines(part.text) for part in parts]
             else:
                 texts = [self._mask_text(part.text, path.endswith(".env")) for part in parts]
             if texts != [part.text for part in parts]:
@@ -134,7 +139,8 @@ class Masker:
     def _mask_document(self, part: Part) -> str:
         text = part.text
         if _CRD in text:  # too large to parse, and its `password` keys are schemas
-            return self._replace(text, [each[:2] for each in credentials_in(text)])
+            text = self._replace(text, [each[:2] for each in credentials_in(text)])
+            return self._replace(text, secret_lines(text, is_crd=True))
         if not may_be_redacted(text):
             return text
         try:
@@ -170,11 +176,16 @@ class Masker:
         return self._replace(source, in_source)
 
     def _mask_text(self, text: str, is_secret: bool = False) -> str:
-        """Mask unparsed text, entirely if it has a Secret. A template of one has no values yet."""
+        """Mask unparsed text, entirely if it has a Secret and is not a template."""
         is_template = "{{" in text
         if is_secret or _PRIVATE_KEY in text or (_SENSITIVE.search(text) and not is_template):
             return self._raw_text_placeholder(text)
-        return self._mask_parts(text, is_example=is_template)
+        return self._mask_lines(text) if is_template else self._mask_parts(text)
+
+    def _mask_lines(self, text: str) -> str:
+        """Mask only the secret lines of a template or Markdown, so that the rest still merges."""
+        text = self._mask_parts(text, is_example=True)
+        return self._replace(text, secret_lines(text))
 
     def _mask_parts(self, text: str, *, is_example: bool = False) -> str:
         """Mask the parts of a text that reports hide, such as comments, keys and config values."""

@@ -31,6 +31,7 @@ class Download(NamedTuple):
     second: another run of the generator; values that differ from `files` are random.
     helm: the render options to record. version: the exact version, if the source resolved it.
     unused: the Helm values that have no effect. passwords: inputs that it may have hashed.
+    secrets: the inputs that are credentials.
     """
 
     files: Files
@@ -42,6 +43,7 @@ class Download(NamedTuple):
     version: str = ""
     unused: tuple[UnusedValue, ...] = ()
     passwords: tuple[str, ...] = ()
+    secrets: tuple[str, ...] = ()
 
 
 class Source(Protocol):

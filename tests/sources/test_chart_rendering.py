@@ -206,3 +206,24 @@ def test_pushed_working_directory_keeps_its_only_folder(fork, host, tmp_path):
     call("oras", "push", "--plain-http", f"{host}/dot:v1", ".", cwd=tmp_path / "work")
     fork.ok("get", f"oci://{host}/dot:v1", "p")
     assert Path("p/base/a.yaml").exists()
+
+
+def test_secret_value_is_masked_in_the_base_under_any_name(fork, charts):
+    def template(size):
+        login = '"app/{{ .Values.db.password }}"'
+        basic = "{{ (first .Values.users).token | b64enc }}"
+        return config_map(login=login, basic=basic, host="{{ .Values.db.host }}", size=size)
+
+    charts.publish("1.0.0", template("small"))
+    charts.publish("2.0.0", template("large"))
+    values = "db: {password: Z9-first-word, host: db.example.com}\nusers: [{token: Z9-token-1}]\n"
+    get(fork, charts, values)
+    basic = documents(fork)[0]["data"]["basic"]
+    assert "db.example.com" in fork.read(BASE)
+    assert "Z9" not in fork.read(BASE) and basic not in fork.read(BASE)
+    fork.ok("diff", "p", "--exit-code")
+    Path("values.yaml").write_text(values.replace("first", "second"))
+    fork.ok("update", "p@2.0.0", "--on-conflict=fail")
+    data = documents(fork)[0]["data"]
+    assert (data["login"], data["basic"], data["size"]) == ("app/Z9-second-word", basic, "large")
+    assert "Z9" not in fork.read(BASE)

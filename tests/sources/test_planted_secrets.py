@@ -186,3 +186,60 @@ def test_env_file_is_unedited_after_line_ending_conversion(fork, tmp_path):
     fork.ok("diff", tmp_path / "clone/p", "--exit-code")
     fork.ok("update", f"{tmp_path}/clone/p@2", "--from=../2", "--on-conflict=fail")
     assert (tmp_path / "clone/p/a.env").read_bytes() == b"A=2\r\nB=b\r\n"
+
+
+UNPARSED_SECRETS = [
+    "kind: Secret\ndata:\n{{- if .a }}\n  a: Z9\n\n{{- end }}\n  b: 'Z9b'\ntype: Opaque\n",
+    "stringData:\n  key: |\n    Z9 one\n    Z9 two\nkind: Secret\n",
+    'kind: Secret\ndata:\n  a: {{ .a | default "Z9" | b64enc }}\n  b: {{ .b }}Z9\n',
+    "kind: Secret\nstringData: {a: Z9}\n",
+    '{\n  "kind": "Secret",\n  "data": {\n    "a": "Z9"\n  }\n}\n',
+    '{"kind": "Secret", "data": {"a": "Z9"}}\n',
+    "secretGenerator:\n- name: db\n  literals:\n  - a=Z9\n",
+]
+UNPARSED_CREDENTIALS = [
+    "password: Z9\n",
+    "password: >-\n  Z9\n",
+    "env:\n- name: DB_PASSWORD\n  value: Z9\n",
+    "env:\n- {name: DB_PASSWORD, value: Z9}\n",
+    "args:\n- --password\n- Z9\n",
+    "args: [--password, Z9]\n",
+]
+CRD = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\n"
+WRAPPERS = {
+    "README.md": lambda text: f"Run:\n\n```yaml\n{text}```\n\n```yaml\ndata:\n  size: 1\n```\n",
+    "list.md": lambda text: f"1. Apply: this\n\n{textwrap.indent(text, '    ')}\nsize: 1\n",
+    "a.yaml": lambda text: f"{{{{- if .on }}}}\n{text}size: 1\n{{{{- end }}}}\n",
+    "a.yaml.j2": lambda text: f"{{% if on %}}\nsize: 1\nname: {{{{ name }}}}\n{text}",
+    "crd.yaml": lambda text: f"{CRD}default:\n{textwrap.indent(text, '  ')}size: 1\n",
+}
+
+
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+@pytest.mark.parametrize("path", WRAPPERS)
+def test_markdown_templates_and_crds_lose_only_their_secret_lines(path, newline):
+    for text in UNPARSED_CREDENTIALS + UNPARSED_SECRETS * (path != "crd.yaml"):
+        files = states({path: WRAPPERS[path](text).replace("\n", newline)})
+        masked = Masker("salt").mask(files)
+        assert b"Z9" not in masked[path].content, text
+        assert b"size: 1" in masked[path].content, text
+        assert Masker("salt").restore(masked, MemoryTree(files)) == files
+
+
+def test_crd_schema_of_a_password_is_not_masked():
+    schema = "password:\n  type: string\ndata:\n  description: 'Needs kind: Secret.'\n"
+    files = states({"crd.yaml": CRD + schema})
+    assert Masker("salt").mask(files) == files
+
+
+def test_template_with_masked_lines_merges_both_sides(fork, tmp_path):
+    def version(first, last):
+        return f"{{{{ if .a }}}}\nkind: Secret\ndata:\n  a: {first}\n  b: Z9b\n  c: {last}\n"
+
+    for name, first in (("1", "Z9old"), ("2", "Z9new")):
+        write_files(tmp_path / name, {"a.yaml": config_map(a=1), "s.tpl": version(first, "Z9c")})
+    fork.ok("get", "--from=../1", "p@1")
+    fork.edit({"s.tpl": version("Z9old", "Z9ours")})
+    fork.ok("update", "p@2", "--from=../2", "--on-conflict=fail")
+    assert fork.read("s.tpl") == version("Z9new", "Z9ours")
+    assert "Z9" not in fork.read(".pkgupdate-base")
