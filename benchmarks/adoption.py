@@ -22,8 +22,8 @@ from tempfile import TemporaryDirectory
 
 import yaml
 
-from pkgupdate.adoption.releases import Releases, named_releases
-from pkgupdate.adoption.revisions import revisions_of
+from pkgupdate.adoption.releases import Releases, releases_referenced_by_copy
+from pkgupdate.adoption.revisions import list_path_revisions
 from pkgupdate.adoption.search import BaseSearch
 from pkgupdate.operations.adopt_copy import MIN_EXPLAINED
 from pkgupdate.upstream.address import parse_address
@@ -98,14 +98,18 @@ def accuracy(address, copies, rng, changes):
                 if p.endswith((".yaml", ".yml"))
             }
 
-        revisions = revisions_of(upstream, path)
+        revisions = list_path_revisions(upstream, path)
         for number in range(copies):
             while not (files := manifests(truth := rng.choice(revisions))):
                 pass
             change = CHANGES[changes[number % len(changes)]]
             local = {p: text.encode() for p, text in change(edited(dict(files), rng), rng).items()}
-            releases = Releases(upstream, revisions, named_releases(upstream, path, local.values()))
-            found, explained, _ = BaseSearch(upstream, local).rank(revisions, releases).best[0]
+            releases = Releases(
+                upstream, revisions, releases_referenced_by_copy(upstream, path, local.values())
+            )
+            found, explained, _ = (
+                BaseSearch(upstream, local).rank_revisions(revisions, releases).best[0]
+            )
             if explained < MIN_EXPLAINED:
                 verdict = "refused"
             elif manifests(found) == files:

@@ -9,7 +9,7 @@ import pytest
 from pkgupdate.patch import strategic
 from pkgupdate.patch.drift import SERVER_OPTIONS
 from pkgupdate.patch.ignore_options import ignore_status
-from pkgupdate.patch.kubernetes_data import resources_of
+from pkgupdate.patch.kubernetes_data import parse_resources
 from pkgupdate.patch.last_applied import Annotator
 from pkgupdate.patch.maker import PatchMaker
 from pkgupdate.schema import SchemaSet
@@ -21,7 +21,7 @@ ITEMS = 5000
 
 def deployment() -> tuple[dict[str, Any], dict[str, Any]]:
     desired, live = (
-        next(resources_of((LIVE / f"{side}.yaml").read_text())) for side in ("desired", "live")
+        next(parse_resources((LIVE / f"{side}.yaml").read_text())) for side in ("desired", "live")
     )
     return desired, live
 

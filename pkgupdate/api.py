@@ -186,7 +186,7 @@ def adopt(
     return adopt_package(
         Path(package),
         source_address(address, chart, ui.source) or address,
-        ui.options(ui.config(None)),
+        ui.options(ui.load_config(None)),
         dry_run=dry_run,
         whole_folder=whole_folder,
     )

@@ -98,7 +98,7 @@ def _values(content: bytes) -> object:
 
 def outcome(versions: list[Files], without: str = "") -> tuple[str, set[str], bool]:
     """Merge without one pass. Return the outcome, the passes used, and whether it warned."""
-    used, accept = set(), Matcher.accept
+    used, accept = set(), Matcher.accept_pairs
 
     def observe(self: Matcher[Any], step: Any, proposed: Any) -> None:
         before = len(self.pairs)
@@ -108,7 +108,7 @@ def outcome(versions: list[Files], without: str = "") -> tuple[str, set[str], bo
 
     original, upstream, local, expected = versions
     with (
-        patch.object(Matcher, "accept", observe),
+        patch.object(Matcher, "accept_pairs", observe),
         patch("pkgupdate.package.workers.processes", lambda: 1),
     ):
         result = merge_package(original, upstream, local)

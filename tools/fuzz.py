@@ -92,14 +92,14 @@ def check_kptfile(original: str, upstream: str, local: str) -> None:
     from pkgupdate.document.document import Document
     from pkgupdate.document.write.apply import apply_edits
     from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection, read_kptfile
-    from pkgupdate.kptfile.merge import decide_kptfile
+    from pkgupdate.kptfile.merge import kptfile_merge_decisions
     from pkgupdate.kptfile.rewrite import set_upstream
     from pkgupdate.merge.decisions import Place
     from pkgupdate.merge.policy import Policy
     from pkgupdate.merge.sides import Sides
 
     sides = Sides(*(Document(text) for text in (original, upstream, local)))
-    decisions = decide_kptfile(sides, Place("Kptfile"), Policy(), is_root=True)
+    decisions = kptfile_merge_decisions(sides, Place("Kptfile"), Policy(), is_root=True)
     edits = [edit for decision in decisions for edit in decision.edits]
     text = apply_edits(sides.local, edits) if edits else sides.local.text
     follows = UpstreamSection("https://example.org/r", "/d", "v2", "resource-merge")

@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any
 
 from pkgupdate import __version__
-from pkgupdate.cli.app import application
-from pkgupdate.cli.help_page import EXAMPLES, format_parameter, usage
+from pkgupdate.cli.app import build_root_command
+from pkgupdate.cli.help_page import EXAMPLES, format_parameter, usage_line
 from pkgupdate.settings.table import SETTINGS
 
 _ABOUT = """
@@ -47,7 +47,7 @@ _VARIABLES = {
 
 def man_page() -> str:
     """The page as roff."""
-    root = application()
+    root = build_root_command()
     context = _context(root, "pkgupdate", None)
     commands = list(_commands(root, context, ()))
     lines = [
@@ -101,7 +101,7 @@ def _context(command: Any, name: str, parent: Any) -> Any:
 
 def _command(path: tuple[str, ...], command: Any, context: Any) -> list[str]:
     name = _text(" ".join(("pkgupdate", *path)))
-    lines = [f".SS {name}", f".B {name}", _text(" ".join(usage(command)))]
+    lines = [f".SS {name}", f".B {name}", _text(" ".join(usage_line(command)))]
     for paragraph in (command.help or "").split("\n\n"):
         lines += [".PP", _text(paragraph)]
     for parameter in command.get_params(context):

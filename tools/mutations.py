@@ -161,11 +161,11 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ),
     ("journal/journal.py", JOURNAL): (
         ("if not _is_in_recorded_state(found[e.path], e)]", "if False]"),
-        ("if not is_same(found, entry.after)]", "if False]"),
+        ("if not is_same_file_state(found, entry.after)]", "if False]"),
         ("done.pop()", "pass"),
         ("folder, ChangePurpose.UNDO,", "folder, ChangePurpose.UPDATE,"),
         ("check_write(change.path, change.after)", "pass"),
-        ("folder.prune(parent)\n\n\ndef _roll_back", "pass\n\n\ndef _roll_back"),
+        ("folder.remove_empty_directory(parent)\n\n\ndef _roll_back", "pass\n\n\ndef _roll_back"),
         ("_roll_back(folder, state, record, done)", "pass"),
         ("create(_NEW, fd, 0o600)", "create(_NEW, fd, 0o644)"),
         (" and walked.id != record.id", ""),

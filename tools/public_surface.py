@@ -22,9 +22,9 @@ import yaml
 
 def surface(checkout: Path) -> set[str]:
     """Collect all facts about the release in a checkout."""
-    from pkgupdate.cli.app import application
+    from pkgupdate.cli.app import build_root_command
 
-    facts = set(_command(application(), "pkgupdate"))
+    facts = set(_command(build_root_command(), "pkgupdate"))
     codes = runpy.run_path(str(checkout / "tests/docs/error_codes.py"))["codes_in_program"]()
     facts |= {f"error {code}" for code in codes}
     errors = (checkout / "docs/errors.md").read_text()

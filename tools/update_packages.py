@@ -24,7 +24,7 @@ from typing import Any
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
-from pkgupdate.operations.target import split_at
+from pkgupdate.operations.target import split_at_ref_separator
 from pkgupdate.planning.version_range import KPTFILE_REF, ref_within
 from pkgupdate.settings.config import load_config
 from pkgupdate.sources.base_file import parse_base
@@ -146,7 +146,9 @@ def find_packages(wanted: list[str], versions: str) -> list[Package]:
     wanted: `FOLDER`, or `FOLDER@REF` to set the ref of every package in it.
     versions: the action's `range` input; empty for each package's `range` setting.
     """
-    refs = {str(PurePosixPath(folder)): ref or "" for folder, ref in map(split_at, wanted)}
+    refs = {
+        str(PurePosixPath(folder)): ref or "" for folder, ref in map(split_at_ref_separator, wanted)
+    }
     folders = list(refs) or ["."]
     answer = _pkgupdate("status", "--format", "json", "--", *folders, check=False).stdout
     if not answer:  # a partial failure still prints a listing

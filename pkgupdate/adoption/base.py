@@ -9,13 +9,18 @@ from math import inf
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import is_manifest
-from pkgupdate.adoption.origins import CopiedFile, common_folder, coverage_score, is_small_part
-from pkgupdate.adoption.releases import Releases, named_releases
+from pkgupdate.adoption.origins import (
+    CopiedFile,
+    common_folder,
+    coverage_score,
+    is_small_part_of_folder,
+)
+from pkgupdate.adoption.releases import Releases, releases_referenced_by_copy
 from pkgupdate.adoption.revisions import (
     Revision,
-    distinct_for_files,
-    revision_at,
-    revisions_of,
+    distinct_revisions_of_files,
+    list_path_revisions,
+    read_revision,
 )
 from pkgupdate.adoption.search import BaseSearch, Ranked, Ranking
 from pkgupdate.kptfile import KPTFILE
@@ -109,7 +114,7 @@ class BaseFinder:
 
     def _candidate_revisions(self, until: float) -> list[Revision]:
         upstream, path = self._upstream, self._address.directory
-        if not self._original and (revisions := revisions_of(upstream, path, until)):
+        if not self._original and (revisions := list_path_revisions(upstream, path, until)):
             return revisions
         self._original = self._original or upstream.resolve(self._address.ref, path)
         commit = self._original.commit
@@ -118,7 +123,7 @@ class BaseFinder:
             known = (c for c in reversed(upstream.changes_to(path)) if upstream.content_id(c, path))
             path = upstream.path_at(commit, path, next(known, commit))
         upstream.require_path(commit, path)
-        return [revision_at(upstream, commit, path)]
+        return [read_revision(upstream, commit, path)]
 
     def _rank_candidates(
         self, revisions: Sequence[Revision], paths: Collection[str] = ()
@@ -126,9 +131,11 @@ class BaseFinder:
         releases = None
         if not self._original:
             contents = (self._local[path] for path in paths or self._local)
-            named = named_releases(self._upstream, revisions[-1].path, contents, self._address.ref)
+            named = releases_referenced_by_copy(
+                self._upstream, revisions[-1].path, contents, self._address.ref
+            )
             releases = Releases(self._upstream, revisions, named)
-        ranking = self._search.rank(revisions, releases, paths)
+        ranking = self._search.rank_revisions(revisions, releases, paths)
         candidates = [self._describe_revision(each, releases) for each in ranking.best]
         first = revisions[0].commit
         is_first = releases is not None and ranking.best[0].revision is revisions[0]
@@ -143,29 +150,29 @@ class BaseFinder:
     ) -> FoundBase | None:
         """Score only the copied files of a folder. Returns None if the folder is tracked whole."""
 
-        def is_file_selection(copied: Collection[CopiedFile], revision: Revision) -> bool:
+        def is_partial_folder_copy(copied: Collection[CopiedFile], revision: Revision) -> bool:
             return bool(copied) and (
-                coverage is Coverage.COPIED or _is_file_selection(copied, revision)
+                coverage is Coverage.COPIED or _is_partial_folder_copy(copied, revision)
             )
 
-        likely = self._search.guess_without_reading(revisions)
-        copied = self._search.copied_from(likely)
-        if copied and not is_file_selection(copied, likely):
+        likely = self._search.guess_base_by_file_hashes(revisions)
+        copied = self._search.copied_files(likely)
+        if copied and not is_partial_folder_copy(copied, likely):
             return None
-        samples = map(self._search.copied_from, revisions[:: -1 - len(revisions) // SAMPLES])
+        samples = map(self._search.copied_files, revisions[:: -1 - len(revisions) // SAMPLES])
         if not (copied := max((copied, *samples), key=coverage_score)):
             return None
         paths = {path: None for each in copied for path in each.local}
         found, _ = self._rank_candidates(
-            distinct_for_files(revisions, [each.name for each in copied]), paths
+            distinct_revisions_of_files(revisions, [each.name for each in copied]), paths
         )
         base = found.candidates[0]
-        folder = revision_at(self._upstream, base.commit, base.path)
+        folder = read_revision(self._upstream, base.commit, base.path)
         # The base knows best which variant of a file was copied, but lacks files copied later.
-        at_base = self._search.copied_from(folder)
+        at_base = self._search.copied_files(folder)
         covered = {path for each in at_base for path in each.local}
         copied = at_base + [each for each in copied if covered.isdisjoint(each.local)]
-        if not is_file_selection(copied, folder):
+        if not is_partial_folder_copy(copied, folder):
             return None
         found.parts = [self._find_base_for_file(each, revisions, folder, base) for each in copied]
         found.omitted = len(set(filter(is_manifest, folder.blobs)) - {c.name for c in copied})
@@ -175,7 +182,9 @@ class BaseFinder:
         self, copied: CopiedFile, revisions: Sequence[Revision], folder: Revision, base: Candidate
     ) -> FileBase:
         """Give a file its own base if it was copied at a different time than the others."""
-        own, common = (distinct_for_files(each, [copied.name]) for each in (revisions, [folder]))
+        own, common = (
+            distinct_revisions_of_files(each, [copied.name]) for each in (revisions, [folder])
+        )
         distance = self._search.distance(common[0], copied.local) if common else (inf,)
         if own and any(distance):
             found, ranking = self._rank_candidates(own, copied.local)
@@ -187,7 +196,7 @@ class BaseFinder:
         """Name a revision by a release that has its content, if there is one."""
         upstream, revision = self._upstream, ranked.revision
         tag, oid, path = "", revision.commit, revision.path
-        if releases and (found := releases.of(revision)):
+        if releases and (found := releases.containing_revision(revision)):
             tag, path = found[0][0].tag, found[0][1]
             oid = upstream.refs().tags[tag]
         elif self._original and self._original.kind == "tag":
@@ -199,11 +208,11 @@ class BaseFinder:
         )
 
 
-def _is_file_selection(copied: Collection[CopiedFile], folder: Revision) -> bool:
+def _is_partial_folder_copy(copied: Collection[CopiedFile], folder: Revision) -> bool:
     """Return whether a copy is a few files of a folder, rather than a kpt package or subfolder."""
     inner = common_folder(copied)
     names = (name for name in folder.blobs if name.startswith(inner))
     is_one_file = len(copied) == 1 and len(folder.blobs) > 2
-    return KPTFILE not in folder.blobs and is_small_part(
+    return KPTFILE not in folder.blobs and is_small_part_of_folder(
         copied, folder.blobs if is_one_file else names
     )

@@ -61,7 +61,7 @@ class FeatureReader:
         return [document for document in found if document.lines]
 
     def _extract_features(self, text: str) -> Features:
-        found, lines = Features(key_of(text), Counter(), Counter(), set()), text.split("\n")
+        found, lines = Features(kind_and_name(text), Counter(), Counter(), set()), text.split("\n")
         if self._parses:
             with suppress(DocumentError):
                 if isinstance(data := Document(text).data, dict):
@@ -84,7 +84,7 @@ def split_documents(content: bytes) -> list[str]:
     return _SEPARATOR.split(f"\n{text}")
 
 
-def key_of(document: str) -> Key:
+def kind_and_name(document: str) -> Key:
     """Read the kind and name of a block-style resource."""
     kind, name = _KIND.search(document), _NAME.search(document)
     return (kind[1], name[2]) if kind and name else ("", "")
@@ -93,7 +93,7 @@ def key_of(document: str) -> Key:
 def resource_keys(tree: Tree, paths: Iterable[str]) -> set[Key]:
     """Return the kinds and names of the resources in some files."""
     texts = (text for path in paths for text in split_documents(tree.read(path)))
-    return set(filter(all, map(key_of, texts)))
+    return set(filter(all, map(kind_and_name, texts)))
 
 
 def is_manifest(path: str) -> bool:

@@ -11,7 +11,7 @@ from pkgupdate.adoption.features import (
     FeatureReader,
     Features,
     is_manifest,
-    key_of,
+    kind_and_name,
     split_documents,
 )
 from pkgupdate.adoption.origins import (
@@ -21,8 +21,8 @@ from pkgupdate.adoption.origins import (
     coverage_score,
     find_copied_files,
 )
-from pkgupdate.adoption.releases import named_releases
-from pkgupdate.adoption.revisions import default_branch_at, revision_at
+from pkgupdate.adoption.releases import releases_referenced_by_copy
+from pkgupdate.adoption.revisions import default_branch_commit_at_time, read_revision
 from pkgupdate.adoption.scoring import Documents
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.refs import package_versions
@@ -60,20 +60,20 @@ class PathSearch:
         self._stems = set(map(bare_file_name, local))
         self._blobs: dict[str, list[Features]] = {}
 
-    def samples(self, until: float, ref: str) -> list[str]:
+    def sample_commits(self, until: float, ref: str) -> list[str]:
         """Choose the releases that the copy names, the default branch of its time, and others."""
         self._upstream.ensure_all_history()
         refs = self._upstream.refs()
-        named = named_releases(self._upstream, "/", self._contents.values(), ref)
+        named = releases_referenced_by_copy(self._upstream, "/", self._contents.values(), ref)
         spread = package_versions(refs, "/", "")
         spread = spread[:: -1 - len(spread) // SAMPLED_RELEASES]
         commits = [refs.tags[version.tag] for version in (*named[-SAMPLED_RELEASES:], *spread)]
         commits += [refs.branches[ref]] if ref in refs.branches else []
         with suppress(UpstreamError):
-            commits += filter(None, [default_branch_at(self._upstream, until)])
+            commits += filter(None, [default_branch_commit_at_time(self._upstream, until)])
         return list(dict.fromkeys(commits))
 
-    def best_paths(self, commits: Iterable[str], *, is_file: bool) -> list[PathMatch]:
+    def best_matching_paths(self, commits: Iterable[str], *, is_file: bool) -> list[PathMatch]:
         """Rank the paths of the commit that fits best. is_file: the copy is a single file."""
         versions = (self._related_manifests(commit, "/") for commit in commits)
         empty: dict[str, list[Features]] = {}
@@ -81,13 +81,13 @@ class PathSearch:
             versions, key=lambda v: coverage_score(find_copied_files(self._local, v)), default=empty
         )
         found: list[PathMatch] = []
-        while len(found) < SHOWN and (copied := self._within_one_folder(version)):
+        while len(found) < SHOWN and (copied := self._match_within_one_folder(version)):
             found.append(PathMatch(_copied_path(copied, is_file=is_file), coverage_score(copied)))
             for each in copied:
                 del version[each.name]
         return found
 
-    def _within_one_folder(self, version: Documents) -> list[CopiedFile]:
+    def _match_within_one_folder(self, version: Documents) -> list[CopiedFile]:
         """Cover the copy from the deepest folder that fits nearly as well as the whole repository.
 
         Otherwise one own file that resembles a test fixture would widen the path to the root.
@@ -100,7 +100,7 @@ class PathSearch:
                 return found
         return copied
 
-    def better_sibling(self, commit: str, path: str) -> str:
+    def better_matching_sibling(self, commit: str, path: str) -> str:
         """Return a file beside `path` that fits the copy better; empty if there is none."""
         folder, _, name = path.rpartition("/")
         version = self._related_manifests(commit, folder or "/", is_flat=True)
@@ -113,26 +113,26 @@ class PathSearch:
         """Read the manifests that share a resource or their name with the copy."""
         blobs = {
             name: oid
-            for name, oid in revision_at(self._upstream, commit, folder).blobs.items()
+            for name, oid in read_revision(self._upstream, commit, folder).blobs.items()
             if is_manifest(name) and name.isprintable() and _VENDORED.isdisjoint(name.split("/"))
             if not (is_flat and "/" in name)
         }
         unread = {oid: name for name, oid in blobs.items() if oid not in self._blobs}
         self._upstream.ensure_all((commit, f"{folder}/{name}") for name in unread.values())
         for number, (oid, name) in enumerate(unread.items(), 1):
-            self._blobs[oid] = list(self._read(oid, name))
+            self._blobs[oid] = list(self._read_related_features(oid, name))
             if self._progress:
                 self._progress(f"searching {commit[:7]} for the copy: file {number}/{len(unread)}")
         return {name: self._blobs[oid] for name, oid in blobs.items() if self._blobs[oid]}
 
-    def _read(self, oid: str, name: str) -> Iterator[Features]:
+    def _read_related_features(self, oid: str, name: str) -> Iterator[Features]:
         try:
             content = self._upstream.read_one(oid)
         except UpstreamError as error:
             if error.code != "too-large":  # such a file cannot be tracked anyway
                 raise
             return
-        keys = map(key_of, split_documents(content))
+        keys = map(kind_and_name, split_documents(content))
         if bare_file_name(name) in self._stems or not self._keys.isdisjoint(keys):
             yield from self._reader.read(content)
 

@@ -119,7 +119,7 @@ def coverage_score(copied: Iterable[CopiedFile]) -> float:
     return sum(max(1, each.fit) for each in copied)
 
 
-def is_small_part(copied: Collection[CopiedFile], names: Iterable[str]) -> bool:
+def is_small_part_of_folder(copied: Collection[CopiedFile], names: Iterable[str]) -> bool:
     """Return whether at most half of a folder's manifests were copied, and several were not."""
     taken = sum(is_manifest(each.name) for each in copied)
     return taken > 0 and sum(map(is_manifest, names)) - taken >= max(2, taken)

@@ -19,7 +19,7 @@ CLOSE_LINES: Final = 10
 _IMAGE_TAG = re.compile(rb"(?:image:.*:|(?:newTag|\btag): *\W?)v?(\d+(?:\.\d+)+)(-[\w.]+)?")
 
 
-def named_releases(
+def releases_referenced_by_copy(
     upstream: Upstream, path: str, contents: Iterable[bytes], ref: str = ""
 ) -> list[Version]:
     """Return the releases that an image tag in the copy names, or the `ref` of the address."""
@@ -33,7 +33,7 @@ def named_releases(
 
 
 class Releases:
-    """The releases that contain some revisions. named: see `named_releases`."""
+    """The releases that contain some revisions. named: see `releases_referenced_by_copy`."""
 
     def __init__(
         self, upstream: Upstream, revisions: Sequence[Revision], named: Collection[Version]
@@ -42,19 +42,19 @@ class Releases:
         self._paths = list(dict.fromkeys(each.path for each in reversed(revisions)))
         self._only = revisions[-1].only
 
-    def of(self, revision: Revision) -> list[tuple[Version, str]]:
+    def containing_revision(self, revision: Revision) -> list[tuple[Version, str]]:
         """Return the releases with this content, and its path in each.
 
         A named release comes first, and prereleases come last.
         """
         return self._releases_by_content.get(self._content_ids(revision.commit, revision.path), [])
 
-    def named_among(self, revisions: Iterable[Revision]) -> list[Revision]:
+    def revisions_in_referenced_releases(self, revisions: Iterable[Revision]) -> list[Revision]:
         """Return the revisions that a named release contains."""
-        found = (each for each in revisions if self.named and self.of(each))
-        return [each for each in found if self.of(each)[0][0] in self.named]
+        found = (each for each in revisions if self.named and self.containing_revision(each))
+        return [each for each in found if self.containing_revision(each)[0][0] in self.named]
 
-    def preferred_index(
+    def index_of_best_base(
         self, ranked: Sequence[Revision], scorer: Scorer, versions: Mapping[Revision, Documents]
     ) -> int:
         """Return the position of the base among revisions, which are given closest first.
@@ -62,7 +62,7 @@ class Releases:
         People mostly copy releases, and a local edit can resemble another upstream commit.
         """
         best = ranked[0]
-        for index in map(ranked.index, self.named_among(ranked)):
+        for index in map(ranked.index, self.revisions_in_referenced_releases(ranked)):
             if not index or self._was_release_copied(
                 ranked[index], ranked[:index], scorer, versions
             ):
@@ -73,10 +73,10 @@ class Releases:
                     if _matches_better_than_release(scorer, versions[ranked[i]], named)
                 )
                 return next(better, index)
-        for index, release in enumerate(() if self.of(best) else ranked):
-            if self.of(release):
-                found = _contrast_in_resources(scorer, versions[release], versions[best])
-                if found.disadvantage < 0 and not found.stale:
+        for index, release in enumerate(() if self.containing_revision(best) else ranked):
+            if self.containing_revision(release):
+                found = _compare_on_shared_resources(scorer, versions[release], versions[best])
+                if found.extra_distance < 0 and not found.stale:
                     return index
         return 0
 
@@ -93,16 +93,26 @@ class Releases:
         that the copy still has.
         """
         version, best = versions[release], closer[0]
-        found = scorer.contrast(version, versions[best])
-        if found.disadvantage > CLOSE_LINES or (found.stale and not found.has_other_lines):
+        found = scorer.compare_with_base(version, versions[best])
+        if found.extra_distance > CLOSE_LINES or (
+            found.stale and not found.differs_beyond_versions
+        ):
             return False
         for other in closer:
-            if self.of(other) and compare(self.of(other)[0][0], self.of(release)[0][0]) < 0:
-                found = scorer.contrast(version, versions[other])
-                if found.stale or found.disadvantage > 0:
+            if (
+                self.containing_revision(other)
+                and compare(
+                    self.containing_revision(other)[0][0], self.containing_revision(release)[0][0]
+                )
+                < 0
+            ):
+                found = scorer.compare_with_base(version, versions[other])
+                if found.stale or found.extra_distance > 0:
                     return False
         is_ancestor = self._upstream.merge_base(best.commit, release.commit) == best.commit
-        return not (is_ancestor and _contrast_in_resources(scorer, version, versions[best]).stale)
+        return not (
+            is_ancestor and _compare_on_shared_resources(scorer, version, versions[best]).stale
+        )
 
     @cached_property
     def _releases_by_content(self) -> dict[tuple[str, ...], list[tuple[Version, str]]]:
@@ -123,12 +133,12 @@ def _matches_better_than_release(scorer: Scorer, version: Documents, release: Do
 
     Many projects keep a release's image on their branch, so the tag alone is no evidence.
     """
-    found = scorer.contrast(version, release)
-    return found.disadvantage < 0 and not (found.stale or found.added)
+    found = scorer.compare_with_base(version, release)
+    return found.extra_distance < 0 and not (found.stale or found.added)
 
 
-def _contrast_in_resources(scorer: Scorer, release: Documents, other: Documents) -> Contrast:
+def _compare_on_shared_resources(scorer: Scorer, release: Documents, other: Documents) -> Contrast:
     """Ignore the resources that the release lacks: the copy's Namespace may be the user's own."""
     keys = {document.key for documents in release.values() for document in documents}
     shared = {name: [d for d in documents if d.key in keys] for name, documents in other.items()}
-    return scorer.contrast(release, shared)
+    return scorer.compare_with_base(release, shared)

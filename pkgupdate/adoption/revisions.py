@@ -25,7 +25,9 @@ class Revision:
     only: tuple[str, ...] = ()
 
 
-def revisions_of(upstream: Upstream, path: str, until: float = float("inf")) -> list[Revision]:
+def list_path_revisions(
+    upstream: Upstream, path: str, until: float = float("inf")
+) -> list[Revision]:
     """List the distinct contents of a path on all branches and tags, oldest first.
 
     Renames are followed in both directions. Commits after `until` count only if all are.
@@ -45,7 +47,7 @@ def revisions_of(upstream: Upstream, path: str, until: float = float("inf")) -> 
     found: dict[str, Revision] = {}
     for time, commit, name in [each for each in commits if each[0] <= until] or commits:
         if (content := upstream.content_id(commit, name)) and content not in found:
-            found[content] = revision_at(upstream, commit, name, time)
+            found[content] = read_revision(upstream, commit, name, time)
     return list(found.values())
 
 
@@ -55,26 +57,28 @@ def _later_path_names(
     """List the names that the default branch gave a path up to a time, as far as they are clear."""
     with suppress(UpstreamError, StopIteration):
         known = next(commit for commit in commits if upstream.content_id(commit, path))
-        if head := default_branch_at(upstream, until):
+        if head := default_branch_commit_at_time(upstream, until):
             return path_history(upstream, path, known, head)[1:]
     return []
 
 
-def default_branch_at(upstream: Upstream, time: float) -> str:
+def default_branch_commit_at_time(upstream: Upstream, time: float) -> str:
     """Return the commit of the default branch at a time; empty if it is younger."""
     limit = [] if time == float("inf") else [f"--min-age={int(time)}"]
     head = upstream.resolve("", "/").commit
     return upstream.query("rev-list", "-1", "--first-parent", *limit, head).strip()
 
 
-def revision_at(upstream: Upstream, commit: str, path: str, time: int = 0) -> Revision:
+def read_revision(upstream: Upstream, commit: str, path: str, time: int = 0) -> Revision:
     """List the regular files of a path in a cached commit."""
     entries = upstream.tree(commit, path).values()
     blobs = {e.path: e.oid for e in entries if e.kind in ("file", "exec")}
     return Revision(commit, time, blobs, path)
 
 
-def distinct_for_files(revisions: Iterable[Revision], names: Collection[str]) -> list[Revision]:
+def distinct_revisions_of_files(
+    revisions: Iterable[Revision], names: Collection[str]
+) -> list[Revision]:
     """Reduce the revisions of a folder to the distinct contents of some of its files."""
     only, found = tuple(sorted(names)), dict[tuple[str | None, ...], Revision]()
     for each in revisions:

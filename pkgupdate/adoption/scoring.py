@@ -38,12 +38,12 @@ class Contrast(NamedTuple):
     has_other_values: bool
 
     @property
-    def disadvantage(self) -> int:
+    def extra_distance(self) -> int:
         """How many more lines separate the copy from the version than from the base."""
         return self.missed + self.added - self.found - self.removed
 
     @property
-    def has_other_lines(self) -> bool:
+    def differs_beyond_versions(self) -> bool:
         """Whether the two differ in more than images and version numbers."""
         return bool(self.found or self.missed or self.added or self.removed)
 
@@ -77,7 +77,7 @@ class Scorer:
         shared = ours & theirs
         matched = {p: [d for d in each if d.key in shared] for p, each in self._local.items()}
         has_names = len(shared) >= MIN_SAME_NAMES * kinds.total() > 0
-        return has_names and Scorer(matched).explained(version) >= MIN_SAME_LINES
+        return has_names and Scorer(matched).matched_line_share(version) >= MIN_SAME_LINES
 
     def distance(self, version: Documents, *, by_name: bool) -> tuple[float, ...]:
         """Return the distance with versions masked, then unmasked, then in comments.
@@ -97,7 +97,7 @@ class Scorer:
             for column in zip(*costs, strict=True)
         )
 
-    def explained(self, version: Documents) -> float:
+    def matched_line_share(self, version: Documents) -> float:
         """Return the share of local lines found in a version, ignoring purely local files."""
         ours = self._pooled
         if self.matches_by_name(version):
@@ -105,7 +105,7 @@ class Scorer:
             ours = _pooled_features({path: self._local[path] for path in paths})
         return (ours.masked & _pooled_features(version).masked).total() / (ours.masked.total() or 1)
 
-    def contrast(self, version: Documents, base: Documents) -> Contrast:
+    def compare_with_base(self, version: Documents, base: Documents) -> Contrast:
         """Count the lines in which a version differs from a base."""
         ours, one, other = self._pooled, _pooled_features(version), _pooled_features(base)
         gained, lost = one.masked - other.masked, other.masked - one.masked

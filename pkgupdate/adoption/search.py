@@ -68,7 +68,7 @@ class BaseSearch:
             for length in (40, 64)
         }
 
-    def rank(
+    def rank_revisions(
         self,
         revisions: Sequence[Revision],
         releases: Releases | None = None,
@@ -77,12 +77,16 @@ class BaseSearch:
         """Rank revisions, which are given oldest first. paths: the local files, if not all."""
         local, files = self._local_documents(paths or self._local), []
         if self._upstream.is_file(revisions[-1].commit, revisions[-1].path):
-            files = copied_files(local, self._read(_sample_evenly(revisions)).values())
+            files = copied_files(
+                local, self._read_revision_documents(_sample_evenly(revisions)).values()
+            )
             local = {path: local[path] for path in files}
         age = {revision: index for index, revision in enumerate(revisions)}
         scorer = Scorer(local)
-        named = releases.named_among(revisions) if releases else []
-        versions = self._read([*self._initial_shortlist(revisions, local), *named])
+        named = releases.revisions_in_referenced_releases(revisions) if releases else []
+        versions = self._read_revision_documents(
+            [*self._initial_shortlist(revisions, local), *named]
+        )
         by_name = any(map(scorer.matches_by_name, versions.values()))
 
         @cache
@@ -94,36 +98,45 @@ class BaseSearch:
             nearby = _nearby_revisions(min(versions, key=sort_key), revisions)
             if not (unread := [revision for revision in nearby if revision not in versions]):
                 break
-            versions |= self._read(unread)
+            versions |= self._read_revision_documents(unread)
         best = list(dict.fromkeys([*sorted(versions, key=sort_key)[:SHORTLIST], *named]))
-        needed = scorer.explained(versions[best[0]]) + REFORMATTED_GAIN
+        needed = scorer.matched_line_share(versions[best[0]]) + REFORMATTED_GAIN
         if needed <= 1:
             parsed = Scorer(self._local_documents(local, parses=True))
-            if parsed.explained(self._read(best[:1], parses=True)[best[0]]) >= needed:
-                scorer, versions = parsed, self._read(best, parses=True)
+            if (
+                parsed.matched_line_share(
+                    self._read_revision_documents(best[:1], parses=True)[best[0]]
+                )
+                >= needed
+            ):
+                scorer, versions = parsed, self._read_revision_documents(best, parses=True)
         best.sort(key=lambda revision: sort_key(revision, scorer))
         if releases and not self._ids.issuperset(best[0].blobs.values()):  # not a verbatim copy
-            best.insert(0, best.pop(releases.preferred_index(best, scorer, versions)))
+            best.insert(0, best.pop(releases.index_of_best_base(best, scorer, versions)))
         base = versions[best[0]]
-        ranked = [Ranked(best[0], scorer.explained(base))] + [
-            Ranked(r, scorer.explained(versions[r]), str(scorer.contrast(versions[r], base)))
+        ranked = [Ranked(best[0], scorer.matched_line_share(base))] + [
+            Ranked(
+                r,
+                scorer.matched_line_share(versions[r]),
+                str(scorer.compare_with_base(versions[r], base)),
+            )
             for r in best[1:SHOWN]
         ]
         return Ranking(ranked, files, scorer.has_same_resources(base))
 
-    def copied_from(self, revision: Revision) -> list[CopiedFile]:
+    def copied_files(self, revision: Revision) -> list[CopiedFile]:
         """Determine which files of a folder's revision were copied."""
         return find_copied_files(
-            self._local_documents(self._local), self._read([revision])[revision]
+            self._local_documents(self._local), self._read_revision_documents([revision])[revision]
         )
 
-    def guess_without_reading(self, revisions: Sequence[Revision]) -> Revision:
+    def guess_base_by_file_hashes(self, revisions: Sequence[Revision]) -> Revision:
         """Guess the base without reading any file: the newest with the most identical files."""
         return max(reversed(revisions), key=self._count_identical_files)
 
     def distance(self, revision: Revision, paths: Collection[str]) -> tuple[float, ...]:
         """Return the distance of some local files from a revision, ignoring comments."""
-        version = self._read([revision])[revision]
+        version = self._read_revision_documents([revision])[revision]
         return Scorer(self._local_documents(paths)).distance(version, by_name=True)[:2]
 
     def _local_documents(self, paths: Iterable[str], *, parses: bool = False) -> Documents:
@@ -144,7 +157,7 @@ class BaseSearch:
     def _count_identical_files(self, revision: Revision) -> int:
         return len(self._ids.intersection(revision.blobs.values()))
 
-    def _read(
+    def _read_revision_documents(
         self, revisions: Sequence[Revision], *, parses: bool = False
     ) -> dict[Revision, Documents]:
         blobs = self._blobs[parses]

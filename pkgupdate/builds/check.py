@@ -11,10 +11,15 @@ from functools import cached_property
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.comparison import HIDDEN_CHANGE, BuildComparison, BuildVersion
-from pkgupdate.builds.inputs import BuildInputs, inputs_of
+from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildOutput, BuildSkipped
 from pkgupdate.builds.outcome import Build
-from pkgupdate.builds.resources import Layers, built_resources, resources_in, source_resources
+from pkgupdate.builds.resources import (
+    Layers,
+    built_resources,
+    deployable_resources,
+    source_resources,
+)
 from pkgupdate.builds.usage import Reader
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import MergeWarning, under_policy
@@ -108,7 +113,7 @@ class _BuildCheck:
         self._seen: dict[object, list[_Target]] = {warning[:4]: [] for warning in known}
         targets = (
             _Target(
-                (inputs_of(folder, update.before), inputs_of(folder, update.after)),
+                (find_build_inputs(folder, update.before), find_build_inputs(folder, update.after)),
                 is_outside=not self._is_inside_package(folder),
             )
             for folder in folders
@@ -125,10 +130,10 @@ class _BuildCheck:
             self._report.notes.append(f"builds were skipped: {why}")
         elif affected:
             self._build_all_targets(affected)
-        self._report.warnings = list(map(self._with_other_builds, self._report.warnings))
+        self._report.warnings = list(map(self._with_affected_build_names, self._report.warnings))
         return self._report
 
-    def _with_other_builds(self, warning: MergeWarning) -> MergeWarning:
+    def _with_affected_build_names(self, warning: MergeWarning) -> MergeWarning:
         """Name all builds with a finding, since each may need its own fix."""
         others = ", ".join(target.name for target in self._seen.get(warning[:4], [])[1:])
         suffix = f" (this also affects {others})" if others else ""
@@ -229,20 +234,20 @@ class _BuildCheck:
             target.name,
             before,
             after,
-            lambda: self._upstream_overrides(target, before),
+            lambda: self._build_with_upstream_overrides(target, before),
             lambda path: _read_resources(update.original, path),
         )
         old, new = (
             {
                 path: inputs.files[path]
-                for path in inputs.configuration
+                for path in inputs.non_resource_files
                 if not self._is_inside_package(path)
             }
             for inputs in target.inputs
         )
         # A Git merge can also edit an overlay. The change of an override is then deliberate.
         is_edited = any(old[path] != new[path] for path in old.keys() & new.keys())
-        found = [] if is_edited else list(comparison.overrides())
+        found = [] if is_edited else list(comparison.override_warnings())
         if comparison.changed or self._changed_crds[1]:
             base = self._without_local_overlays(target, before)
             found += comparison.resource_warnings(base, self._changed_crds, self._policy)
@@ -253,28 +258,32 @@ class _BuildCheck:
         """Return whether a kustomization or patch of the build is local, or was edited locally."""
         inputs, original = target.inputs[0], self._update.original
         return target.is_outside or any(
-            original(path) != inputs.files[path] for path in inputs.configuration
+            original(path) != inputs.files[path] for path in inputs.non_resource_files
         )
 
-    def _upstream_overrides(self, target: _Target, before: BuildVersion) -> Sequence[Manifest]:
+    def _build_with_upstream_overrides(
+        self, target: _Target, before: BuildVersion
+    ) -> Sequence[Manifest]:
         """Return a build that has the overrides which came from upstream, and are its to drop."""
         if not self._is_customized(target):
             return before.built
-        read = self._with_old_components(target) if target.is_outside else self._update.original
-        inputs = inputs_of(target.folder, read) if read else None
+        read = (
+            self._reader_with_old_components(target) if target.is_outside else self._update.original
+        )
+        inputs = find_build_inputs(target.folder, read) if read else None
         if not inputs or inputs.obstacle or not inputs.folders:
             return []
         output = self._builder.build(inputs, is_unrestricted=inputs.is_unrestricted)
         return built_resources(output.text, inputs)
 
-    def _with_old_components(self, target: _Target) -> Reader | None:
+    def _reader_with_old_components(self, target: _Target) -> Reader | None:
         """Undo the update only in the components that an overlay uses; None if none changed.
 
         Unlike a base, a component has no build of its own that would show its overrides.
         """
         inputs, update = target.inputs[0], self._update
         bases = (base.inputs[0] for base in self._included_bases(target, 0) if not base.is_outside)
-        paths = inputs.configuration.difference(*(base.files for base in bases))
+        paths = inputs.non_resource_files.difference(*(base.files for base in bases))
         old = {
             p for p in paths if self._is_inside_package(p) and update.after(p) != inputs.files[p]
         }
@@ -285,7 +294,9 @@ class _BuildCheck:
         if not self._is_customized(target):
             return before.built
         bases = (base for base in self._included_bases(target, 0) if not self._is_customized(base))
-        return Layers([*(base.built[0] or () for base in bases), before.files.nearest]).nearest
+        return Layers(
+            [*(base.built[0] or () for base in bases), before.files.resources_from_nearest_layer]
+        ).resources_from_nearest_layer
 
     @cached_property
     def _changed_crds(self) -> Sequence[Sequence[Manifest]]:
@@ -341,7 +352,8 @@ class _BuildCheck:
     def _drop_predicted_warnings(self, target: _Target, shown: Sequence[MergeWarning]) -> None:
         """Drop the warnings about a build's kustomizations and patches that the build confirms."""
         files = {
-            relative_path(path, self._update.package) for path in target.inputs[1].configuration
+            relative_path(path, self._update.package)
+            for path in target.inputs[1].non_resource_files
         }
         for prediction in self._known:
             checks = _CONFIRMED_BY.get(prediction.check, ()) if prediction.file in files else ()
@@ -353,7 +365,7 @@ class _BuildCheck:
 
 def _read_resources(read: Reader, path: str) -> list[Manifest]:
     is_manifest = path.endswith((".yaml", ".yml", ".json"))
-    return resources_in(path, file.content) if is_manifest and (file := read(path)) else []
+    return deployable_resources(path, file.content) if is_manifest and (file := read(path)) else []
 
 
 def _abbreviate_names(names: Sequence[str]) -> str:

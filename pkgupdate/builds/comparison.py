@@ -9,7 +9,7 @@ from functools import cached_property, lru_cache
 from typing import Any, Final
 
 from pkgupdate.builds.fields import FieldVersions, overridden_fields
-from pkgupdate.builds.resources import Layers, predecessors
+from pkgupdate.builds.resources import Layers, match_previous_resources
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -60,25 +60,30 @@ class BuildComparison:
     unedited: Callable[[str], Sequence[Manifest]]
 
     @cached_property
-    def pairs(self) -> Mapping[Manifest, Manifest]:
+    def previous_resources(self) -> Mapping[Manifest, Manifest]:
         """The earlier version of each built resource."""
-        return predecessors(self.before.built, self.after.built)
+        return match_previous_resources(self.before.built, self.after.built)
 
     @property
     def changed(self) -> int:
         """The number of built resources that the update adds, edits or removes."""
-        same = sum(old.text == new.text for new, old in self.pairs.items())
-        return len(self.before.built) + len(self.after.built) - len(self.pairs) - same
+        same = sum(old.text == new.text for new, old in self.previous_resources.items())
+        return len(self.before.built) + len(self.after.built) - len(self.previous_resources) - same
 
-    def overrides(self) -> Iterator[MergeWarning]:
+    def override_warnings(self) -> Iterator[MergeWarning]:
         """Yield lost overrides, hidden local edits and hidden upstream changes."""
-        for new, old in self.pairs.items():
-            yield from self._local_overrides(old, new)
-            yield from self._hidden_edits(old, new)
+        for new, old in self.previous_resources.items():
+            yield from self._lost_override_warnings(old, new)
+            yield from self._hidden_edit_warnings(old, new)
         yield from self._report_undeleted_resources()
 
-    def _local_overrides(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
-        versions = self.before.bases.source_of(old), self.after.bases.source_of(new), old, new
+    def _lost_override_warnings(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
+        versions = (
+            self.before.bases.find_source_resource(old),
+            self.after.bases.find_source_resource(new),
+            old,
+            new,
+        )
         if not any(_describe_override(field, path) for path, field in _changed_fields(versions)):
             return  # without building the unedited package
         twin = self._upstream_counterparts.get(old)
@@ -90,17 +95,17 @@ class BuildComparison:
 
     @cached_property
     def _upstream_counterparts(self) -> Mapping[Manifest, Manifest]:
-        return predecessors(self.upstreams(), self.before.built)
+        return match_previous_resources(self.upstreams(), self.before.built)
 
-    def _hidden_edits(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
-        local = self.before.files.source_of(old)
+    def _hidden_edit_warnings(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
+        local = self.before.files.find_source_resource(old)
         if local is None or old.text == new.text:
             return
-        original = predecessors(self.unedited(local.file), [local]).get(local)
+        original = match_previous_resources(self.unedited(local.file), [local]).get(local)
         if original and original.text == local.text:
             return
         for path, field in _changed_fields(
-            (local, self.after.files.source_of(new), old, new), original
+            (local, self.after.files.find_source_resource(new), old, new), original
         ):
             is_edited = field.unedited != field.old_source
             if is_edited and field.gains_override and not _only_adds_affix(field, path):
@@ -111,17 +116,24 @@ class BuildComparison:
 
     def _report_undeleted_resources(self) -> Iterator[MergeWarning]:
         """Report resources that a local patch used to delete."""
-        added = [new for new in self.after.built if new not in self.pairs]
+        added = [new for new in self.after.built if new not in self.previous_resources]
         if not added:
             return
-        earlier = predecessors(self.before.bases.nearest, self.after.bases.nearest)
-        used = {self.before.bases.source_of(old) for old in self.before.built}
+        earlier = match_previous_resources(
+            self.before.bases.resources_from_nearest_layer,
+            self.after.bases.resources_from_nearest_layer,
+        )
+        used = {self.before.bases.find_source_resource(old) for old in self.before.built}
         for new in added:
-            old = earlier.get(source) if (source := self.after.bases.source_of(new)) else None
+            old = (
+                earlier.get(source)
+                if (source := self.after.bases.find_source_resource(new))
+                else None
+            )
             if old is None or old in used:
                 continue
             if not (unedited := self.upstreams()) or old in map(
-                self.before.bases.source_of, unedited
+                self.before.bases.find_source_resource, unedited
             ):
                 message = f"the build of {self.name} no longer removes this resource"
                 yield self._make_warning("stale-override", new, (), message)
@@ -135,7 +147,7 @@ class BuildComparison:
         crds: the package's changed CRDs, before and after. They may be deployed by another build.
         """
         before, after = (
-            [*version.built, *(crd for crd in extra if not version.files.source_of(crd))]
+            [*version.built, *(crd for crd in extra if not version.files.find_source_resource(crd))]
             for version, extra in zip((self.before, self.after), crds, strict=True)
         )
         sides = Sides(
@@ -150,12 +162,14 @@ class BuildComparison:
             )
             if warning.resource in by_id:
                 built, version = by_id[warning.resource]
-                yield warning._replace(resource=(version.files.source_of(built) or built).id)
+                yield warning._replace(
+                    resource=(version.files.find_source_resource(built) or built).id
+                )
             elif not warning.resource:
                 yield warning
 
     def _make_warning(self, check: str, built: Manifest, path: Path, message: str) -> MergeWarning:
-        source = self.after.files.source_of(built) or built
+        source = self.after.files.find_source_resource(built) or built
         return MergeWarning(check, source.file, source.id, path, message)
 
 

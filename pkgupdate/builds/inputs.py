@@ -50,12 +50,12 @@ class BuildInputs:
     kustomization: str = ""
 
     @property
-    def configuration(self) -> set[str]:
+    def non_resource_files(self) -> set[str]:
         """The kustomizations, patches and other files that are not resources."""
         return self.files.keys() - self.resources
 
 
-def inputs_of(folder: str, read: Reader) -> BuildInputs:
+def find_build_inputs(folder: str, read: Reader) -> BuildInputs:
     """Follow the references of the kustomization in a folder."""
     collector = _Collector(BuildInputs(folder), read)
     collector.add_folder(folder, None)

@@ -68,7 +68,9 @@ class Builder:
             raise BuildSkipped(f"the limit of {SECONDS_IN_TOTAL} seconds for all builds is reached")
         options = ("--load-restrictor=LoadRestrictionsNone",) if is_unrestricted else ()
         try:
-            output = _run((*self.command, *options), inputs.folder, tuple(inputs.files.items()))
+            output = _run_kustomize(
+                (*self.command, *options), inputs.folder, tuple(inputs.files.items())
+            )
         except subprocess.TimeoutExpired:
             raise BuildSkipped(f"takes more than {SECONDS_PER_BUILD} seconds") from None
         except OSError as error:
@@ -77,7 +79,7 @@ class Builder:
 
 
 @lru_cache(maxsize=128)  # prompts, reviews and walks plan the same files repeatedly
-def _run(
+def _run_kustomize(
     command: Sequence[str], folder: str, files: Sequence[tuple[str, RepositoryFile]]
 ) -> BuildOutput:
     with tempfile.TemporaryDirectory(prefix="pkgupdate-") as name:

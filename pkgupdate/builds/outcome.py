@@ -35,7 +35,7 @@ class Build(NamedTuple):
         return printable(f"{self.path}: {_WORDS.get(self.status, self.status)}{detail}")
 
 
-def net_builds(steps: Iterable[Iterable[Build]]) -> tuple[Build, ...]:
+def final_build_results(steps: Iterable[Iterable[Build]]) -> tuple[Build, ...]:
     """Return each kustomization's last result in a walk. A later step does not hide a change."""
     found: dict[str, Build] = {}
     for build in (build for step in steps for build in step):

@@ -64,11 +64,11 @@ def _best_source_by_name(sources: Iterable[Manifest], built: Manifest) -> Manife
 def source_resources(inputs: BuildInputs) -> list[Manifest]:
     """Return the resources that a build reads, as they are written in the files."""
     paths = sorted(inputs.resources)
-    return [m for path in paths for m in resources_in(path, inputs.files[path].content)]
+    return [m for path in paths for m in deployable_resources(path, inputs.files[path].content)]
 
 
 @lru_cache(maxsize=4096)
-def resources_in(path: str, content: bytes) -> list[Manifest]:
+def deployable_resources(path: str, content: bytes) -> list[Manifest]:
     """Return the resources in a file that are meant for a cluster."""
     return list(filter(is_deployed, split(path, lenient_text(content))))
 
@@ -87,7 +87,9 @@ _KEYS: Final[Sequence[Callable[[Manifest], object]]] = (
 )
 
 
-def predecessors(before: Iterable[Manifest], after: Iterable[Manifest]) -> dict[Manifest, Manifest]:
+def match_previous_resources(
+    before: Iterable[Manifest], after: Iterable[Manifest]
+) -> dict[Manifest, Manifest]:
     """Map resources to their earlier versions.
 
     Heuristic: among the unmatched resources of a kind, a unique name, else a unique file, else
@@ -116,11 +118,11 @@ class Layers:
                 self._by_file[resource.kind, resource.file].setdefault(depth, []).append(resource)
 
     @property
-    def nearest(self) -> list[Manifest]:
+    def resources_from_nearest_layer(self) -> list[Manifest]:
         """Each resource in the first layer that has resources of its kind and file."""
         return [m for layers in self._by_file.values() for m in layers[min(layers)]]
 
-    def source_of(self, built: Manifest) -> Manifest | None:
+    def find_source_resource(self, built: Manifest) -> Manifest | None:
         """Return the nearest input of a resource, whose name may have got a prefix or suffix."""
         layers = list(self._by_file.get((built.kind, built.file), {}).values())
         if named := [m for layer in layers if (m := _best_source_by_name(layer, built))]:

@@ -72,7 +72,9 @@ def parse_ls_files(listing: str) -> list[str]:
     return [*filter(is_kustomization, paths), *_LINK.findall(listing)]
 
 
-def possible_users(package: str, paths: Iterable[str], versions: Sequence[Reader]) -> list[str]:
+def kustomizations_using_package(
+    package: str, paths: Iterable[str], versions: Sequence[Reader]
+) -> list[str]:
     """Return the folders of the kustomizations in the package, and of those that may reach it.
 
     paths: the repository's kustomizations and symlinks.

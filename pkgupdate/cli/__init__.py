@@ -19,32 +19,32 @@ def main(arguments: Sequence[str] | None = None) -> int:
     if os.name != "posix":
         sys.exit("pkgupdate runs on Linux, macOS and in WSL, not on Windows itself")
     if arguments is not None:
-        return _run(list(arguments))
+        return _run_command_line(list(arguments))
     if sys.getfilesystemencoding() != "utf-8":  # file names and arguments must be UTF-8
         os.execv(sys.executable, [sys.executable, "-X", "utf8", *sys.orig_argv[1:]])
     gc.disable()  # the process is short-lived
-    code = _run(sys.argv[1:])
+    code = _run_command_line(sys.argv[1:])
     atexit._run_exitfuncs()
     for stream in (sys.stdout, sys.stderr):
         if stream is not None:
-            with suppress(OSError):  # `_run` already reported write errors
+            with suppress(OSError):  # `_run_command_line` already reported write errors
                 stream.flush()
     os._exit(code)
 
 
-def _run(words: list[str]) -> int:
+def _run_command_line(words: list[str]) -> int:
     # Git starts the driver once per file and passes no options, so skip loading Typer.
     if words[:1] == ["merge-driver"] and len(words) > 2:
         from pkgupdate.git.driver import main as merge_driver
 
         return merge_driver(words[1:])
-    from pkgupdate.cli.exit_codes import run_guarded
+    from pkgupdate.cli.exit_codes import run_reporting_errors
 
     def run_command() -> int:
-        from pkgupdate.cli.app import application
+        from pkgupdate.cli.app import build_root_command
 
         options = {"prog_name": "pkgupdate", "standalone_mode": False}
-        code = application().main(args=words, **options, obj=tuple(words))
+        code = build_root_command().main(args=words, **options, obj=tuple(words))
         return code if isinstance(code, int) else 0
 
-    return run_guarded(run_command)
+    return run_reporting_errors(run_command)

@@ -28,9 +28,9 @@ _WITHOUT_VALUE = {"update": ("--walk", "--render"), "plan": ("--render",)}
 """Each command's options that default to `true` when given without a value."""
 
 
-def application() -> Any:
+def build_root_command() -> Any:
     """Return the root command, whose `main(args=…)` runs the program."""
-    console.reset()
+    console.reset_output_options()
     command = _build_group("", _ABOUT)
     command.shared = ("common",)
     return command
@@ -96,9 +96,9 @@ class Command(_WithShared, TyperCommand):
 
     def collect_usage_pieces(self, ctx: Any) -> list[str]:
         """Return the usage line after the command name."""
-        from pkgupdate.cli.help_page import usage
+        from pkgupdate.cli.help_page import usage_line
 
-        return usage(self)
+        return usage_line(self)
 
     def format_options(self, ctx: Any, formatter: Any) -> None:
         """Write the examples, arguments and options."""

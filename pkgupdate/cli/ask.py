@@ -44,8 +44,8 @@ from pkgupdate.report.styled import Text
 from pkgupdate.report.text import VALUES, collision_block, decision_lines
 from pkgupdate.review.answers import (
     NOTHING_TELLS,
+    allows_custom_value,
     answer_to_choice,
-    can_be_written,
     can_share_answer,
     decision_to_protect,
     enclosing_list,
@@ -129,16 +129,16 @@ class _Answer(NamedTuple):
     is_for_kind: bool = False
 
     @property
-    def protects(self) -> bool:
+    def adds_protection(self) -> bool:
         """Whether the answer adds a protection, which covers an entire string."""
         return self.choice == "protect"
 
-    def covers(self, decision: Decision) -> bool:
+    def settles_decision(self, decision: Decision) -> bool:
         """Return whether this answer also settles `decision`.
 
         A key can repeat: a file may hold the same resource twice.
         """
-        if self.protects:
+        if self.adds_protection:
             return decision_to_protect(self.decision).key == decision_to_protect(decision).key
         mine = self.decision
         return mine.key == decision.key or (self.is_for_kind and can_share_answer(mine, decision))
@@ -153,11 +153,11 @@ def terminal_dialog() -> Dialog:
             hint="update and plan take --on-conflict upstream, local or fail; "
             "for a Git conflict, edit the marked blocks, then run: git add FILE",
         )
-    page = Page(console.width(sys.stderr), console.has_color(sys.stderr))
-    return Dialog(console.answer, console.say, _edit_text, page)
+    page = Page(console.terminal_width(sys.stderr), console.has_color(sys.stderr))
+    return Dialog(console.prompt_line, console.print_message, _edit_text, page)
 
 
-def ask(
+def prompt_for_decisions(
     decisions: Sequence[Decision],
     dialog: Dialog,
     protected: list[Target] | None = None,
@@ -186,7 +186,7 @@ def ask(
     edit = partial(
         _edit_value, dialog=dialog, are_lines=are_lines, read=read, begin_with=begin_with
     )
-    while left := [d for d in decisions if not any(answer.covers(d) for answer in given)]:
+    while left := [d for d in decisions if not any(answer.settles_decision(d) for answer in given)]:
         decision = left[0]
         number = decisions.index(decision) + 1
         dialog.write(f"\n{number} of {len(decisions)}" if len(decisions) > 1 else "")
@@ -200,21 +200,25 @@ def ask(
             decision, shown, dialog, edit, can_protect=protected is not None, are_lines=are_lines
         )
         if answer is not None:
-            if answer.protects and (before := [a for a in given if answer.covers(a.decision)]):
+            if answer.adds_protection and (
+                before := [a for a in given if answer.settles_decision(a.decision)]
+            ):
                 dialog.write(f"  discards {count(len(before), 'answer')} in the same text")
                 given = [a for a in given if a not in before]
             given.append(answer)
-            if same := sum(map(answer.covers, left[1:])):
+            if same := sum(map(answer.settles_decision, left[1:])):
                 dialog.write(f"  the same for {count(same, 'other')}")
         elif given:
             given.pop()
         else:
             dialog.write("  this is the first one")
     if protected is not None:
-        protected += (place_to_protect(answer.decision) for answer in given if answer.protects)
+        protected += (
+            place_to_protect(answer.decision) for answer in given if answer.adds_protection
+        )
     found: dict[DecisionKey, Choice] = {}
     for decision in decisions:
-        answer = next(answer for answer in given if answer.covers(decision))
+        answer = next(answer for answer in given if answer.settles_decision(decision))
         if answer.choice is not None:
             key, choice = answer_to_choice(decision, answer.choice, is_done=is_done)
             found[key] = choice
@@ -247,7 +251,7 @@ class _DecisionList:
         self._messages: list[str] = []
         self._seen: list[str] = []
 
-    def show(self, items: list[Item], answers: Choices) -> bool:
+    def show_next_page(self, items: list[Item], answers: Choices) -> bool:
         """Write the next page of the decisions that are new or changed; return if more follow."""
         names = Names(items)
         candidates = [
@@ -282,7 +286,7 @@ class _DecisionList:
                 head, room = _NUMBER, room - 1
             self._start += 1
 
-    def restart(self, word: str) -> None:
+    def go_to_first_page(self, word: str) -> None:
         """Return to the first page. A search or `?` lists the unchanged decisions again."""
         self._start, self._seen = 0, self._messages
         if word[0] in "/*":
@@ -303,13 +307,15 @@ def revise_decisions(
     """Let the user revise decisions repeatedly; return the last outcome and the answers.
 
     The list starts with the collisions, if any. After an answer it shows the affected decisions.
-    See `ask` for the parameters and errors.
+    See `prompt_for_decisions` for the parameters and errors.
     """
 
     def revise_decision(decision: Decision) -> Choices:
         places: list[Target] = []
         wanted = None if protected is None else places
-        given = ask([decision], dialog, wanted, read=read, begin_with=begin_with, is_done=is_done)
+        given = prompt_for_decisions(
+            [decision], dialog, wanted, read=read, begin_with=begin_with, is_done=is_done
+        )
         if given and protected is not None:
             protected.pop(decision.key, None)
             protected.update(zip(given, places, strict=False))
@@ -321,13 +327,13 @@ def revise_decisions(
     listing = _DecisionList(dialog, has_all=not has_collisions)
     while questions := _changeable_decisions(outcome.decisions, cache):
         questions.sort(key=lambda question: question[0].kind is not Kind.COLLISION)
-        has_more = listing.show([item for _, item in questions], answers)
+        has_more = listing.show_next_page([item for _, item in questions], answers)
         word = _read_answer(dialog, "a number, /WORD, ? for help, or Enter to finish: ")
         if not word:
             break
         if word == "+" and has_more:
             continue
-        listing.restart(word)
+        listing.go_to_first_page(word)
         if word.isdecimal() and 0 < int(word) <= len(questions):
             answers |= revise_decision(questions[int(word) - 1][0])
             outcome = merge(answers)
@@ -365,7 +371,7 @@ def _prompt_for_decision(
     are_lines: bool,
 ) -> _Answer | None:
     """Prompt for one decision; return None to go back. shown: the redacted decision."""
-    is_value = can_be_written(decision)
+    is_value = allows_custom_value(decision)
     keys = ["[u]pstream", "[l]ocal", "[e]dit", "[s]kip", "[b]ack", "[d]iff", "[p]rotect", "[q]uit"]
     left_out = {"[e]dit": not is_value, "[p]rotect": not can_protect}
     prompt = ", ".join(key for key in keys if not left_out.get(key))
@@ -381,7 +387,7 @@ def _prompt_for_decision(
             if whole := enclosing_list(place_to_protect(decision)):
                 dialog.write(f"  {NOTHING_TELLS}: pkgupdate protect {whole}")
                 continue
-            if what := _protection_extent(shown):
+            if what := _describe_protected_scope(shown):
                 dialog.write(f"  protects {what}")
             return _Answer(decision, "protect")
         if word in ("d", "diff"):
@@ -397,7 +403,7 @@ def _prompt_for_decision(
             dialog.write("\n".join([_HELP.format(skipped=skipped), *more, _QUIT_HELP]))
 
 
-def _protection_extent(decision: Decision) -> str:
+def _describe_protected_scope(decision: Decision) -> str:
     """Describe a protection that covers an entire string, resource or file."""
     if decision.text is None and not decision.is_whole:
         return ""
@@ -502,13 +508,15 @@ def _edit_text(text: str) -> str | None:
         try:
             done = subprocess.run([*shlex.split(editor), str(path)], check=False)
         except (OSError, ValueError) as error:
-            console.say(f"  {printable(editor)} cannot be started: {error}")
+            console.print_message(f"  {printable(editor)} cannot be started: {error}")
             return _prompt_for_value(text)
         if done.returncode:
-            console.say(f"  {printable(editor)} exited with {done.returncode}: nothing changed")
+            console.print_message(
+                f"  {printable(editor)} exited with {done.returncode}: nothing changed"
+            )
             return None
         if not path.stat().st_mtime:
-            console.say("  nothing was saved")
+            console.print_message("  nothing was saved")
             return None
         return path.read_text(encoding="utf-8", errors="replace")
 
@@ -526,7 +534,7 @@ def _prompt_for_value(text: str) -> _OneLine | None:
     is_short = len(draft) <= _SHORT and draft.isprintable() and HIDDEN not in below
     what = f"in place of `{draft}`" if is_short else "value as YAML"
     try:
-        written = console.answer(f"  {what} (q goes back): ").strip()
+        written = console.prompt_line(f"  {what} (q goes back): ").strip()
     except EOFError:
         return None
     return None if written in ("", "q", "quit") else _OneLine(written)

@@ -25,9 +25,9 @@ def complete_package(incomplete: str) -> list[str]:
 
 def complete_target(incomplete: str) -> list[str]:
     """Complete a package, or after `@` a cached upstream tag or branch."""
-    from pkgupdate.operations.target import split_at
+    from pkgupdate.operations.target import split_at_ref_separator
 
-    folder, ref = split_at(incomplete)
+    folder, ref = split_at_ref_separator(incomplete)
     if ref is None:
         return complete_package(incomplete)
     return [f"{folder}@{name}" for name in _cached_refs(Path(folder)) if name.startswith(ref)]
@@ -59,23 +59,23 @@ def _cached_refs(root: Path) -> list[str]:
 
     try:
         cache_dir = load_config(root)["cache_dir"]
-        return _known_refs(root, Path(cache_dir) if cache_dir else None)
+        return _sorted_package_refs(root, Path(cache_dir) if cache_dir else None)
     except (PkgUpdateError, OSError):
         return []
 
 
-def _known_refs(root: Path, cache_dir: Path | None) -> list[str]:
+def _sorted_package_refs(root: Path, cache_dir: Path | None) -> list[str]:
     """List the package's versions, newest first, then other tags, then branches.
 
     `get` caches only its own ref; `status` caches all. Raises PackageError, UpstreamError, OSError.
     """
-    from pkgupdate.kptfile.kptfile import kptfile_of
+    from pkgupdate.kptfile.kptfile import read_package_kptfile
     from pkgupdate.upstream.address import normal_directory
     from pkgupdate.upstream.cache import Cache, cache_name, default_cache_dir
     from pkgupdate.upstream.refs import fetched_tag, package_versions, parse_refs
     from pkgupdate.upstream.remote import parse_remote
 
-    kptfile = kptfile_of(root)
+    kptfile = read_package_kptfile(root)
     follows = kptfile.require_upstream()
     name = cache_name(parse_remote(follows.repo))
     cache = Cache((cache_dir or default_cache_dir()).absolute(), name)

@@ -50,7 +50,7 @@ _detail = ""
 _is_drawn = False
 
 
-def reset() -> None:
+def reset_output_options() -> None:
     """Reset the output options, which accumulate before and after the command name."""
     global _color, _has_pager, _quiet, _verbose
     _color, _has_pager, _quiet, _verbose = None, True, 0, 0
@@ -101,15 +101,15 @@ def has_color(stream: TextIO) -> bool:
         return False
     if os.environ.get("FORCE_COLOR"):
         return True
-    return _can_draw(stream)
+    return _supports_escape_codes(stream)
 
 
-def _can_draw(stream: TextIO) -> bool:
+def _supports_escape_codes(stream: TextIO) -> bool:
     """Return whether the stream supports escape sequences."""
     return stream.isatty() and os.environ.get("TERM") != "dumb"
 
 
-def paint(text: str, what: str, stream: TextIO) -> str:
+def colorize(text: str, what: str, stream: TextIO) -> str:
     """Apply the style `what` if the stream is coloured."""
     code = _CODES.get(what)
     return f"\x1b[{code}m{text}\x1b[0m" if code and text and has_color(stream) else text
@@ -117,10 +117,10 @@ def paint(text: str, what: str, stream: TextIO) -> str:
 
 def style(text: str, what: str) -> str:
     """Paint text for stdout."""
-    return paint(text, what, sys.stdout)
+    return colorize(text, what, sys.stdout)
 
 
-def width(stream: TextIO) -> int:
+def terminal_width(stream: TextIO) -> int:
     """Return the terminal's width, falling back to COLUMNS and then to a default."""
     if stream.isatty() and (columns := os.get_terminal_size(stream.fileno()).columns):
         return columns
@@ -131,14 +131,14 @@ def width(stream: TextIO) -> int:
 def wrap_for_terminal(text: str, stream: TextIO | None = None) -> str:
     """Wrap long lines if the stream (default: stdout) is a terminal."""
     stream = stream or sys.stdout
-    if not stream.isatty() or max(map(len, text.split("\n"))) <= width(stream):
+    if not stream.isatty() or max(map(len, text.split("\n"))) <= terminal_width(stream):
         return text
     from pkgupdate.report.fitting import Page
 
-    return Page(width(stream), has_color(stream)).fitted(text)
+    return Page(terminal_width(stream), has_color(stream)).fitted(text)
 
 
-def answer(prompt: str) -> str:
+def prompt_line(prompt: str) -> str:
     """Prompt for a line. Raises EOFError at the end of input.
 
     This disables the pager, so that the result appears below the questions.
@@ -155,7 +155,7 @@ def answer(prompt: str) -> str:
 
 def table_width() -> int | None:
     """Return the maximum table width, or None if stdout is not a terminal."""
-    return width(sys.stdout) if sys.stdout.isatty() else None
+    return terminal_width(sys.stdout) if sys.stdout.isatty() else None
 
 
 def data(text: str) -> None:
@@ -176,17 +176,17 @@ def result(text: str, *, paged: bool = False) -> None:
 
     text = escape_controls(text)
     clear_progress()
-    if paged and _has_pager and _can_draw(sys.stdout) and is_interactive():
-        from pkgupdate.cli.pager import page
+    if paged and _has_pager and _supports_escape_codes(sys.stdout) and is_interactive():
+        from pkgupdate.cli.pager import show_in_pager
 
         body, mark, steps = text.rpartition(_NEXT)
-        if page(f"{body}\n" if mark else text):
+        if show_in_pager(f"{body}\n" if mark else text):
             text = mark.lstrip("\n") + steps if mark else ""
     if text:
         data(text)
 
 
-def say(text: str, *, is_needed: bool = False) -> None:
+def print_message(text: str, *, is_needed: bool = False) -> None:
     """Write a message to stderr. `-qq` suppresses it unless `is_needed`."""
     if _quiet > 1 and not is_needed:
         return
@@ -196,47 +196,47 @@ def say(text: str, *, is_needed: bool = False) -> None:
     print(wrap_for_terminal(escape_controls(text), sys.stderr), file=sys.stderr)
 
 
-def note(text: str) -> None:
+def print_note(text: str) -> None:
     """Write a message to stderr, unless `-q` was given."""
     if not _quiet:
-        say(text)
+        print_message(text)
 
 
-def log(text: str) -> None:
+def log_git_trace(text: str) -> None:
     """Write a Git trace line to stderr if `-vv` was given."""
     if is_verbose(2):
         from pkgupdate.printable import printable
 
-        say(printable(text))
+        print_message(printable(text))
 
 
-def task(text: str) -> None:
+def show_task(text: str) -> None:
     """Name the current task on the progress line."""
     global _task
     _task = text
-    if shows_progress():
+    if can_show_progress():
         signal.signal(signal.SIGALRM, _draw_progress)
         _schedule_redraw()
 
 
-def progress(detail: str) -> None:
+def show_progress(detail: str) -> None:
     """Show the task's current step, or clear it with an empty string. Thread-safe."""
     global _detail
     _detail = detail
     _schedule_redraw()
 
 
-def listener() -> Callable[[str], None] | None:
-    """Return `progress` if progress is visible, else None."""
-    if not shows_progress():
+def progress_callback() -> Callable[[str], None] | None:
+    """Return `show_progress` if progress is visible, else None."""
+    if not can_show_progress():
         return None
     signal.signal(signal.SIGALRM, _draw_progress)
-    return progress
+    return show_progress
 
 
-def shows_progress() -> bool:
+def can_show_progress() -> bool:
     """Return whether this thread may show progress. Only the main thread does."""
-    if _quiet or is_verbose(2) or not _can_draw(sys.stderr):
+    if _quiet or is_verbose(2) or not _supports_escape_codes(sys.stderr):
         return False
     from threading import current_thread, main_thread
 
@@ -258,12 +258,12 @@ def _draw_progress(*_signal: object) -> None:
 
     if text := _detail or _task:
         columns = (os.get_terminal_size(sys.stderr.fileno()).columns or 80) - 1
-        line = progress_line(printable(text), columns)
+        line = truncate_progress_line(printable(text), columns)
         os.write(sys.stderr.fileno(), f"\r\x1b[K{line}".encode())
         _is_drawn = True
 
 
-def progress_line(text: str, columns: int) -> str:
+def truncate_progress_line(text: str, columns: int) -> str:
     """Shorten text to `columns`, keeping the counts after its last colon."""
     if len(text) <= columns:
         return text

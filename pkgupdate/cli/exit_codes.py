@@ -46,7 +46,7 @@ class Interrupted(BaseException):
     """Carries a KeyboardInterrupt past Typer, which would exit silently."""
 
 
-def run_guarded(run: Callable[[], int]) -> int:  # noqa: C901
+def run_reporting_errors(run: Callable[[], int]) -> int:  # noqa: C901
     """Run a command; every failure ends here, with a message on stderr."""
     _open_closed_streams()
     for stream in (sys.stdout, sys.stderr):
@@ -149,18 +149,18 @@ def _report_error(error: PkgUpdateError) -> int:
 
 def render_error(error: PkgUpdateError) -> str:
     """Format an error for stderr. All but usage errors point to `explain`."""
-    from pkgupdate.cli.console import paint
+    from pkgupdate.cli.console import colorize
     from pkgupdate.printable import clean
 
     lines = clean(str(error)).split("\n")
     if not isinstance(error, UsageError):
         lines.append(f"  more: pkgupdate explain {error.code}")
     head, _, rest = lines[0].partition(":")
-    painted = [paint(head, "error", sys.stderr) + ":" + rest]
+    painted = [colorize(head, "error", sys.stderr) + ":" + rest]
     for line in lines[1:]:
         label, colon, text = line.partition(":")
         is_label = label in ("  at", "  why", "  hint", "  more")
-        painted.append(paint(label, "hint", sys.stderr) + colon + text if is_label else line)
+        painted.append(colorize(label, "hint", sys.stderr) + colon + text if is_label else line)
     return "\n".join(painted)
 
 
@@ -179,7 +179,7 @@ def _report_crash(error: Exception) -> int:
 
 
 def _print_to_stderr(text: str, *, is_needed: bool = False) -> None:
-    from pkgupdate.cli.console import say
+    from pkgupdate.cli.console import print_message
 
     with suppress(OSError):  # a failed write must not change the exit code
-        say(text, is_needed=is_needed)
+        print_message(text, is_needed=is_needed)

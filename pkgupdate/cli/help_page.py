@@ -221,7 +221,7 @@ _VARIABLES: Final = {setting.name: [setting.variable] for setting in SETTINGS} |
 }
 
 
-def usage(command: Any) -> list[str]:
+def usage_line(command: Any) -> list[str]:
     """Return the usage line after the command name."""
     arguments = [p for p in command.params if p.param_type_name == "argument"]
     names = ((_argument_name(p), "..." if p.nargs == -1 else "", p.required) for p in arguments)

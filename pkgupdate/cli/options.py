@@ -1,6 +1,6 @@
 """Options that several commands share.
 
-The registry lists each command's groups. Values are stored on the context and read by `load`.
+The registry lists each command's groups. Values are stored on the context for `load_settings`.
 Annotations are not postponed here, because Typer would evaluate each string several times.
 """
 
@@ -46,9 +46,9 @@ def check_format_available(value: Any) -> Any:
     Raises UsageError `review-unavailable`.
     """
     if value == "html":
-        from pkgupdate.review.page import check_available
+        from pkgupdate.review.page import require_review_extra
 
-        check_available()
+        require_review_extra()
     return value
 
 
@@ -401,17 +401,17 @@ ExitCodeOption = Annotated[
 ]
 
 
-def default_flag(context: typer.Context, name: str, value: Any) -> None:
+def set_default_flag(context: typer.Context, name: str, value: Any) -> None:
     """Set a flag, unless the command line has it."""
     context.meta.setdefault(_FLAGS, {}).setdefault(name, value)
 
 
-def flags_of(context: typer.Context) -> dict[str, Any]:
+def given_flags(context: typer.Context) -> dict[str, Any]:
     """Return the given flags by setting name."""
     return {name: _unwrap_enum(value) for name, value in context.meta.get(_FLAGS, {}).items()}
 
 
-def load(
+def load_settings(
     context: typer.Context,
     package: Path | None,
     flags: Mapping[str, Any] | None = None,
@@ -426,7 +426,7 @@ def load(
     """
     from pkgupdate.settings.config import load_config
 
-    flags = dict(flags_of(context) if flags is None else flags)
+    flags = dict(given_flags(context) if flags is None else flags)
     protect, scope = flags.pop("protect", None) or (), flags.pop("scope", None) or ()
     if (package or tree) and any(" " in text for text in (*protect, *scope)):
         from pkgupdate.operations.named_places import NamedPlaces
@@ -441,7 +441,7 @@ def load(
     )
 
 
-def update_settings(
+def build_update_options(
     config: "Config",
     ref: str | None = None,
     choices: "Choices | None" = None,
@@ -461,9 +461,9 @@ def update_settings(
 
     options = UpdateOptions.of(config, ref, choices, in_detail=in_detail)
     return options._replace(
-        log=console.log,
-        progress=console.listener(),
-        note=lambda text: console.note(f"note: {text}"),
+        log=console.log_git_trace,
+        progress=console.progress_callback(),
+        note=lambda text: console.print_note(f"note: {text}"),
         original=original,
         accept_upstream=accept_upstream,
         moved=parse_moves(moved or ()),
@@ -477,9 +477,11 @@ def _unwrap_enum(value: Any) -> Any:
     return value.value if isinstance(value, StrEnum) else value
 
 
-def note_interruption(root: Path) -> None:
+def warn_if_interrupted(root: Path) -> None:
     """Warn if an interrupted update left the package partly written."""
-    from pkgupdate.journal.state import pending, recovery_command
+    from pkgupdate.journal.state import has_unfinished_change, recovery_command
 
-    if root.is_dir() and pending(root):
-        console.note(f"warning: an update of {root} was interrupted; run: {recovery_command(root)}")
+    if root.is_dir() and has_unfinished_change(root):
+        console.print_note(
+            f"warning: an update of {root} was interrupted; run: {recovery_command(root)}"
+        )

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 def print_report(report: Report, form: Format, policy: Policy | None = None, **extra: Any) -> None:
     """Print a report. `extra` fields appear only in JSON."""
     if form == "html":
-        print_page([PackageReport("", report)])
+        print_html_report([PackageReport("", report)])
         return
     console.result(
         format_report(report, form, policy, **extra), paged=form not in ("json", "sarif")
@@ -58,7 +58,9 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
 
         diff = render_diff(report.changes, report.directory, is_update=True)
         if is_refused(diff):
-            console.note(f"{REFUSED}; to share the update, store a plan: pkgupdate plan -o FILE")
+            console.print_note(
+                f"{REFUSED}; to share the update, store a plan: pkgupdate plan -o FILE"
+            )
         return color_diff(diff, console.style)
     if form == "mutations":
         from pkgupdate.report.mutations import render_mutations
@@ -77,7 +79,7 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
         report,
         color=console.has_color(sys.stdout),
         verbose=console.is_verbose(),
-        width=console.width(sys.stdout),
+        width=console.terminal_width(sys.stdout),
     )
 
 
@@ -89,7 +91,7 @@ def _render_sarif(reports: Iterable[Report]) -> str:
     )
 
 
-def print_page(done: Sequence[PackageReport]) -> None:
+def print_html_report(done: Sequence[PackageReport]) -> None:
     """Print the reports as one HTML page."""
     from pkgupdate.report import several
     from pkgupdate.review.page import render_pages, report_page
@@ -98,7 +100,7 @@ def print_page(done: Sequence[PackageReport]) -> None:
     console.data(render_pages([report_page(package) for package in done], summary))
 
 
-def upstream_texts(
+def upstream_trees_for_html(
     form: Format, plan: Plan | Report, settings: UpdateOptions
 ) -> Mapping[str, Tree]:
     """Load both upstream versions if the format is HTML, which shows them."""
@@ -147,7 +149,7 @@ def print_outcome(
         (package,) = done
         assert package.report
         if form == "html":
-            print_page(done)
+            print_html_report(done)
         else:
             print_report(package.report, form, package.policy)
         if package.error:
@@ -166,7 +168,7 @@ def print_reports(
 ) -> None:
     """Print the reports of several packages."""
     if form == "html":
-        print_page(done)
+        print_html_report(done)
         return
     from pkgupdate.report import several
 
@@ -193,7 +195,7 @@ def print_reports(
             steps,
             color=console.has_color(sys.stdout),
             verbose=console.is_verbose(),
-            width=console.width(sys.stdout),
+            width=console.terminal_width(sys.stdout),
             table_width=console.table_width(),
         )
         text = console.wrap_for_terminal(text)
@@ -208,4 +210,4 @@ def print_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> None:
             folders.setdefault(render_error(error), []).append(printable(folder))
     for text, names in folders.items():
         listed = abbreviate_names(names, everybody=console.is_verbose(), most=_MAX_LISTED)
-        console.say(f"{text}\n  in: {listed}")
+        console.print_message(f"{text}\n  in: {listed}")

@@ -18,7 +18,7 @@ _LESS: Final = "FRX"
 _NOT_FOUND: Final = 127
 
 
-def page(text: str) -> bool:
+def show_in_pager(text: str) -> bool:
     """Page text that is taller than the terminal; return whether it was shown."""
     if text.count("\n") < shutil.get_terminal_size().lines:
         return False

@@ -14,7 +14,7 @@ from pkgupdate.operations.target import default_plan_path
 PLAN_FILE = Path("plan.json")
 
 
-def named_plan(path: Path) -> Path:
+def resolve_plan_path(path: Path) -> Path:
     """Resolve a plan argument. A missing `plan.json` means the current package's plan."""
     return default_plan_path() or path if path == PLAN_FILE and not path.exists() else path
 
@@ -33,7 +33,7 @@ def _resolve_plan_output(context: typer.Context, param: typer.CallbackParam, val
 
 PlanArgument = Annotated[
     Path,
-    typer.Argument(metavar="PLAN", help="The file that `plan` wrote.", callback=named_plan),
+    typer.Argument(metavar="PLAN", help="The file that `plan` wrote.", callback=resolve_plan_path),
 ]
 PlanOutputOption = Annotated[
     Path,

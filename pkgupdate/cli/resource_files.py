@@ -12,7 +12,7 @@ from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.patch.json_values import Map
-from pkgupdate.patch.kubernetes_data import resources_of
+from pkgupdate.patch.kubernetes_data import parse_resources
 from pkgupdate.settings.config import load_config
 
 
@@ -66,7 +66,7 @@ def readable_files(path: Path) -> tuple[dict[str, str], list[str]]:
     good, notes = {}, []
     for name, text in files.items():
         try:
-            list(resources_of(text, name=name))
+            list(parse_resources(text, name=name))
         except DocumentError as e:
             if not path.is_dir():
                 raise
@@ -76,6 +76,8 @@ def readable_files(path: Path) -> tuple[dict[str, str], list[str]]:
     return good, notes
 
 
-def resources_in(files: dict[str, str]) -> list[Map]:
+def list_resources(files: dict[str, str]) -> list[Map]:
     """List the resources of the files in order."""
-    return [resource for name, text in files.items() for resource in resources_of(text, name=name)]
+    return [
+        resource for name, text in files.items() for resource in parse_resources(text, name=name)
+    ]

@@ -75,6 +75,6 @@ def explain_helm_flag(unknown: str) -> None:
 
 def source_input(context: typer.Context) -> "SourceInput":
     """Collect the options of `source_options`."""
-    from pkgupdate.operations.source_input import source_input_of
+    from pkgupdate.operations.source_input import source_input_from_options
 
-    return source_input_of(context.meta.get(_KEY, {}))
+    return source_input_from_options(context.meta.get(_KEY, {}))

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import typer
 
 from pkgupdate.cli import console, output
-from pkgupdate.cli.options import Format, flags_of, load, update_settings
+from pkgupdate.cli.options import Format, build_update_options, given_flags, load_settings
 from pkgupdate.cli.output import print_reports
 from pkgupdate.cli.source_options import source_input
 from pkgupdate.merge.decisions import Choice, Choices, DecisionKey, Kind
@@ -25,29 +25,30 @@ if TYPE_CHECKING:
 
 
 class Terminal:
-    """Implements `Frontend`. extra: keyword arguments for `update_settings`."""
+    """Implements `Frontend`. extra: keyword arguments for `build_update_options`."""
 
     def __init__(self, context: typer.Context, form: Format = Format.TEXT, **extra: Any) -> None:
-        self.flags, self._form = flags_of(context), form
+        self.flags, self._form = given_flags(context), form
         self.is_interactive, self.is_tracing = console.is_interactive(), console.is_verbose(2)
         self.only_counts = form in ("diff", "sarif") or (form == "text" and console.is_quiet())
-        self.config = partial(load, context)
+        self.load_config = partial(load_settings, context)
         self._extra, self._source = extra, source_input(context)
-        self.interrupted = partial(print_reports, form=Format.TEXT)
-        self.ask, self.task, self.note = merge_with_answers, console.task, console.note
+        self.show_partial_results = partial(print_reports, form=Format.TEXT)
+        self.merge_with_prompts = merge_with_answers
+        self.show_task, self.show_note = console.show_task, console.print_note
 
     def options(
         self, config: Config, ref: str | None = None, choices: Choices | None = None
     ) -> UpdateOptions:
         """Convert settings to planner options."""
-        options = update_settings(config, ref, choices, form=self._form, **self._extra)
+        options = build_update_options(config, ref, choices, form=self._form, **self._extra)
         return options._replace(source=self._source, range=config["range"])
 
-    def enrich(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
+    def add_upstream_data(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
         """Add the upstream data that the output format shows."""
         return report._replace(
             changelog=output.fetch_changelog(self._form, plan.packages, options),
-            versions=output.upstream_texts(self._form, plan, options),
+            versions=output.upstream_trees_for_html(self._form, plan, options),
         )
 
 
@@ -78,15 +79,17 @@ def merge_with_answers(
         and d.key not in asked
         and (asks_all or (d.ruling and d.ruling.then == "ask"))
     ]:
-        from pkgupdate.cli.ask import ask, terminal_dialog
+        from pkgupdate.cli.ask import prompt_for_decisions, terminal_dialog
 
-        answers |= ask(new, terminal_dialog(), protected, read=partial(read_local, root))
+        answers |= prompt_for_decisions(
+            new, terminal_dialog(), protected, read=partial(read_local_file, root)
+        )
         asked |= {decision.key for decision in new} | answers.keys()
         outcome = merge(answers)
     return outcome
 
 
-def read_local(root: Path | None, file: str) -> str:
+def read_local_file(root: Path | None, file: str) -> str:
     """Return the text of a local file, or an empty string if it is unreadable."""
     try:
         return (root / file).read_text("utf-8") if root else ""
@@ -100,4 +103,6 @@ def edit_decisions(
     """Let the user revise any decision of a plan, and return the answers."""
     from pkgupdate.cli.ask import revise_decisions, terminal_dialog
 
-    return revise_decisions(merge, terminal_dialog(), protected, read=partial(read_local, root))[1]
+    return revise_decisions(
+        merge, terminal_dialog(), protected, read=partial(read_local_file, root)
+    )[1]

@@ -46,7 +46,9 @@ def add_to_inventory(text: str, surveys: Iterable[Survey]) -> str:
                 known.append({"url": survey.member.name, "packages": found})
         elif "packages" in member:
             globs = survey.member._replace(packages=tuple(map(str, member["packages"])))
-            member["packages"] += [directory for directory in found if not globs.has(directory)]
+            member["packages"] += [
+                directory for directory in found if not globs.includes_package(directory)
+            ]
     written = io.StringIO()
     yaml.dump(data, written)
     return written.getvalue()

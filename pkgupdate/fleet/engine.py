@@ -73,7 +73,7 @@ class Engine(AbstractContextManager["Engine"]):
             self._executor = None
         self._stack.close()
 
-    def each(  # noqa: C901
+    def map_unordered(  # noqa: C901
         self, work: Callable[[_T], _R], items: Iterable[_T], *, only_reads: bool = False
     ) -> Iterator[tuple[_T, _R | PkgUpdateError]]:
         """Run `work` on each item and yield the results as they complete.

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.fleet.overview import package_label, rows_of, summary
+from pkgupdate.fleet.overview import outcome_table_rows, package_label, summary_line
 from pkgupdate.fleet.status import status_rows
 from pkgupdate.report.display import abbreviate_names
 from pkgupdate.report.markdown import escape, escape_html, table
@@ -52,9 +52,9 @@ def fleet_page(
         if error:
             errors[str(error)].append(name)
     return FleetPage(
-        summary(outcomes),
+        summary_line(outcomes),
         status_rows(standing),
-        rows_of(outcomes, short, verbose=True),
+        outcome_table_rows(outcomes, short, verbose=True),
         [SharedBlock(_format_names(names), text) for text, names in errors.items()],
         [
             SharedBlock(_format_names(names), text, pages.get(text))
@@ -90,9 +90,9 @@ def _markdown_lines(page: FleetPage) -> Iterator[str]:
 
 def fleet_html(page: FleetPage) -> str:
     """Render a self-contained HTML file. Raises UsageError `review-unavailable` without Jinja."""
-    from pkgupdate.review.page import check_available, render_pages, template_environment
+    from pkgupdate.review.page import render_pages, require_review_extra, template_environment
 
-    check_available()
+    require_review_extra()
     pages = [
         block.page._replace(folder=block.names, title=f"{block.names}: {block.page.title}")
         for block in page.details

@@ -58,7 +58,7 @@ class Member(NamedTuple):
         """Identifies the repository regardless of protocol."""
         return _repository_key(self.url)
 
-    def has(self, directory: str) -> bool:
+    def includes_package(self, directory: str) -> bool:
         """Return whether the package in a directory belongs to the fleet."""
         return not self.packages or any(
             matches_directory(glob, directory) for glob in self.packages
@@ -85,7 +85,7 @@ class Selector(NamedTuple):
         return all(word in text for label in self.labels for word in label)
 
 
-def labels_in(node: nodes.Node | None) -> dict[str, str]:
+def labels_as_strings(node: nodes.Node | None) -> dict[str, str]:
     """Return labels as strings, so that `true` equals `"true"`; empty for anything but a map."""
     from pkgupdate.document.nodes import Alias, Scalar
     from pkgupdate.document.nodes import Mapping as MappingNode
@@ -184,13 +184,13 @@ def read_fleet(path: Path) -> Fleet:
             why=error if isinstance(error, OSError) else error.why,
             hint="create it with `pkgupdate fleet discover URL…`, or give its path with --fleet",
         ) from error
-    return _InventoryReader(path, Document(text, name=str(path))).fleet()
+    return _InventoryReader(path, Document(text, name=str(path))).read_fleet()
 
 
 class _InventoryReader(FieldReader):
     """Reads one inventory."""
 
-    def fleet(self) -> Fleet:
+    def read_fleet(self) -> Fleet:
         from pkgupdate.document.nodes import Mapping as MappingNode
 
         root = self.document.root
@@ -234,7 +234,7 @@ class _InventoryReader(FieldReader):
             target,
             self._read_policy(found),
             tuple(map(self._read_wave, waves)),
-            self._read_hand_in(found["handIn"]) if "handIn" in found else HandIn(),
+            self._read_submit_settings(found["handIn"]) if "handIn" in found else HandIn(),
         )
 
     def _read_policy(self, found: Mapping[str, nodes.Node]) -> str:
@@ -254,7 +254,7 @@ class _InventoryReader(FieldReader):
             return Selector()
         node = found["select"]
         fields = self.nodes_of(node, ("repo", "directory", "labels"))
-        labels = labels_in(fields.get("labels"))
+        labels = labels_as_strings(fields.get("labels"))
         if "labels" in fields and not labels:
             raise self.error("policy-shape", "labels must be a map: `tier: web`", fields["labels"])
         repo, directory = self._read_string(fields, "repo"), self._read_string(fields, "directory")
@@ -267,10 +267,10 @@ class _InventoryReader(FieldReader):
     def _read_wave(self, node: nodes.Node) -> Wave:
         found = self.nodes_of(node, ("select", "size", "maxFailures", "pause"))
         size = (
-            self._read_matching_mode(found, "size", r"[1-9]\d*%?", "a number or a percentage")
+            self._read_string_matching(found, "size", r"[1-9]\d*%?", "a number or a percentage")
             or "100%"
         )
-        failures = self._read_matching_mode(found, "maxFailures", r"\d+", "a number")
+        failures = self._read_string_matching(found, "maxFailures", r"\d+", "a number")
         return Wave(
             self._read_selector(found),
             size,
@@ -278,10 +278,12 @@ class _InventoryReader(FieldReader):
             self._read_duration(found, "pause"),
         )
 
-    def _read_hand_in(self, node: nodes.Node) -> HandIn:
+    def _read_submit_settings(self, node: nodes.Node) -> HandIn:
         with_command = ("updateCommand", "interval", "maxWait")
         found = self.nodes_of(node, ("pushOptions", "refsFor", "command", *with_command))
-        review = self._read_matching_mode(found, "refsFor", "true|false", "true or false") == "true"
+        review = (
+            self._read_string_matching(found, "refsFor", "true|false", "true or false") == "true"
+        )
         if review and "command" in found:
             raise self.error("policy-shape", "command needs a branch, and refsFor makes none", node)
         command, update = (
@@ -314,12 +316,12 @@ class _InventoryReader(FieldReader):
             raise self.error("policy-shape", f"cannot parse {key}: {error}", found[key]) from error
 
     def _read_duration(self, found: Mapping[str, nodes.Node], key: str) -> int | None:
-        text = self._read_matching_mode(
+        text = self._read_string_matching(
             found, key, r"\d{1,9}[smhd]?", "a duration such as 30m, 24h or 2d"
         )
         return int(text.rstrip("smhd")) * _UNITS.get(text[-1], 1) if text else None
 
-    def _read_matching_mode(
+    def _read_string_matching(
         self, found: Mapping[str, nodes.Node], key: str, pattern: str, wanted: str
     ) -> str:
         text = self._read_string(found, key)

@@ -68,7 +68,7 @@ class Order(NamedTuple):
         return self.present is not None and not self.present.has_landed
 
     @property
-    def is_replacing(self) -> bool:
+    def replaces_open_request(self) -> bool:
         """Whether an open, sealed request was built from other inputs."""
         present = self.present
         return present is not None and self.is_open and present.plan not in ("", self.plan)

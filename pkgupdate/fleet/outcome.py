@@ -9,7 +9,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.kptfile.kptfile import address_of
+from pkgupdate.kptfile.kptfile import format_upstream
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.report.as_json import error_data
 from pkgupdate.report.report import NAMES
@@ -83,7 +83,7 @@ def new_outcome(member: Member, fork: Fork, target: ResolvedRef | None) -> Packa
     new = target.ref if target else ""
     if lock and target and old == new and not target.commit.startswith(lock.commit):
         old, new = lock.commit, target.commit
-    upstream = address_of(follows._replace(ref="")) if follows else ""
+    upstream = format_upstream(follows._replace(ref="")) if follows else ""
     return PackageOutcome(member.name, fork.directory, UpdateState.FAILED, upstream, old, new)
 
 
@@ -111,7 +111,7 @@ def count_states(outcomes: Iterable[PackageOutcome]) -> Counter[UpdateState]:
     return Counter({state: numbers[state] for state in UpdateState if numbers[state]})
 
 
-def outcome_data(outcome: PackageOutcome) -> dict[str, Any]:
+def outcome_json(outcome: PackageOutcome) -> dict[str, Any]:
     """Return an outcome as JSON data, without secrets."""
     return {
         "repository": outcome.repository,

@@ -85,7 +85,7 @@ def version_text(ref: str) -> str:
     return printable(short_ref(ref).rpartition("/")[2]) or "-"
 
 
-def rows_of(
+def outcome_table_rows(
     outcomes: Iterable[PackageOutcome], short: Mapping[str, str], *, verbose: bool = False
 ) -> list[tuple[str, ...]]:
     """Return a header row, and one row for each group of identical outcomes."""
@@ -135,11 +135,13 @@ def render_outcomes(
             f"==> {abbreviate_names(sorted(names), everybody=verbose)} <==\n\n{rendered}\n\n"
         )
     if outcomes:
-        text.write(f"{names_table(width, rows_of(outcomes, short, verbose=verbose))}\n\n")
+        text.write(
+            f"{names_table(width, outcome_table_rows(outcomes, short, verbose=verbose))}\n\n"
+        )
     for outcome in outcomes:
         for name in map(printable, outcome.taken_over):
             text.write(f"{package_label(outcome, short)}: {name} has manual commits; left alone\n")
-    text.write(f"{summary(outcomes)}\n")
+    text.write(f"{summary_line(outcomes)}\n")
     return text.getvalue()
 
 
@@ -163,7 +165,7 @@ def _omit_repeated_changes(rendered: str, name: str, known: _Known) -> str:
     return "\n\n".join(blocks)
 
 
-def summary(outcomes: Sequence[PackageOutcome]) -> str:
+def summary_line(outcomes: Sequence[PackageOutcome]) -> str:
     """Return a line such as `20 packages: 3 failed, 17 in review.`"""
     parts = ", ".join(f"{number} {state}" for state, number in count_states(outcomes).items())
     return f"{count(len(outcomes), 'package')}{': ' if parts else ''}{parts}."

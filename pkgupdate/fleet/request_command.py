@@ -69,21 +69,21 @@ class RequestCommand(NamedTuple):
     run: str
     values: Mapping[str, str]
 
-    def open(self) -> str:
+    def open_pull_request(self) -> str:
         """Open the pull request and return its URL. Raises PkgUpdateError `hand-in-failed`."""
         failed, output = self._run_rate_limited(self.settings.command)
         if failed and not _EXISTS.search(output):
-            raise request_failed(self.settings.command[0], _last_lines(output))
+            raise request_failed_error(self.settings.command[0], _last_lines(output))
         if failed:  # the branch may have been replaced since
-            self.refresh()
+            self.update_description()
         return _find_url(output)
 
-    def refresh(self) -> str:
-        """Rewrite the pull request's description. Returns and raises as `open` does."""
+    def update_description(self) -> str:
+        """Rewrite the pull request's description. Returns and raises like `open_pull_request`."""
         command = self.settings.update_command
         failed, output = self._run_rate_limited(command) if command else (False, "")
         if failed:
-            raise request_failed(command[0], _last_lines(output), "refresh")
+            raise request_failed_error(command[0], _last_lines(output), "refresh")
         return _find_url(output)
 
     def _run_rate_limited(self, command: Sequence[str]) -> tuple[bool, str]:
@@ -145,7 +145,7 @@ def _find_url(output: str) -> str:
     return "".join(_URL.findall(clean(output, environment_secrets()))[-1:])
 
 
-def request_failed(actor: str, why: str, action: str = "open") -> PkgUpdateError:
+def request_failed_error(actor: str, why: str, action: str = "open") -> PkgUpdateError:
     """Return an error that names no branch, so that identical failures are reported once."""
     return PkgUpdateError(
         "hand-in-failed",

@@ -50,7 +50,7 @@ _INVALID_IN_REF = regex(r"[^\w.+/-]+|\.{2,}|/(?=/)|(?<=/)\.|\.(?=/)|\.lock(?=/)"
 
 
 class RequestPurpose(NamedTuple):
-    """An update's package directory (`.` for the root), target branch and `version_name`."""
+    """An update's package directory (`.` for the root), target branch and version."""
 
     package: str = ""
     base: str = ""
@@ -78,14 +78,14 @@ class Request(NamedTuple):
         return self.ref.startswith(BRANCHES)
 
     @property
-    def is_ours(self) -> bool:
+    def is_managed(self) -> bool:
         """Whether it is sealed, and so may be replaced or deleted."""
         return bool(self.plan)
 
     @property
-    def is_taken_over(self) -> bool:
+    def has_manual_commits(self) -> bool:
         """Whether it has manual commits that are not merged."""
-        return not self.is_ours and not self.has_landed
+        return not self.is_managed and not self.has_landed
 
 
 def with_trailers(message: str, purpose: RequestPurpose, plan: str) -> str:
@@ -98,13 +98,13 @@ def with_trailers(message: str, purpose: RequestPurpose, plan: str) -> str:
     return f"{text}{about}Pkgupdate-Plan: {plan}\n"
 
 
-def sealed_message(repository: Downstream, commit: str) -> str:
+def message_with_checksum(repository: Downstream, commit: str) -> str:
     """Return a commit's message with the seal, for recreating that commit."""
     head, text = repository.message(commit)
     return f"{text}Pkgupdate-Seal: {_compute_message_checksum(head, text)}\n"
 
 
-def change_id(*words: str) -> str:
+def gerrit_change_id(*words: str) -> str:
     """Return the ID by which Gerrit groups the versions of a change."""
     text = " ".join(words).encode("utf-8", "surrogateescape")
     return f"I{hashlib.sha1(text, usedforsecurity=False).hexdigest()}"
@@ -114,33 +114,33 @@ def read_requests(
     repository: Downstream, refs: Iterable[tuple[str, str]], tip: str
 ) -> list[Request]:
     """Classify refs, given as name and cached commit. `tip` is the target branch's commit."""
-    found = [_read(repository, ref, commit, tip) for ref, commit in refs]
-    doubtful = [r.commit for r in found if r.has_landed or not r.is_ours]
+    found = [_parse_managed_request(repository, ref, commit, tip) for ref, commit in refs]
+    doubtful = [r.commit for r in found if r.has_landed or not r.is_managed]
     new, messages = set(), defaultdict(list)
     for commit, source, message in repository.commits_not_in(doubtful, tip):
         new.add(commit)
         messages[source].append(message)
     requests = []
     for request in found:
-        if not request.is_ours:
+        if not request.is_managed:
             request = _complete_from_messages(request, messages[request.commit])
         if request.has_landed and request.commit in new:
             is_update = request.is_branch or bool(request.purpose.package)
             place = normal_directory(request.purpose.package).strip("/")
             # Every update changes the Kptfile, and other commits rarely do.
-            path = path_in(place, KPTFILE) if request.is_ours else ""
+            path = path_in(place, KPTFILE) if request.is_managed else ""
             has_landed = is_update and repository.was_squashed_or_rebased(tip, request.commit, path)
             request = request._replace(has_landed=has_landed)
         requests.append(request)
     return requests
 
 
-def is_sealed(repository: Downstream, commit: str) -> bool:
+def has_valid_checksum(repository: Downstream, commit: str) -> bool:
     """Return whether a cached commit has a valid seal."""
-    return _read(repository, "", commit, "").is_ours
+    return _parse_managed_request(repository, "", commit, "").is_managed
 
 
-def _read(repository: Downstream, ref: str, commit: str, tip: str) -> Request:
+def _parse_managed_request(repository: Downstream, ref: str, commit: str, tip: str) -> Request:
     """Parse a sealed request. Its `has_landed` is provisional if true."""
     head, message = repository.message(commit)
     found = _TRAILERS.search(message)
@@ -207,7 +207,7 @@ def group_by_package(
     return found
 
 
-def requests_for(
+def requests_with_purpose(
     purpose: RequestPurpose, requests: Iterable[Request], name: str, *, for_review: bool
 ) -> list[Request]:
     """Return the requests for a purpose: open and sealed first, then taken over, then merged.
@@ -216,10 +216,10 @@ def requests_for(
     for_review: select reviews instead of branches.
     """
     found = [r for r in requests if r.purpose == purpose and r.is_branch != for_review]
-    return sorted(found, key=lambda r: (r.has_landed, not r.is_ours, r.ref != name))
+    return sorted(found, key=lambda r: (r.has_landed, not r.is_managed, r.ref != name))
 
 
-def branch_of(start: str, version: str, base: str = "") -> str:
+def update_branch_ref(start: str, version: str, base: str = "") -> str:
     """Return a name such as `refs/heads/pkgupdate/apps/shop-v7-for-release-1`.
 
     `start` comes from `branch_prefix`. `base` is empty for the default branch.
@@ -231,7 +231,7 @@ def _base_suffix(base: str) -> str:
     return f"-for-{base}" if base else ""
 
 
-def version_name(ref: str) -> str:
+def version_for_branch_name(ref: str) -> str:
     """Return a ref as part of a branch name: `shop/v7` becomes `v7`."""
     return _INVALID_IN_REF.sub("-", ref.removeprefix("refs/tags/").rpartition("/")[2])
 
@@ -248,7 +248,7 @@ def branch_prefix(directory: str, name: str) -> str:
     return f"{BRANCHES}{text}-"
 
 
-def new_branch(name: str, taken: set[str]) -> str:
+def reserve_branch_name(name: str, taken: set[str]) -> str:
     """Reserve a name in `taken`, adding `-2` or higher if a ref or ref directory has it."""
     names = (f"{name}-{number}" if number > 1 else name for number in count(1))
     free = next(name for name in names if name not in taken)

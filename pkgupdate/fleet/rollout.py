@@ -23,16 +23,16 @@ from pkgupdate.fleet.requests import (
     LANDED,
     PENDING,
     RequestPurpose,
-    branch_of,
     branch_prefix,
-    change_id,
-    is_sealed,
-    new_branch,
-    requests_for,
-    version_name,
+    gerrit_change_id,
+    has_valid_checksum,
+    requests_with_purpose,
+    reserve_branch_name,
+    update_branch_ref,
+    version_for_branch_name,
 )
-from pkgupdate.fleet.survey import open_member
-from pkgupdate.fleet.targets import updated_with_parent
+from pkgupdate.fleet.survey import open_member_repository
+from pkgupdate.fleet.targets import packages_updated_by_parent
 from pkgupdate.fleet.updating import update_repository
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.sources import path_in
@@ -93,7 +93,7 @@ class Rollout:
 
     def __post_init__(self) -> None:
         """Give each package an outcome, or an order if it needs work."""
-        with_parent = updated_with_parent(self.packages, self.repositories)
+        with_parent = packages_updated_by_parent(self.packages, self.repositories)
         for number, package in enumerate(self.packages):
             if package.group is None and package.fork.follows:
                 continue
@@ -101,7 +101,7 @@ class Rollout:
                 outcome = replace(_package_outcome(package), error=package.error)
             elif package.target is None:
                 continue
-            elif package.is_current:
+            elif package.is_at_target_version:
                 outcome = replace(_package_outcome(package), state=UpdateState.CURRENT)
             else:
                 try:
@@ -123,7 +123,7 @@ class Rollout:
             self.outcomes[number] = outcome
 
     @property
-    def size(self) -> int:
+    def update_count(self) -> int:
         """The number of updates to prepare."""
         return len(self._orders)
 
@@ -152,7 +152,7 @@ class Rollout:
                 )
                 self.outcomes[number] = waiting
                 yield waiting
-            for number, outcome in self._run_orders(engine, ready, dry_run=dry_run):
+            for number, outcome in self._run_package_updates(engine, ready, dry_run=dry_run):
                 if outcome.state is UpdateState.WAITING:
                     self.notes.setdefault(PENDING, _CONCURRENT_RUN)
                 if outcome.state is UpdateState.PLANNED:
@@ -165,11 +165,11 @@ class Rollout:
                 self._first_with_details[outcome.details] = min(first, number)
                 yield replace(outcome, details=sys.intern(outcome.details))  # most are equal
 
-    def pages(self, engine: Engine) -> dict[str, PackagePage]:
+    def package_pages(self, engine: Engine) -> dict[str, PackagePage]:
         """After a run, return the documents of the first package with each distinct report."""
         self.detail = Detail.DOCUMENTS
         first = {n: details for details, n in self._first_with_details.items() if details}
-        done = self._run_orders(engine, sorted(first)[:_MAX_PAGES], dry_run=True)
+        done = self._run_package_updates(engine, sorted(first)[:_MAX_PAGES], dry_run=True)
         return {first[number]: outcome.page for number, outcome in done if outcome.page}
 
     def obsolete_refs(self, surveys: Sequence[Survey]) -> dict[Member, list[RefChange]]:
@@ -186,9 +186,9 @@ class Rollout:
             states = (UpdateState.CURRENT, UpdateState.HANDED_IN, UpdateState.IN_REVIEW)
             if outcome is None or outcome.state not in states:
                 continue
-            for request in package.survey.requests.get(package.fork.place, ()):
+            for request in package.survey.requests.get(package.fork.trailer_directory, ()):
                 is_other = request.ref.removeprefix("refs/heads/") != outcome.branch
-                if is_other and request.is_branch and request.is_ours:
+                if is_other and request.is_branch and request.is_managed:
                     change = RefChange(request.ref, "", request.commit)
                     found[package.survey.member].append(change)
         needed = {(s.member.key, name) for s in surveys for name in s.names}
@@ -204,13 +204,13 @@ class Rollout:
                     found[survey.member].append(RefChange(PENDING + name, "", commit))
         return found
 
-    def _run_orders(
+    def _run_package_updates(
         self, engine: Engine, numbers: Iterable[int], *, dry_run: bool
     ) -> Iterator[tuple[int, PackageOutcome]]:
         groups: dict[Member, list[int]] = defaultdict(list)
         for number in numbers:
             groups[self.packages[number].survey.member].append(number)
-        needs = self._upstream_reads()
+        needs = self._required_upstream_reads()
         name = uuid.uuid4().hex
         batches = []
         for member, members in groups.items():
@@ -232,7 +232,7 @@ class Rollout:
                     self.width,
                 )
             )
-        for batch, result in engine.each(update_repository, batches, only_reads=dry_run):
+        for batch, result in engine.map_unordered(update_repository, batches, only_reads=dry_run):
             for position, order in enumerate(batch.orders):
                 package = self.packages[order.number]
                 if isinstance(result, PkgUpdateError):
@@ -254,21 +254,25 @@ class Rollout:
         inner = (str(self.repositories.open(repo).refs()) for repo in fork.inner)
         upstream_id = package.content or target.commit
         basis = (__version__, fork.content, upstream_id, target.ref, group.policy, *inner)
-        purpose = RequestPurpose(fork.place, survey.branch, version_name(target.ref))
+        purpose = RequestPurpose(
+            fork.trailer_directory, survey.branch, version_for_branch_name(target.ref)
+        )
         start = branch_prefix(fork.directory, fork.name)
-        branch = branch_of(start, purpose.version, survey.other_branch)
-        submitted = survey.requests.get(fork.place, ())
-        requests = requests_for(purpose, submitted, branch, for_review=group.hand_in.for_review)
-        present = next((r for r in requests if r.is_ours or r.is_taken_over), None)
+        branch = update_branch_ref(start, purpose.version, survey.non_default_branch)
+        submitted = survey.requests.get(fork.trailer_directory, ())
+        requests = requests_with_purpose(
+            purpose, submitted, branch, for_review=group.hand_in.for_review
+        )
+        present = next((r for r in requests if r.is_managed or r.has_manual_commits), None)
         if present and present.is_branch:
             branch = present.ref
         else:
             taken = self._names.setdefault(survey.member.key, set(survey.names))
-            branch = new_branch(branch, taken)
+            branch = reserve_branch_name(branch, taken)
         if present and not present.has_landed:
             change = present.change
         else:  # a Change-Id cannot be reused, even after a revert
-            change = change_id(survey.member.name, *purpose, *(r.commit for r in requests))
+            change = gerrit_change_id(survey.member.name, *purpose, *(r.commit for r in requests))
         pending, until = survey.pending.get(branch.removeprefix(BRANCHES), ("", 0))
         seconds = until - int(time.time()) if group.hand_in.command else 0
         if seconds > 0:
@@ -291,7 +295,7 @@ class Rollout:
             seconds > 0,
         )
 
-    def _upstream_reads(self) -> Needs:
+    def _required_upstream_reads(self) -> Needs:
         """Collect all reads from each upstream, so that a worker fetches only once."""
         needs: dict[str, dict[tuple[str, str], None]] = defaultdict(dict)
         for order in self._orders.values():
@@ -349,9 +353,9 @@ class Rollout:
         """
         survey, path = package.survey, path_in(package.fork.directory, KPTFILE)
         try:
-            with open_member(survey.member, self.options) as repository:
+            with open_member_repository(survey.member, self.options) as repository:
                 commit, date = repository.last_change(survey.tip, path)
-                if not is_sealed(repository, commit):
+                if not has_valid_checksum(repository, commit):
                     return date
                 if commit not in (seen := {**self._seen, **survey.landed}):
                     now = int(time.time())
@@ -368,7 +372,7 @@ def _order_state(order: Order) -> UpdateState:
     present = order.present
     if present is None:
         return UpdateState.PLANNED
-    if present.is_taken_over:
+    if present.has_manual_commits:
         return UpdateState.TAKEN_OVER
     if present.plan != order.plan or not order.is_open or order.pending:
         return UpdateState.PLANNED
@@ -382,8 +386,8 @@ def _requests_with_manual_commits(package: Package) -> tuple[str, ...]:
     """
     return tuple(
         request.ref.removeprefix("refs/heads/")
-        for request in package.survey.requests.get(package.fork.place, ())
-        if request.is_taken_over and (request.is_branch or not package.is_current)
+        for request in package.survey.requests.get(package.fork.trailer_directory, ())
+        if request.has_manual_commits and (request.is_branch or not package.is_at_target_version)
     )
 
 
@@ -410,7 +414,7 @@ class Deletion(NamedTuple):
 def delete_branches(deletion: Deletion) -> tuple[int, PkgUpdateError | None]:
     """Delete branches that are unchanged. Return their number, and the server's refusal if any."""
     options = UpdateOptions.of(load_config(None, deletion.flags))
-    with open_member(deletion.member, options) as repository:
+    with open_member_repository(deletion.member, options) as repository:
         refused = repository.push(deletion.changes)
     gone = {change.name for change in deletion.changes} - refused.keys()
     number = sum(name.startswith(BRANCHES) for name in gone)

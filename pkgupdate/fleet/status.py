@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.overview import format_location, names_table, short_names, version_text
 from pkgupdate.fleet.targets import fetch_histories
-from pkgupdate.kptfile.kptfile import address_of, source_of
+from pkgupdate.kptfile.kptfile import format_upstream, normalized_source
 from pkgupdate.report.as_json import API_VERSION, error_data
 from pkgupdate.report.display import abbreviate_names, count
 from pkgupdate.upstream.address import normal_directory
@@ -47,7 +47,7 @@ class Standing(NamedTuple):
     errors: tuple[tuple[str, PkgUpdateError], ...]
 
     @property
-    def number(self) -> int:
+    def package_count(self) -> int:
         """The number of packages that have an upstream."""
         return sum(len(version.forks) for version in self.versions)
 
@@ -68,9 +68,9 @@ def fleet_status(
             continue
         target = package.target.commit if package.target else ""
         at = (lock.ref, lock.commit) if lock else ("", "")
-        groups.setdefault((source_of(follows), *at, target, package.fork.selected), []).append(
-            package
-        )
+        groups.setdefault(
+            (normalized_source(follows), *at, target, package.fork.selected), []
+        ).append(package)
     fetch_histories((first for first, *_ in groups.values()), repositories)
     versions = [_fork_version(members, short, repositories) for members in groups.values()]
     versions.sort(key=lambda v: (v.upstream, v.behind is None, v.behind, v.ref))
@@ -79,7 +79,9 @@ def fleet_status(
 
 def _package_label(package: Package, short: Mapping[str, str]) -> str:
     survey = package.survey
-    return format_location(survey.member.name, package.fork.directory, short, survey.other_branch)
+    return format_location(
+        survey.member.name, package.fork.directory, short, survey.non_default_branch
+    )
 
 
 def _fork_version(
@@ -89,7 +91,7 @@ def _fork_version(
     follows, lock = first.fork.follows, first.fork.lock
     assert follows
     return ForkVersion(
-        address_of(follows._replace(ref="")),
+        format_upstream(follows._replace(ref="")),
         lock.ref or lock.commit if lock else "",
         first.target.ref if first.target else "",
         _count_commits_behind(first, repositories),
@@ -99,7 +101,7 @@ def _fork_version(
 
 def _count_commits_behind(package: Package, repositories: Repositories) -> int | None:
     follows, lock, target = package.fork.follows, package.fork.lock, package.target
-    if package.is_current:
+    if package.is_at_target_version:
         return 0
     if follows is None or lock is None or target is None:
         return None
@@ -153,10 +155,10 @@ def status_summary(standing: Standing) -> str:
     """Return a line such as `3 forks, 1 behind.`"""
     behind = sum(len(v.forks) for v in standing.versions if v.newest and v.behind != 0)
     failed = f", {count(len(standing.errors), 'error')}" if standing.errors else ""
-    return f"{count(standing.number, 'fork')}, {behind} behind{failed}."
+    return f"{count(standing.package_count, 'fork')}, {behind} behind{failed}."
 
 
-def status_data(standing: Standing) -> dict[str, Any]:
+def status_json(standing: Standing) -> dict[str, Any]:
     """Return the status as JSON data."""
     return {
         "apiVersion": API_VERSION,

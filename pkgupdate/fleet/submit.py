@@ -15,9 +15,9 @@ from pkgupdate.fleet.request_command import (
     TIMEOUT,
     RequestCommand,
     fill_placeholders,
-    request_failed,
+    request_failed_error,
 )
-from pkgupdate.fleet.requests import BRANCHES, PENDING, read_requests, sealed_message
+from pkgupdate.fleet.requests import BRANCHES, PENDING, message_with_checksum, read_requests
 from pkgupdate.git.commit import commit_title
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report
@@ -46,7 +46,9 @@ _CLOSED: Final = " closed"
 """Ends Gerrit's reply for an abandoned change, which is not reopened."""
 
 
-def submit(batch: Batch, repository: Downstream, prepared: list[Prepared]) -> list[PackageOutcome]:
+def submit_updates(
+    batch: Batch, repository: Downstream, prepared: list[Prepared]
+) -> list[PackageOutcome]:
     """Commit and push the updates, and open their pull requests.
 
     A branch that changed since the survey is left alone. A dry run only detects updates that are
@@ -75,7 +77,7 @@ def submit(batch: Batch, repository: Downstream, prepared: list[Prepared]) -> li
         prepared[number] = replace(prepared[number], order=order._replace(refreshes=refreshes))
     if batch.dry_run:
         return outcomes
-    for number, state in _pushed_concurrently(batch, repository, prepared, tips).items():
+    for number, state in _concurrently_pushed_updates(batch, repository, prepared, tips).items():
         outcomes[number] = replace(outcomes[number], state=state)
         del tips[number]
     return _push_and_open_requests(batch, repository, prepared, outcomes, tips)
@@ -117,7 +119,7 @@ def _push_and_open_requests(
     return outcomes
 
 
-def _pushed_concurrently(
+def _concurrently_pushed_updates(
     batch: Batch, repository: Downstream, prepared: list[Prepared], tips: Mapping[int, str]
 ) -> dict[int, UpdateState]:
     """Return the updates that a concurrent run has pushed; it opens their pull requests.
@@ -201,14 +203,14 @@ def _make_commits(
         return {}
     plain = repository.make_commits(drafts)
     for end in ends.values():
-        drafts[end] = drafts[end]._replace(message=sealed_message(repository, plain[end]))
+        drafts[end] = drafts[end]._replace(message=message_with_checksum(repository, plain[end]))
     commits = repository.make_commits(drafts)
     return {number: commits[end] for number, end in ends.items()}
 
 
 def _is_request_unchanged(batch: Batch, repository: Downstream, order: Order, tip: str) -> bool:
     """Return whether the open request makes the same change, so that its approvals can stay."""
-    if not order.is_replacing or order.present is None:
+    if not order.replaces_open_request or order.present is None:
         return True
     present, place = order.present.commit, order.fork.directory
     start = repository.merge_base(batch.tip, present)
@@ -303,7 +305,7 @@ def _concurrent_push_outcome(
     _, refs = repository.all_refs([ref])
     now = [(name, commit) for name, commit in refs.items() if name == ref]
     repository.ensure_trees(commit for _, commit in now)
-    if all(request.is_ours for request in read_requests(repository, now, batch.tip)):
+    if all(request.is_managed for request in read_requests(repository, now, batch.tip)):
         return replace(prepared.outcome, state=UpdateState.IN_REVIEW)
     name = ref.removeprefix("refs/heads/")
     return replace(prepared.outcome, state=UpdateState.TAKEN_OVER, taken_over=(name,))
@@ -330,10 +332,12 @@ def _open_requests(
         if outcomes[number].state is UpdateState.HANDED_IN:
             try:
                 if why := unopened.get(number):
-                    raise request_failed(batch.member.name, why)
+                    raise request_failed_error(batch.member.name, why)
                 values = _placeholder_values(batch, prepared[number])
                 command = RequestCommand(order.hand_in, batch.member.key[0], batch.run, values)
-                answer = command.refresh() if order.refreshes else command.open()
+                answer = (
+                    command.update_description() if order.refreshes else command.open_pull_request()
+                )
                 outcomes[number] = replace(outcomes[number], answer=answer)
             except PkgUpdateError as error:
                 outcomes[number] = replace(outcomes[number], state=UpdateState.FAILED, error=error)
@@ -357,7 +361,7 @@ def _placeholder_values(batch: Batch, prepared: Prepared) -> dict[str, str]:
         "branch": prepared.outcome.branch,
         "base": batch.base,
         "repository": batch.member.name,
-        "package": prepared.order.fork.place,
+        "package": prepared.order.fork.trailer_directory,
         "version": prepared.order.target.ref,
         "title": commit_title([prepared.report]),
         "body": _pull_request_body(prepared.report),

@@ -11,7 +11,7 @@ from typing import Any, Final, NamedTuple
 from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.fleet.engine import report_task
-from pkgupdate.fleet.inventory import Member, labels_in
+from pkgupdate.fleet.inventory import Member, labels_as_strings
 from pkgupdate.fleet.requests import (
     BRANCHES,
     LANDED,
@@ -65,7 +65,7 @@ class Fork:
     policies: tuple[bytes, ...] = ()
 
     @property
-    def place(self) -> str:
+    def trailer_directory(self) -> str:
         """The directory as written in trailers: `.` for the root."""
         return self.directory or "."
 
@@ -95,19 +95,19 @@ class Survey(NamedTuple):
     orphans: tuple[Request, ...] = ()
 
     @property
-    def other_branch(self) -> str:
+    def non_default_branch(self) -> str:
         """The branch, if it is not the default one."""
         return "" if self.is_default else self.branch
 
 
-def open_member(member: Member, options: UpdateOptions) -> Downstream:
+def open_member_repository(member: Member, options: UpdateOptions) -> Downstream:
     """Open a member's repository, as a context manager."""
     return Downstream(
         member.url, cache_dir=options.cache_dir, offline=options.offline, timeout=options.timeout
     )
 
 
-def survey(member: Member, flags: Mapping[str, Any], *, reviews: bool = False) -> Survey:
+def survey_member(member: Member, flags: Mapping[str, Any], *, reviews: bool = False) -> Survey:
     """Inspect a repository. Errors are returned in the result.
 
     flags: as for `load_config`.
@@ -115,7 +115,7 @@ def survey(member: Member, flags: Mapping[str, Any], *, reviews: bool = False) -
     """
     try:
         options = UpdateOptions.of(load_config(None, flags))
-        with report_task(member.name), open_member(member, options) as repository:
+        with report_task(member.name), open_member_repository(member, options) as repository:
             return _survey_repository(member, repository, reviews)
     except PkgUpdateError as error:
         return Survey(member, member.branch, error=error, is_default=not member.branch)
@@ -140,12 +140,12 @@ def _survey_repository(member: Member, repository: Downstream, reviews: bool) ->
     pending = {ref: commit for ref, commit in refs.items() if ref.startswith(PENDING)}
     repository.ensure_trees([tip, *(commit for _, commit in ours), *pending.values()])
     forks, is_default = tuple(_find_forks(member, repository, tip)), branch == default
-    starts = {branch_prefix(fork.directory, fork.name): fork.place for fork in forks}
+    starts = {branch_prefix(fork.directory, fork.name): fork.trailer_directory for fork in forks}
     branches = {ref.removeprefix("refs/heads/") for ref in refs if ref.startswith("refs/heads/")}
     found = read_requests(repository, ours, tip)
     requests = group_by_package(found, branch, starts, branches, is_default=is_default)
     names = [request.ref for request in found if request.is_branch]
-    gone = requests.keys() - {fork.place for fork in forks}
+    gone = requests.keys() - {fork.trailer_directory for fork in forks}
     files = repository.tree(tip, "/") if gone else {}
     return Survey(
         member,
@@ -165,7 +165,7 @@ def _survey_repository(member: Member, repository: Downstream, reviews: bool) ->
             for place in gone
             if f"{normal_directory(place)}/{KPTFILE}".lstrip("/") not in files
             for request in requests[place]
-            if request.is_branch and request.is_ours
+            if request.is_branch and request.is_managed
         ),
     )
 
@@ -186,7 +186,7 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
     tree = repository.tree(tip, "/")
     files = {path: entry for path, entry in tree.items() if path.isprintable()}
     for path in filter(is_kptfile, tree.keys() - files.keys()):
-        yield _in_unusable_folder(path.removesuffix(KPTFILE).rstrip("/"))
+        yield _fork_with_folder_error(path.removesuffix(KPTFILE).rstrip("/"))
     places = {
         path.removesuffix(KPTFILE).rstrip("/"): entry.oid
         for path, entry in files.items()
@@ -238,10 +238,10 @@ def _member_packages(
     inner: dict[str, list[str]] = {}
     for place, content in contents:
         outer = [folder for folder in parent_directories(place) if folder in inner]
-        is_member = member.has(place or ".")
+        is_member = member.includes_package(place or ".")
         if not outer and not is_member:
             continue
-        kptfile = _read(content, path_in(place, KPTFILE))
+        kptfile = _read_kptfile_or_error(content, path_in(place, KPTFILE))
         is_broken = isinstance(kptfile, PkgUpdateError)
         follows = None if isinstance(kptfile, PkgUpdateError) else kptfile.upstream
         if follows:
@@ -254,7 +254,7 @@ def _member_packages(
     return kptfiles, inner
 
 
-def _in_unusable_folder(place: str) -> Fork:
+def _fork_with_folder_error(place: str) -> Fork:
     place = printable(place)
     error = UpstreamError(
         "unsafe-path",
@@ -272,10 +272,10 @@ def parent_directories(place: str) -> Iterator[str]:
         yield ""
 
 
-def _read(content: bytes, path: str) -> Kptfile | PkgUpdateError:
+def _read_kptfile_or_error(content: bytes, path: str) -> Kptfile | PkgUpdateError:
     try:
         kptfile = read_kptfile(content, path)
-        kptfile.check()
+        kptfile.validate()
     except PkgUpdateError as error:
         return error
     return kptfile
@@ -301,4 +301,4 @@ def _selected_files(kptfile: Kptfile) -> tuple[SelectedFile, ...]:
 def _kptfile_labels(kptfile: Kptfile) -> Mapping[str, str]:
     root = kptfile.document.root
     metadata = root.get("metadata") if isinstance(root, MappingNode) else None
-    return labels_in(metadata.get("labels")) if isinstance(metadata, MappingNode) else {}
+    return labels_as_strings(metadata.get("labels")) if isinstance(metadata, MappingNode) else {}

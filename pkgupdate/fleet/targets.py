@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, NamedTuple, TypeVar
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches_directory
 from pkgupdate.fleet.survey import Fork, Survey, parent_directories
-from pkgupdate.kptfile.kptfile import source_of
+from pkgupdate.kptfile.kptfile import normalized_source
 from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.planner import is_older
 from pkgupdate.planning.selected_files import is_earlier_commit
@@ -59,7 +59,7 @@ class Package(NamedTuple):
         return f"{self.survey.member.name} {self.fork.directory or '.'}"
 
     @property
-    def is_current(self) -> bool:
+    def is_at_target_version(self) -> bool:
         """Whether it is locked at its target."""
         lock, follows = self.fork.lock, self.fork.follows
         return (
@@ -84,7 +84,7 @@ def group_settings(
     return load_config(None, flags, policies=policies)
 
 
-def find_packages_of(
+def find_fleet_packages(
     fleet: Fleet,
     surveys: Iterable[Survey],
     repositories: Repositories,
@@ -114,7 +114,7 @@ def _unreadable_forks(survey: Survey) -> Iterator[Fork]:
             yield Fork(normal_directory(glob).strip("/"), error=survey.error)
 
 
-def missing_packages(
+def unmatched_selector_notes(
     fleet: Fleet, surveys: Iterable[Survey], packages: Iterable[Package]
 ) -> Iterator[str]:
     """Yield a note for each package glob or group that matches nothing."""
@@ -214,7 +214,7 @@ def fetch_histories(packages: Iterable[Package], repositories: Repositories) -> 
     wanted: dict[str, set[str]] = defaultdict(set)
     for package in packages:
         fork, target = package.fork, package.target
-        if fork.follows and fork.lock and target and not package.is_current:
+        if fork.follows and fork.lock and target and not package.is_at_target_version:
             wanted[fork.follows.repo].update((fork.lock.commit, target.commit))
     for repo, commits in wanted.items():
         with suppress(PkgUpdateError):
@@ -231,7 +231,13 @@ def _ignore_unrelated_commits(
     placed = list(packages)
     for number, package in enumerate(packages):
         follows, lock, target = package.fork.follows, package.fork.lock, package.target
-        if follows and lock and target and target.kind == "branch" and not package.is_current:
+        if (
+            follows
+            and lock
+            and target
+            and target.kind == "branch"
+            and not package.is_at_target_version
+        ):
             # Selected files may lie outside the package's upstream directory.
             paths = tuple(file.path for file in package.fork.selected)
             key = (follows, lock, target, paths)
@@ -255,7 +261,7 @@ def _target_and_tree_id(
         upstream = repositories.open(follows.repo)
         content = " ".join(upstream.tree_id(target.commit, path) for path in paths)
         if (
-            source_of(follows) == source_of(lock)
+            normalized_source(follows) == normalized_source(lock)
             and lock.ref == target.ref
             and " ".join(upstream.content_id(lock.commit, path) for path in paths) == content
             and upstream.merge_base(lock.commit, target.commit).startswith(lock.commit)
@@ -290,7 +296,7 @@ def _is_selected(package: Package, group: PackageGroup, wave: int) -> bool:
     return follows is not None and group.waves[wave].select.matches(follows, package.fork.labels)
 
 
-def updated_with_parent(packages: Sequence[Package], repositories: Repositories) -> set[int]:
+def packages_updated_by_parent(packages: Sequence[Package], repositories: Repositories) -> set[int]:
     """Return the indexes of packages that their parent's update also updates.
 
     Only parents in the same group, and in the same or an earlier wave, count.
@@ -299,11 +305,11 @@ def updated_with_parent(packages: Sequence[Package], repositories: Repositories)
     pairs = [
         (number, outer)
         for number, inner in enumerate(packages)
-        if inner.target and inner.group and not inner.is_current
+        if inner.target and inner.group and not inner.is_at_target_version
         for folder in parent_directories(inner.fork.directory)
         if (outer := placed.get((inner.survey.member.key, inner.survey.branch, folder)))
         and (outer.group == inner.group and outer.wave <= inner.wave)
-        and (outer.target and not outer.is_current)
+        and (outer.target and not outer.is_at_target_version)
     ]
     wanted: dict[str, dict[tuple[str, str], None]] = defaultdict(dict)
     for _, outer in pairs:

@@ -20,11 +20,11 @@ from pkgupdate.fleet.orders import Batch, Detail, Order, Prepared
 from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, new_outcome
 from pkgupdate.fleet.overview import text_details
 from pkgupdate.fleet.requests import with_trailers
-from pkgupdate.fleet.submit import submit
-from pkgupdate.fleet.survey import open_member
-from pkgupdate.git.commit import commit_message, step_message
+from pkgupdate.fleet.submit import submit_updates
+from pkgupdate.fleet.survey import open_member_repository
+from pkgupdate.git.commit import commit_message, stepwise_commit_message
 from pkgupdate.history.stepwise import Walk
-from pkgupdate.history.upstream_steps import Pace, find_route
+from pkgupdate.history.upstream_steps import Pace, find_upstream_steps
 from pkgupdate.journal.stopped_walk import StoppedWalk
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
@@ -71,7 +71,7 @@ class _WorkerRun(threading.local):
         self.fetched: set[str] = set()
         self.histories: dict[tuple[str, ...], list[Commit]] = {}
 
-    def begin(self, name: str, options: UpdateOptions) -> Repositories:
+    def start_run(self, name: str, options: UpdateOptions) -> Repositories:
         """Discard the previous run's cache."""
         if self.repositories:
             self.repositories.__exit__(None, None, None)
@@ -87,7 +87,7 @@ def _prefetch_upstreams(batch: Batch, options: UpdateOptions) -> Repositories:
     """Return the upstreams, after one fetch from each of all that the run needs."""
     repositories = _run.repositories
     if _run.name != batch.run or repositories is None:
-        repositories = _run.begin(batch.run, options)
+        repositories = _run.start_run(batch.run, options)
     for repo, places in batch.needs.items():
         if repo not in _run.fetched:
             _run.fetched.add(repo)
@@ -103,7 +103,7 @@ def update_repository(batch: Batch) -> list[PackageOutcome]:
     options = UpdateOptions.of(load_config(None, batch.flags))
     try:
         upstreams = _prefetch_upstreams(batch, options)
-        with open_member(batch.member, options) as repository:
+        with open_member_repository(batch.member, options) as repository:
             repository.ensure_all((batch.tip, f"/{order.fork.directory}") for order in batch.orders)
             files = repository.tree(batch.tip, "/")
             policies = {path: e.oid for path, e in files.items() if is_policy_file(path)}
@@ -111,13 +111,15 @@ def update_repository(batch: Batch) -> list[PackageOutcome]:
             for order in batch.orders:
                 with report_task(f"{batch.member.name} {order.fork.directory}"):
                     try:
-                        prepared.append(_update(batch, order, repository, upstreams, policies))
+                        prepared.append(
+                            _prepare_update(batch, order, repository, upstreams, policies)
+                        )
                     except Exception as error:  # one package must not stop the others
                         failed = replace(
                             _initial_outcome(batch, order), error=reportable_error(error)
                         )
                         prepared.append(Prepared(order, failed, Report("update")))
-            return submit(batch, repository, prepared)
+            return submit_updates(batch, repository, prepared)
     except PkgUpdateError as error:
         return [replace(_initial_outcome(batch, order), error=error) for order in batch.orders]
 
@@ -127,19 +129,19 @@ def _initial_outcome(batch: Batch, order: Order) -> PackageOutcome:
     return replace(outcome, branch=order.branch_name)
 
 
-def _update(
+def _prepare_update(
     batch: Batch,
     order: Order,
     repository: Downstream,
     upstreams: Repositories,
     policies: Mapping[str, str],
 ) -> Prepared:
-    config = _config(batch, order, repository, policies)
-    values = SourceInput(partial(_read_values, repository, batch.tip, order.fork.directory))
+    config = _load_package_config(batch, order, repository, policies)
+    values = SourceInput(partial(_read_helm_values, repository, batch.tip, order.fork.directory))
     options = UpdateOptions.of(config, order.target.ref)._replace(source=values)
     tree = CommitTree(repository, batch.tip, f"/{order.fork.directory}")
     if config["walk"] != "false" and not batch.dry_run:
-        return _prepare_walk(batch, order, tree, options, config, upstreams)
+        return _prepare_stepwise_update(batch, order, tree, options, config, upstreams)
     plan = plan_tree(tree, options, repositories=upstreams)
     if plan.changes and any(map(is_kustomization, tree.entries)):
         plan.notes.append("builds were skipped: fleets have no work tree")
@@ -157,14 +159,14 @@ def _update(
         outcome = replace(outcome, page=_render_package_page(report, plan, tree, upstreams))
     if refusal := _refusal_error(plan, config):
         return Prepared(order, replace(outcome, state=UpdateState.REFUSED, error=refusal), report)
-    if batch.dry_run and not order.is_replacing:
+    if batch.dry_run and not order.replaces_open_request:
         return Prepared(order, outcome, report)
     return Prepared(
         order, outcome, report, [_draft_commit(batch, order, plan.changes, report, changelog)]
     )
 
 
-def _read_values(repository: Downstream, tip: str, package: str, name: str) -> bytes:
+def _read_helm_values(repository: Downstream, tip: str, package: str, name: str) -> bytes:
     """Read a package's Helm values from the fork's repository."""
     from pkgupdate.planning.source_adapters import values_unreadable
 
@@ -202,7 +204,7 @@ def _collisions_error(collisions: Sequence[Decision]) -> PkgUpdateError:
     return error
 
 
-def _prepare_walk(
+def _prepare_stepwise_update(
     batch: Batch,
     order: Order,
     tree: Tree,
@@ -217,7 +219,9 @@ def _prepare_walk(
         return UpdateResult(plan, _refusal_error(plan, config))
 
     kptfile = read_kptfile(tree.read(KPTFILE))
-    way = find_route(kptfile, None, order.target.ref, Pace(config["walk"]), upstreams, options)
+    way = find_upstream_steps(
+        kptfile, None, order.target.ref, Pace(config["walk"]), upstreams, options
+    )
     state = StoppedWalk(order.target.ref, {}, "", "")
     walk = Walk(Path(), way, options, upstreams, decide_step, state, dry_run=True, tree=tree)
     is_complete = walk.run()
@@ -238,7 +242,7 @@ def _prepare_walk(
             batch.tip,
             batch.author,
             batch.committer,
-            step_message(report_plan("update", plan), step.commit, step.ref)
+            stepwise_commit_message(report_plan("update", plan), step.commit, step.ref)
             + replay.trailers(order.fork.directory),
             list(_file_edits(order.fork.directory, plan.changes)),
         )
@@ -248,7 +252,7 @@ def _prepare_walk(
     return Prepared(order, outcome, report, drafts)
 
 
-def _config(
+def _load_package_config(
     batch: Batch, order: Order, repository: Downstream, policies: Mapping[str, str]
 ) -> Config:
     """Load a package's settings from its own, its parents' and its group's policies.

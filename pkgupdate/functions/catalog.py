@@ -15,10 +15,10 @@ from pkgupdate.document.values import Missing
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import FromData, SetValue
 from pkgupdate.functions import labels, namespace
-from pkgupdate.functions.failures import InvalidConfig, Unsupported, known_fields
+from pkgupdate.functions.failures import InvalidConfig, Unsupported, require_known_fields
 from pkgupdate.functions.replacements import apply_replacements
 from pkgupdate.functions.resources import FileResource
-from pkgupdate.functions.selection import map_at
+from pkgupdate.functions.selection import map_at_path
 from pkgupdate.merge.rules.setter_patterns import MARK, pattern_of, substitutable_slots
 from pkgupdate.patch.json_values import Map
 from pkgupdate.references.image_ref import parse_image
@@ -63,11 +63,11 @@ def run_built_in(version: profiles.Row, items: Sequence[FileResource], config: M
     if kind not in version["configs"] or config.get("apiVersion") != expected:
         raise Unsupported(f"its config has the unknown type {config.get('apiVersion')} {kind}")
     fields = ("apiVersion", "kind", "metadata", *version["configs"][kind])
-    known_fields(config, fields, "its config")
+    require_known_fields(config, fields, "its config")
     if version["runs"] == "setters":
         for item in items:
             if MARK in item.document.text:
-                item.set_text(_apply_setters(item.document, map_at(config, "data")))
+                item.set_text(_apply_setters(item.document, map_at_path(config, "data")))
         return
     resources = [item.read() for item in items]
     _ON_DATA[version["runs"]](resources, config)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import TypeAlias
 
-from pkgupdate.functions.resources import Resources, in_original_layout, with_files
-from pkgupdate.functions.selection import map_at
+from pkgupdate.functions.resources import Resources, keep_original_formatting, replace_files
+from pkgupdate.functions.selection import map_at_path
 from pkgupdate.functions.steps import PipelineStep, read_items
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.merge import RENDERED
@@ -22,23 +22,26 @@ def run_externally(
     renderer: Renderer, step: PipelineStep, resources: Resources, configs: Resources
 ) -> Resources:
     """Return the resources after the step. `configs` is the package that defines the step."""
-    tree = resources.tree()
+    tree = resources.edited_tree()
     missing = {KPTFILE, step.kptfile} - tree.entries.keys()  # an upstream need not have a Kptfile
-    borrowed = {path: configs.tree().read(path) for path in missing & configs.tree().entries.keys()}
-    if configs is not resources and (config := step.config_item(configs)):
-        borrowed[config.path] = configs.tree().read(config.path)
-    copy = Resources(with_files(tree, borrowed))
+    borrowed = {
+        path: configs.edited_tree().read(path)
+        for path in missing & configs.edited_tree().entries.keys()
+    }
+    if configs is not resources and (config := step.find_config_resource(configs)):
+        borrowed[config.path] = configs.edited_tree().read(config.path)
+    copy = Resources(replace_files(tree, borrowed))
     kptfiles = {item.path: item for item in copy.items if route_of(item.path) is Route.KPTFILE}
     for path, item in kptfiles.items():
         mutators = [step.entry] if path == step.kptfile else []
         item.write(item.read() | {"pipeline": {"mutators": mutators}})
-    changed = renderer(copy.tree(), step.name)
+    changed = renderer(copy.edited_tree(), step.name)
     files = {
-        path: content and in_original_layout(tree, path, content)
+        path: content and keep_original_formatting(tree, path, content)
         for path, content in changed.items()
         if path not in borrowed and (path not in kptfiles or content is None)
     }
-    result, output = Resources(with_files(tree, files)), with_files(tree, changed)
+    result, output = Resources(replace_files(tree, files)), replace_files(tree, changed)
     for item in result.items:
         if item.path in kptfiles and item.path in changed:
             is_own = item.path == step.kptfile and configs is resources
@@ -49,12 +52,14 @@ def run_externally(
 
 def _restore_pipeline(old: Map, new: Map, step: PipelineStep | None) -> Map:
     """Give a rendered Kptfile its other functions back, and drop the status of the partial run."""
-    returned = map_at(new.pop("pipeline", None)).get("mutators") or []
+    returned = map_at_path(new.pop("pipeline", None)).get("mutators") or []
     if "pipeline" in old:
         new["pipeline"] = old["pipeline"]
     if step and returned != [step.entry]:
-        map_at(new, "pipeline").get("mutators", [])[step.position : step.position + 1] = returned
-    before, after = (_without_render_status(map_at(data, "status")) for data in (old, new))
+        map_at_path(new, "pipeline").get("mutators", [])[step.position : step.position + 1] = (
+            returned
+        )
+    before, after = (_without_render_status(map_at_path(data, "status")) for data in (old, new))
     new.pop("status", None)
     if before != after:
         new["status"] = after
@@ -64,6 +69,8 @@ def _restore_pipeline(old: Map, new: Map, step: PipelineStep | None) -> Map:
 
 
 def _without_render_status(status: Map) -> Map:
-    conditions = [c for c in status.get("conditions") or () if map_at(c).get("type") != RENDERED]
+    conditions = [
+        c for c in status.get("conditions") or () if map_at_path(c).get("type") != RENDERED
+    ]
     rest = status | {"conditions": conditions, "renderStatus": None}
     return {key: value for key, value in rest.items() if value}

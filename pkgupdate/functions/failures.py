@@ -15,7 +15,7 @@ class InvalidConfig(Exception):
     """The real function would fail too."""
 
 
-def known_fields(value: object, fields: Collection[str], name: str) -> Map:
+def require_known_fields(value: object, fields: Collection[str], name: str) -> Map:
     """Return an optional map of a config. Raises Unsupported if it has any other field."""
     if value is None:
         return {}
@@ -26,7 +26,7 @@ def known_fields(value: object, fields: Collection[str], name: str) -> Map:
     return value
 
 
-def list_of(value: object, name: str) -> list[object]:
+def optional_list(value: object, name: str) -> list[object]:
     """Return an optional list of a config."""
     if value is not None and not isinstance(value, list):
         raise InvalidConfig(f"{name} must be a list")

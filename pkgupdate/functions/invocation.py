@@ -108,7 +108,7 @@ class Invocation(NamedTuple):
         return shlex.join([*words, "--", *self.arguments] if self.arguments else words)
 
 
-def selectors_in(options: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def selector_flags(options: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield flag and value for each selector among parsed options, such as `match_kind`."""
     for flag in _SELECTOR_FLAGS:
         given = options[flag[2:].replace("-", "_")]

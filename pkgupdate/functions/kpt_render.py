@@ -36,7 +36,7 @@ class RenderSettings(NamedTuple):
     mirrors: tuple[str, ...] = ()
 
     @classmethod
-    def of(cls, config: Config, *, best_effort: bool) -> RenderSettings:
+    def from_config(cls, config: Config, *, best_effort: bool) -> RenderSettings:
         """Take the options from the user's settings."""
         mirrors = tuple(prefix.rstrip("/") for prefix in config["function_mirrors"])
         return cls(best_effort, config["allow_exec"], mirrors=mirrors)

@@ -6,8 +6,18 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.functions.failures import InvalidConfig, Unsupported, known_fields, list_of
-from pkgupdate.functions.selection import has_identifiers, identifiers, map_at, maps_at
+from pkgupdate.functions.failures import (
+    InvalidConfig,
+    Unsupported,
+    optional_list,
+    require_known_fields,
+)
+from pkgupdate.functions.selection import (
+    identifying_fields,
+    map_at_path,
+    maps_at_path,
+    matches_identifiers,
+)
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.kubernetes_data import is_local_config
 
@@ -20,13 +30,13 @@ def set_annotations(resources: Sequence[Map], config: Map) -> None:
         *_custom_specs(config, "additionalAnnotationFields"),
         *_profile_field_specs("annotations"),
     ]
-    _set_by_specs(resources, config, "annotations", specs)
+    _set_by_field_specs(resources, config, "annotations", specs)
 
 
 def set_labels_v01(resources: Sequence[Map], config: Map) -> None:
     """Label all resources, including local config, and extend every selector that exists."""
     specs = [*_custom_specs(config, "additionalLabelFields"), *_profile_field_specs("labels-v0.1")]
-    _set_by_specs(resources, config, "labels", specs)
+    _set_by_field_specs(resources, config, "labels", specs)
 
 
 def set_labels_v02(resources: Sequence[Map], config: Map) -> None:
@@ -39,15 +49,19 @@ def set_labels_v02(resources: Sequence[Map], config: Map) -> None:
     for resource, path, create in _selected_fields(deployable, specs):
         # This version creates the metadata of a template, but never the template.
         split = path.index("metadata") if "metadata" in path else 0
-        for labels in maps_at(list(maps_at(resource, path[:split])), path[split:], create=create):
+        for labels in maps_at_path(
+            list(maps_at_path(resource, path[:split])), path[split:], create=create
+        ):
             labels.update({k: v for k, v in values.items() if create or k in labels})
 
 
-def _set_by_specs(resources: Sequence[Map], config: Map, field: str, specs: list[Map]) -> None:
+def _set_by_field_specs(
+    resources: Sequence[Map], config: Map, field: str, specs: list[Map]
+) -> None:
     values = _sorted_config_values(config, field)
     own = {"path": f"metadata/{field}", "create": True}
     for resource, path, create in _selected_fields(resources, [own, *specs]):
-        for target in maps_at(resource, path, create=create):
+        for target in maps_at_path(resource, path, create=create):
             target.update(values)
 
 
@@ -56,14 +70,14 @@ def _selected_fields(
 ) -> Iterator[tuple[Map, list[str], bool]]:
     """Yield each resource with the path and `create` option of each spec that selects it."""
     for resource in resources:
-        own = identifiers(resource)
+        own = identifying_fields(resource)
         for spec in specs:
-            if has_identifiers(own, spec):
+            if matches_identifiers(own, spec):
                 yield resource, spec["path"].split("/"), bool(spec.get("create"))
 
 
 def _sorted_config_values(config: Map, field: str) -> Map:
-    values = map_at(config, "data" if config["kind"] == "ConfigMap" else field)
+    values = map_at_path(config, "data" if config["kind"] == "ConfigMap" else field)
     if not values:
         raise InvalidConfig(f"it has no {field}")
     return dict(sorted(values.items()))
@@ -83,8 +97,8 @@ def _profile_field_specs(implementation: str) -> Iterator[Map]:
 def _custom_specs(config: Map, field: str) -> Iterator[Map]:
     if field in config and "fieldSpecs" in config:
         raise InvalidConfig(f"it has both {field} and fieldSpecs")
-    for item in list_of(config.get(field, config.get("fieldSpecs")), field):
-        spec = known_fields(item, _FIELD_SPEC, field)
+    for item in optional_list(config.get(field, config.get("fieldSpecs")), field):
+        spec = require_known_fields(item, _FIELD_SPEC, field)
         if not isinstance(spec.get("path"), str) or not all(spec["path"].split("/")):
             raise InvalidConfig(f"each item of {field} needs a path")
         if "\\" in spec["path"]:

@@ -7,7 +7,12 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.functions.failures import InvalidConfig, Unsupported
-from pkgupdate.functions.selection import identifiers, is_cluster_scoped, map_at, maps_at
+from pkgupdate.functions.selection import (
+    identifying_fields,
+    is_cluster_scoped,
+    map_at_path,
+    maps_at_path,
+)
 from pkgupdate.kptfile import PACKAGE_CONTEXT_NAME
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.kubernetes_data import is_local_config
@@ -36,7 +41,7 @@ def set_namespace_v01(resources: Sequence[Map], config: Map) -> None:
 def set_namespace_v02(resources: Sequence[Map], config: Map) -> None:
     """Like v0.1, and move the subjects that are ServiceAccounts of the package."""
     set_namespace_v01(resources, config)
-    accounts = [identifiers(r)["name"] for r in resources if r["kind"] == "ServiceAccount"]
+    accounts = [identifying_fields(r)["name"] for r in resources if r["kind"] == "ServiceAccount"]
     for resource in resources:
         for subject in _binding_subjects(resource):
             if subject.get("kind") == "ServiceAccount" and subject.get("name") in accounts:
@@ -56,7 +61,7 @@ def set_namespace_v041(resources: Sequence[Map], config: Map) -> None:
     # This version takes `v1` for the core group, so it misses dependencies on core resources.
     targets = {
         (own["group"] or own["version"], namespace, own["kind"], own["name"])
-        for own in map(identifiers, moved)
+        for own in map(identifying_fields, moved)
         for namespace in old
     }
     _update_depends_on_namespaces(moved, targets, new)
@@ -67,10 +72,10 @@ def set_namespace_v043(resources: Sequence[Map], config: Map) -> None:
     new = _new_namespace(config, from_context=True)
     only = _config_arguments(config).get("namespaceMatcher")
     deployable = [resource for resource in resources if not is_local_config(resource)]
-    _require_independent_of_origin(deployable, has_matcher=bool(only))
+    _reject_upstream_namespace_use(deployable, has_matcher=bool(only))
     targets = {
         (own["group"], namespace, own["kind"], own["name"])
-        for own in map(identifiers, filter(_is_namespaced, deployable))
+        for own in map(identifying_fields, filter(_is_namespaced, deployable))
         if (namespace := own["namespace"] or "default") == only or not only
     }
     for resource in deployable:
@@ -83,24 +88,24 @@ def set_namespace_v043(resources: Sequence[Map], config: Map) -> None:
     _update_depends_on_namespaces(deployable, targets, new)
 
 
-def _require_independent_of_origin(resources: Sequence[Map], *, has_matcher: bool) -> None:
+def _reject_upstream_namespace_use(resources: Sequence[Map], *, has_matcher: bool) -> None:
     """Decline if the real function would decide by the namespaces that resources had upstream."""
     origins = {
         "".join(str(origin).split("|")[2:3])
         for resource in filter(_is_namespaced, resources)
-        if (origin := map_at(resource, "metadata", "annotations").get(_ORIGIN))
+        if (origin := map_at_path(resource, "metadata", "annotations").get(_ORIGIN))
     }
     if len(origins) > 1 or "~C" in origins or (origins and has_matcher):
         raise Unsupported(f"the result depends on {_ORIGIN} annotations")
 
 
 def _config_arguments(config: Map) -> Map:
-    return map_at(config, "data") if config["kind"] == "ConfigMap" else config
+    return map_at_path(config, "data") if config["kind"] == "ConfigMap" else config
 
 
 def _new_namespace(config: Map, *, from_context: bool = False) -> str:
     new = _config_arguments(config).get("namespace")
-    if not new and from_context and identifiers(config)["name"] == PACKAGE_CONTEXT_NAME:
+    if not new and from_context and identifying_fields(config)["name"] == PACKAGE_CONTEXT_NAME:
         new = _config_arguments(config).get("name")
     if not new or not isinstance(new, str):
         raise InvalidConfig("it has no namespace")
@@ -121,30 +126,30 @@ def _update_depends_on_namespaces(
     resources: Sequence[Map], targets: set[tuple[str, str, str, str]], new: str
 ) -> None:
     for resource in resources:
-        annotations = map_at(resource, "metadata", "annotations")
+        annotations = map_at_path(resource, "metadata", "annotations")
         found = _DEPENDENCY.fullmatch(str(annotations.get(_DEPENDS_ON)))
         if found and found.groups() in targets:
             annotations[_DEPENDS_ON] = f"{found[1]}/namespaces/{new}/{found[3]}/{found[4]}"
 
 
 def _ensure_metadata(resource: Map) -> Map:
-    return next(maps_at(resource, ["metadata"], create=True), {})
+    return next(maps_at_path(resource, ["metadata"], create=True), {})
 
 
 def _binding_subjects(resource: Map) -> Iterator[Map]:
     if resource["kind"] in ("RoleBinding", "ClusterRoleBinding"):
-        yield from maps_at(resource, ["subjects"])
+        yield from maps_at_path(resource, ["subjects"])
 
 
 def _service_references(resource: Map) -> Iterator[Map]:
     for row in profiles.rows("functions", "service"):
         if row["kind"] == resource["kind"]:
-            yield from maps_at(resource, row["path"].split("/"))
+            yield from maps_at_path(resource, row["path"].split("/"))
 
 
 def _is_namespaced(resource: Map) -> bool:
-    own = identifiers(resource)
+    own = identifying_fields(resource)
     return not is_cluster_scoped(resource) and (
-        "namespace" in map_at(resource, "metadata")
+        "namespace" in map_at_path(resource, "metadata")
         or _SCHEMAS.is_builtin(own["apiVersion"], own["kind"])
     )

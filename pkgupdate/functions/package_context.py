@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import Final
 
 from pkgupdate.document.encoding import lenient_text
-from pkgupdate.functions.resources import Resources, with_files
-from pkgupdate.functions.selection import map_at
+from pkgupdate.functions.resources import Resources, replace_files
+from pkgupdate.functions.selection import map_at_path
 from pkgupdate.kptfile import PACKAGE_CONTEXT_NAME
-from pkgupdate.kptfile.functions import is_referenced
+from pkgupdate.kptfile.functions import matches_config_ref
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 
 PACKAGE_CONTEXT: Final = "package-context.yaml"
@@ -25,13 +25,15 @@ metadata:
 def package_context(tree: Tree, name: str) -> bytes:
     """Return the package's context file with `data.name` set, keeping its other content."""
     content = tree.read(PACKAGE_CONTEXT) if PACKAGE_CONTEXT in tree.entries else b""
-    tree = with_files(EMPTY_TREE, {PACKAGE_CONTEXT: content})
+    tree = replace_files(EMPTY_TREE, {PACKAGE_CONTEXT: content})
     if PACKAGE_CONTEXT_NAME not in (text := lenient_text(content)):
         text = f"{_TEMPLATE}---\n{text}" if text else _TEMPLATE
-        tree = with_files(tree, {PACKAGE_CONTEXT: text.encode()})
+        tree = replace_files(tree, {PACKAGE_CONTEXT: text.encode()})
     resources = Resources(tree)
     for item in resources.items:
-        if is_referenced(item.document.data, {"kind": "ConfigMap", "name": PACKAGE_CONTEXT_NAME}):
+        if matches_config_ref(
+            item.document.data, {"kind": "ConfigMap", "name": PACKAGE_CONTEXT_NAME}
+        ):
             resource = item.read()
-            item.write(resource | {"data": map_at(resource, "data") | {"name": name}})
-    return resources.tree().read(PACKAGE_CONTEXT)
+            item.write(resource | {"data": map_at_path(resource, "data") | {"name": name}})
+    return resources.edited_tree().read(PACKAGE_CONTEXT)

@@ -15,8 +15,8 @@ from pkgupdate.functions.catalog import run_built_in, supported_version
 from pkgupdate.functions.external import Renderer, run_externally
 from pkgupdate.functions.failures import InvalidConfig, Unsupported
 from pkgupdate.functions.resources import Resources
-from pkgupdate.functions.selection import condition_holds, is_selected, scalar_text
-from pkgupdate.functions.steps import PipelineStep, steps_of
+from pkgupdate.functions.selection import evaluate_when_condition, is_selected, scalar_text
+from pkgupdate.functions.steps import PipelineStep, mutator_steps_in_order
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, Tree, state_in
 from pkgupdate.regex import regex
@@ -65,9 +65,9 @@ def render(
     result = Rendering()
     resources = Resources(tree)
     configs = Resources(pipelines) if pipelines else None
-    for step in steps_of(pipelines or tree) if steps is None else steps:
+    for step in mutator_steps_in_order(pipelines or tree) if steps is None else steps:
         try:
-            after = _run(step, resources, configs or resources, external, mirrors)
+            after = _run_step(step, resources, configs or resources, external, mirrors)
         except InvalidConfig as error:
             raise PackageError(
                 "function-config",
@@ -84,11 +84,11 @@ def render(
             if after:
                 resources = after
                 result.ran.append(step.name)
-    result.changes = list(_file_changes(tree, resources.tree()))
+    result.changes = list(_file_changes(tree, resources.edited_tree()))
     return result
 
 
-def _run(
+def _run_step(
     step: PipelineStep,
     resources: Resources,
     configs: Resources,
@@ -122,21 +122,21 @@ def _run_built_in(
 ) -> Resources | None:
     if step.unknown:
         raise Unsupported(step.unknown)
-    _decline_runtime_annotations(step.entry)
-    items = resources.below(step.directory)
+    _reject_runtime_annotations(step.entry)
+    items = resources.in_directory(step.directory)
     if step.entry.get("selectors") or step.entry.get("exclude"):
         items = [item for item in items if is_selected(item.read(), step.entry)]
     condition = scalar_text(step.entry.get("when"))
-    if condition and not condition_holds(condition, [item.read() for item in items]):
+    if condition and not evaluate_when_condition(condition, [item.read() for item in items]):
         return None
     version = supported_version(step.entry, mirrors)
-    config = step.config(configs)
-    _decline_runtime_annotations(config | {"metadata": None})
+    config = step.function_config(configs)
+    _reject_runtime_annotations(config | {"metadata": None})
     run_built_in(version, items, config)
     return resources
 
 
-def _decline_runtime_annotations(data: object) -> None:
+def _reject_runtime_annotations(data: object) -> None:
     if found := _RUNTIME_ANNOTATION.search(str(data)):
         raise Unsupported(f"it uses the annotation {found[0]}, which only kpt provides")
 

@@ -14,12 +14,17 @@ from typing import Any, Final, NamedTuple, TypeAlias
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.values import resolve_plain
-from pkgupdate.functions.failures import InvalidConfig, Unsupported, known_fields, list_of
+from pkgupdate.functions.failures import (
+    InvalidConfig,
+    Unsupported,
+    optional_list,
+    require_known_fields,
+)
 from pkgupdate.functions.selection import (
-    has_identifiers,
-    identifiers,
+    identifying_fields,
     is_cluster_scoped,
-    map_at,
+    map_at_path,
+    matches_identifiers,
     matches_label_selector,
     scalar_text,
 )
@@ -54,22 +59,28 @@ class _Options(NamedTuple):
 
 def apply_replacements(resources: Sequence[Map], config: Map, *, match_all: bool) -> None:
     """Apply the replacements in order. Raises InvalidConfig and Unsupported."""
-    for item in list_of(config.get("replacements"), "replacements"):
-        replacement = known_fields(item, ("source", "targets"), "a replacement")
+    for item in optional_list(config.get("replacements"), "replacements"):
+        replacement = require_known_fields(item, ("source", "targets"), "a replacement")
         if replacement.get("source") is None or replacement.get("targets") is None:
             raise InvalidConfig("a replacement needs a source and targets")
-        source = known_fields(replacement["source"], (*_ID, "fieldPath", "options"), "a source")
+        source = require_known_fields(
+            replacement["source"], (*_ID, "fieldPath", "options"), "a source"
+        )
         value = _source_value(resources, source)
-        for entry in list_of(replacement["targets"], "targets"):
-            target = known_fields(entry, ("select", "reject", "fieldPaths", "options"), "a target")
+        for entry in optional_list(replacement["targets"], "targets"):
+            target = require_known_fields(
+                entry, ("select", "reject", "fieldPaths", "options"), "a target"
+            )
             options = _options(target)._replace(match_all=match_all)
             for resource in _selected_resources(resources, target):
-                for path in list_of(target.get("fieldPaths"), "fieldPaths") or [_DEFAULT_PATH]:
-                    _replace(resource, str(path), value, options)
+                for path in optional_list(target.get("fieldPaths"), "fieldPaths") or [
+                    _DEFAULT_PATH
+                ]:
+                    _replace_field(resource, str(path), value, options)
 
 
 def _options(parent: Map) -> _Options:
-    given = known_fields(parent.get("options"), ("delimiter", "index", "create"), "options")
+    given = require_known_fields(parent.get("options"), ("delimiter", "index", "create"), "options")
     index, create = given.get("index") or 0, given.get("create") or False
     if not isinstance(index, int) or not isinstance(create, bool):
         raise InvalidConfig("options.index must be an integer and options.create a boolean")
@@ -77,7 +88,7 @@ def _options(parent: Map) -> _Options:
 
 
 def _source_value(resources: Sequence[Map], source: Map) -> Any:
-    found = [resource for resource in resources if _has_id(resource, source)]
+    found = [resource for resource in resources if _matches_resource_id(resource, source)]
     path = str(source.get("fieldPath") or _DEFAULT_PATH)
     if len(found) != 1:
         raise InvalidConfig(f"the source of {path} matches {len(found)} resources instead of one")
@@ -101,10 +112,10 @@ def _selected_resources(resources: Sequence[Map], target: Map) -> Iterator[Map]:
     if target.get("select") is None:
         raise InvalidConfig("a target needs `select`")
     select, *rejects = (
-        known_fields(selector, (*_ID, *_SELECTORS), "a selector")
-        for selector in (target["select"], *list_of(target.get("reject"), "reject"))
+        require_known_fields(selector, (*_ID, *_SELECTORS), "a selector")
+        for selector in (target["select"], *optional_list(target.get("reject"), "reject"))
     )
-    tests = ((_ID, _has_id), (tuple(_SELECTORS), _has_labels))
+    tests = ((_ID, _matches_resource_id), (tuple(_SELECTORS), _has_labels))
     for resource in resources:
         if all(test(resource, select) for _, test in tests) and not any(
             any(map(reject.get, keys)) and test(resource, reject)
@@ -114,22 +125,24 @@ def _selected_resources(resources: Sequence[Map], target: Map) -> Iterator[Map]:
             yield resource
 
 
-def _has_id(resource: Map, selector: Map) -> bool:
-    own = identifiers(resource)
+def _matches_resource_id(resource: Map, selector: Map) -> bool:
+    own = identifying_fields(resource)
     if selector.get("namespace"):
         own["namespace"] = "" if is_cluster_scoped(resource) else own["namespace"] or "default"
-    return has_identifiers(own, selector)
+    return matches_identifiers(own, selector)
 
 
 def _has_labels(resource: Map, selector: Map) -> bool:
     return all(
-        matches_label_selector(map_at(resource, "metadata", field), scalar_text(selector.get(key)))
+        matches_label_selector(
+            map_at_path(resource, "metadata", field), scalar_text(selector.get(key))
+        )
         for key, field in _SELECTORS.items()
     )
 
 
-def _replace(resource: Map, path: str, value: Any, options: _Options) -> None:
-    own = identifiers(resource)
+def _replace_field(resource: Map, path: str, value: Any, options: _Options) -> None:
+    own = identifying_fields(resource)
     try:
         fields = list(_resolve_fields(resource, _parse_field_path(path), options))
         if options.match_all and not fields:
@@ -215,7 +228,7 @@ def _selected_keys(data: Any, step: _Step, options: _Options) -> Sequence[str | 
 
 
 def _matching_items(items: list[Any], key: str, wanted: str, options: _Options) -> list[int]:
-    values = [map_at(item).get(key) if key else item for item in items]
+    values = [map_at_path(item).get(key) if key else item for item in items]
     texts = {i: scalar_text(value) for i, value in enumerate(values) if value is not None}
     if not options.match_all:
         found = [i for i, text in texts.items() if text == wanted][:1]

@@ -11,16 +11,16 @@ from pkgupdate.document.encoding import decode, encode_like
 from pkgupdate.document.kubernetes_values import kubernetes_data, plain_key
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Typed, key_text
-from pkgupdate.functions.selection import map_at
+from pkgupdate.functions.selection import map_at_path
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.assemble.layout import replace_documents
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import identity_of
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
-from pkgupdate.patch.json_values import Map, same
+from pkgupdate.patch.json_values import Map, json_equal
 from pkgupdate.patch.kubernetes_data import resource_data
-from pkgupdate.patch.writeback import write_back
+from pkgupdate.patch.writeback import update_document_text
 from pkgupdate.schema import SchemaSet
 
 _SCHEMAS: Final = SchemaSet()
@@ -45,19 +45,19 @@ class FileResource:
     def _boolean_words(self) -> Iterator[tuple[str, str, Typed]]:
         """Yield labels and annotations such as `yes`, which functions read as strings."""
         for field in ("labels", "annotations") if not is_kptfile(self.path) else ():
-            for key, value in map_at(self.document.data, "metadata", field).items():
+            for key, value in map_at_path(self.document.data, "metadata", field).items():
                 if isinstance(value, Typed) and value.tag == "bool11":
                     yield field, plain_key(key), value
 
     def write(self, data: Map) -> None:
         """Edit the document so that it holds this data."""
-        if not same(self.read(), data):
+        if not json_equal(self.read(), data):
             for field, key, word in self._boolean_words():
-                if (found := map_at(data, "metadata", field)).get(key) == key_text(word):
+                if (found := map_at_path(data, "metadata", field)).get(key) == key_text(word):
                     unquoted = {field: found | {key: kubernetes_data(word)}}
                     data = data | {"metadata": data["metadata"] | unquoted}
             schema = _SCHEMAS.for_resource(str(data.get("apiVersion")), str(data.get("kind")))
-            self.set_text(write_back(self.document, data, schema))
+            self.set_text(update_document_text(self.document, data, schema))
 
     def set_text(self, text: str) -> None:
         """Replace the document's text."""
@@ -81,29 +81,31 @@ class Resources:
             text = decode(tree.read(path))
             if text is not None and (route is not Route.JSON or '"apiVersion"' in text):
                 stream = self._streams[path] = Stream(text, name=path)
-                self.items += (i for i in items_in(stream, path) if identity_of(i.document.data))
+                self.items += (
+                    i for i in file_resources(stream, path) if identity_of(i.document.data)
+                )
 
-    def below(self, directory: str) -> list[FileResource]:
+    def in_directory(self, directory: str) -> list[FileResource]:
         """Return the resources in a directory, recursively."""
         prefix = f"{directory}/" if directory else ""
         return [item for item in self.items if item.path.startswith(prefix)]
 
-    def tree(self) -> Tree:
+    def edited_tree(self) -> Tree:
         """Return the files with all edits so far."""
         texts: dict[str, dict[int, str]] = {}
         for item in self.items:
             if item.is_changed:
                 texts.setdefault(item.path, {})[item.index] = item.document.text
         files = {path: replace_documents(self._streams[path], new) for path, new in texts.items()}
-        return with_files(self._tree, files)
+        return replace_files(self._tree, files)
 
 
-def items_in(stream: Stream, path: str) -> list[FileResource]:
+def file_resources(stream: Stream, path: str) -> list[FileResource]:
     """Return the documents of a file that are not empty."""
     return [FileResource(path, i, p.document) for i, p in enumerate(stream.parts) if not p.is_empty]
 
 
-def with_files(tree: Tree, files: Mapping[str, bytes | None]) -> Tree:
+def replace_files(tree: Tree, files: Mapping[str, bytes | None]) -> Tree:
     """Return the tree with files replaced, keeping their mode and encoding. None deletes."""
     if not files:
         return tree
@@ -117,14 +119,14 @@ def with_files(tree: Tree, files: Mapping[str, bytes | None]) -> Tree:
     return Overlay(tree, MemoryTree(states), without=files.keys() - states.keys())
 
 
-def in_original_layout(tree: Tree, path: str, new: bytes) -> bytes:
+def keep_original_formatting(tree: Tree, path: str, new: bytes) -> bytes:
     """Write the values of a reformatted file into its old text, if it has the same resources."""
     before = decode(tree.read(path)) if path in tree.entries else None
     after = decode(new)
     if before is None or after is None or route_of(path) is Route.PLAIN:
         return new
     stream = Stream(before, name=path)
-    items, results = items_in(stream, path), items_in(Stream(after, name=path), path)
+    items, results = file_resources(stream, path), file_resources(Stream(after, name=path), path)
     old_ids, new_ids = ([identity_of(i.document.data) for i in side] for side in (items, results))
     if old_ids != new_ids:
         return new

@@ -21,28 +21,28 @@ _REQUIREMENT: Final = regex(
 )
 
 
-def map_at(data: Any, *path: str) -> Map:
+def map_at_path(data: Any, *path: str) -> Map:
     """Return the map at a path; empty if there is none."""
     for key in path:
         data = data.get(key) if isinstance(data, dict) else None
     return data if isinstance(data, dict) else {}
 
 
-def maps_at(data: Any, path: Sequence[str], *, create: bool = False) -> Iterator[Map]:
+def maps_at_path(data: Any, path: Sequence[str], *, create: bool = False) -> Iterator[Map]:
     """Yield the maps at a path, descending into every list item.
 
     create: add missing maps, except where `[]` after a key marks a list.
     """
     if isinstance(data, list):
         for item in data:
-            yield from maps_at(item, path, create=create)
+            yield from maps_at_path(item, path, create=create)
     elif isinstance(data, dict) and not path:
         yield data
     elif isinstance(data, dict):
         key = path[0].removesuffix("[]")
         if create and key == path[0] and data.get(key) is None:
             data[key] = {}
-        yield from maps_at(data.get(key), path[1:], create=create)
+        yield from maps_at_path(data.get(key), path[1:], create=create)
 
 
 def scalar_text(value: Any) -> str:
@@ -50,22 +50,22 @@ def scalar_text(value: Any) -> str:
     return "" if value is None else key_text(from_plain(value))
 
 
-def identifiers(resource: Map) -> dict[str, str]:
+def identifying_fields(resource: Map) -> dict[str, str]:
     """Return the fields by which selectors identify a resource."""
     found = {key: scalar_text(resource.get(key)) for key in ("apiVersion", "kind")}
     found["group"], _, found["version"] = found["apiVersion"].rpartition("/")
-    metadata = map_at(resource, "metadata")
+    metadata = map_at_path(resource, "metadata")
     return found | {key: scalar_text(metadata.get(key)) for key in ("name", "namespace")}
 
 
-def has_identifiers(actual: Mapping[str, str], selector: Mapping[str, Any]) -> bool:
+def matches_identifiers(actual: Mapping[str, str], selector: Mapping[str, Any]) -> bool:
     """Return whether all identifiers that a selector gives are equal."""
     return all(scalar_text(selector.get(key)) in ("", value) for key, value in actual.items())
 
 
 def is_cluster_scoped(resource: Map) -> bool:
     """Return whether a resource has one of Kubernetes' own cluster-scoped kinds."""
-    own = identifiers(resource)
+    own = identifying_fields(resource)
     is_builtin = "." not in own["group"] or own["group"].endswith(".k8s.io")
     return is_builtin and own["kind"] in profiles.names("functions", "cluster_scoped")
 
@@ -79,11 +79,11 @@ def is_selected(resource: Map, entry: Map) -> bool:
 
 
 def _matches_selector(resource: Map, selector: Map) -> bool:
-    return has_identifiers(identifiers(resource), selector) and all(
-        key in (own := map_at(resource, "metadata", field))
+    return matches_identifiers(identifying_fields(resource), selector) and all(
+        key in (own := map_at_path(resource, "metadata", field))
         and scalar_text(own[key]) == scalar_text(value)
         for field in ("labels", "annotations")
-        for key, value in map_at(selector, field).items()
+        for key, value in map_at_path(selector, field).items()
     )
 
 
@@ -114,7 +114,7 @@ def _satisfies_requirement(labels: Map, requirement: str) -> bool:
     return not operator or (actual in wanted) != is_negated
 
 
-def condition_holds(condition: str, resources: Sequence[Map]) -> bool:
+def evaluate_when_condition(condition: str, resources: Sequence[Map]) -> bool:
     """Evaluate a function's `when`, a CEL expression over the selected `resources`.
 
     Raises Unsupported on any failure, because kpt's CEL environment has more functions.

@@ -11,12 +11,16 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.functions.failures import InvalidConfig, Unsupported
-from pkgupdate.functions.resources import FileResource, Resources, items_in
-from pkgupdate.functions.selection import map_at, scalar_text
+from pkgupdate.functions.resources import FileResource, Resources, file_resources
+from pkgupdate.functions.selection import map_at_path, scalar_text
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.function_identity import short_name
-from pkgupdate.kptfile.functions import functions_of, is_referenced, owner_of
-from pkgupdate.kptfile.validation import problems_of
+from pkgupdate.kptfile.function_identity import function_short_name
+from pkgupdate.kptfile.functions import (
+    matches_config_ref,
+    owning_package_directory,
+    pipeline_functions,
+)
+from pkgupdate.kptfile.validation import kptfile_problems
 from pkgupdate.package.load.setters import texts_of
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import kptfile_dirs
@@ -44,34 +48,38 @@ class PipelineStep(NamedTuple):
     @property
     def name(self) -> str:
         """The final path component of its image or program."""
-        return short_name({key: self.entry.get(key, "") for key in ("image", "exec")})
+        return function_short_name({key: self.entry.get(key, "") for key in ("image", "exec")})
 
-    def config(self, resources: Resources) -> Map:
+    def function_config(self, resources: Resources) -> Map:
         """Return its function config, as earlier functions left it. Raises InvalidConfig."""
-        item = self.config_item(resources)
+        item = self.find_config_resource(resources)
         if item is None:
             return {"apiVersion": "v1", "kind": "ConfigMap", "data": self.entry.get("configMap")}
         root = item.document.data
-        if not isinstance(root, dict) or not map_at(root, "metadata").get("name"):
+        if not isinstance(root, dict) or not map_at_path(root, "metadata").get("name"):
             raise InvalidConfig(f"{item.path} is not a resource with a name")
         config = item.read()
         for name in config.keys() & _STRING_MAPS:
-            if any(isinstance(value, dict | list) for value in map_at(config, name).values()):
+            if any(isinstance(value, dict | list) for value in map_at_path(config, name).values()):
                 raise Unsupported(f"`{name}` of its config has a value that is not a string")
             config[name] = texts_of(root.get(name))
         return config
 
-    def config_item(self, resources: Resources) -> FileResource | None:
+    def find_config_resource(self, resources: Resources) -> FileResource | None:
         """Resolve `configPath` or `configRef`. Raises InvalidConfig."""
         reference, path = self.entry.get("configRef"), self.entry.get("configPath")
         if not reference and not path:
             return None
-        tree = resources.tree()
+        tree = resources.edited_tree()
         if reference:
-            found = [i for i in resources.items if is_referenced(i.document.data, reference)]
+            found = [i for i in resources.items if matches_config_ref(i.document.data, reference)]
         else:
             found = read_items(tree, normpath(path_in(self.directory, str(path))))
-        found = [item for item in found if owner_of(item.path, tree.entries) == self.directory]
+        found = [
+            item
+            for item in found
+            if owning_package_directory(item.path, tree.entries) == self.directory
+        ]
         if len(found) != 1:
             name = path or "configRef"
             raise InvalidConfig(f"{name} matches {len(found)} resources of the package, not one")
@@ -81,16 +89,16 @@ class PipelineStep(NamedTuple):
 def read_items(tree: Tree, path: str) -> list[FileResource]:
     """Return the documents of a file; none if it is missing."""
     text = lenient_text(tree.read(path)) if path in tree.entries else ""
-    return items_in(Stream(text, name=path), path)
+    return file_resources(Stream(text, name=path), path)
 
 
-def steps_of(tree: Tree) -> list[PipelineStep]:
+def mutator_steps_in_order(tree: Tree) -> list[PipelineStep]:
     """Return all mutators, subpackages first unless the root package asks for the reverse.
 
     Raises PackageError `function-config` for a pipeline that kpt rejects.
     """
     is_top_down = any(
-        scalar_text(map_at(root.read(), "metadata", "annotations").get(_TOP_DOWN)) == "true"
+        scalar_text(map_at_path(root.read(), "metadata", "annotations").get(_TOP_DOWN)) == "true"
         for root in read_items(tree, KPTFILE)
     )
     paths = sorted({KPTFILE, *(path_in(d, KPTFILE) for d in kptfile_dirs(tree.entries))})
@@ -102,7 +110,7 @@ def steps_of(tree: Tree) -> list[PipelineStep]:
 def _mutator_steps(kptfile: FileResource, tree: Tree) -> Iterator[PipelineStep]:
     data, directory = kptfile.document.data, dirname(kptfile.path)
     unknown: dict[int, str] = {}
-    for problem in problems_of(data, lambda path: path_in(directory, path) in tree.entries):
+    for problem in kptfile_problems(data, lambda path: path_in(directory, path) in tree.entries):
         if problem.section == "validators":  # they do not run
             continue
         if not problem.section or problem.kind != "unknown-field":
@@ -114,7 +122,7 @@ def _mutator_steps(kptfile: FileResource, tree: Tree) -> Iterator[PipelineStep]:
                 hint="correct the Kptfile; `pkgupdate check` lists all problems",
             )
         unknown[problem.position] = problem.message
-    for position, entry in enumerate(functions_of(data, "mutators")):
+    for position, entry in enumerate(pipeline_functions(data, "mutators")):
         assert isinstance(entry, dict)
         strings = {k: texts_of(entry[k]) for k in ("configMap", "configRef") if k in entry}
         yield PipelineStep(

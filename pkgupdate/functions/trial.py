@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence, Set
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.functions.rendering import render
-from pkgupdate.functions.steps import PipelineStep, steps_of
+from pkgupdate.functions.steps import PipelineStep, mutator_steps_in_order
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import Route, route_of
@@ -28,17 +28,29 @@ def unrendered_additions(before: Tree, after: Tree, changes: Iterable[FileChange
         if old is None or new.content.count(b"\n") > old.content.count(b"\n")
     }
     try:
-        old = [step for step in steps_of(before) if step.name != "apply-setters"] if grown else []
+        old = (
+            [step for step in mutator_steps_in_order(before) if step.name != "apply-setters"]
+            if grown
+            else []
+        )
         known = {(step.kptfile, step.name) for step in old}
-        new = [s for s in steps_of(after) if (s.kptfile, s.name) in known] if old else []
-        pending = grown & _changed_by_render(new, after, grown) if new else set()
-        is_rendered = bool(pending) and not _changed_by_render(old, before, before.entries.keys())
+        new = (
+            [s for s in mutator_steps_in_order(after) if (s.kptfile, s.name) in known]
+            if old
+            else []
+        )
+        pending = grown & _files_changed_by_render(new, after, grown) if new else set()
+        is_rendered = bool(pending) and not _files_changed_by_render(
+            old, before, before.entries.keys()
+        )
     except PkgUpdateError:  # other checks report a broken pipeline or file
         return []
     return sorted(pending) if is_rendered else []
 
 
-def _changed_by_render(steps: Sequence[PipelineStep], tree: Tree, paths: Set[str]) -> set[str]:
+def _files_changed_by_render(
+    steps: Sequence[PipelineStep], tree: Tree, paths: Set[str]
+) -> set[str]:
     """Render some files, or all if a function reads other resources than its config file."""
     if not any(s.name == "apply-replacements" or {"when", "configRef"} & {*s.entry} for s in steps):
         configs = {join_path(s.directory, str(s.entry.get("configPath"))) for s in steps}

@@ -63,10 +63,12 @@ class TwoWays:
     @property
     def collisions(self) -> list[Decision]:
         """The decisions that explain the differences."""
-        return [d for d in self.decisions if d.kind is Kind.COLLISION or is_disputed(d)]
+        return [
+            d for d in self.decisions if d.kind is Kind.COLLISION or is_comment_or_order_conflict(d)
+        ]
 
     @property
-    def protected(self) -> list[Decision]:
+    def protected_changes(self) -> list[Decision]:
         """The other branch's changes to values that a protection or policy rule guards."""
         return [p for d in self.decisions for p in d.places if p.rule in _GUARDED]
 
@@ -75,7 +77,7 @@ Result = TypeVar("Result")
 Merge: TypeAlias = "Callable[[Policy], tuple[Result, list[Decision]]]"
 
 
-def known_ancestor(repo: str, older: str, newer: str) -> bool:
+def is_cached_ancestor(repo: str, older: str, newer: str) -> bool:
     """Return whether the upstream cache shows `older` as an ancestor of `newer`, offline."""
     from pkgupdate.settings.config import load_config
     from pkgupdate.upstream.gateway import GitFailure
@@ -93,7 +95,7 @@ def known_ancestor(repo: str, older: str, newer: str) -> bool:
     return True
 
 
-def branch_rules(rules: Sequence[PolicyRule]) -> tuple[PolicyRule, ...]:
+def adapt_rules_to_branch_merge(rules: Sequence[PolicyRule]) -> tuple[PolicyRule, ...]:
     """Adapt policy rules to a merge of branches, where a rule can only ask for a conflict.
 
     `then: upstream` exempts a value from later rules. It must not undo our own edit. A rule
@@ -122,7 +124,7 @@ def merge_file(
     texts: Sides[str],
     path: str,
     *,
-    is_ancestor: IsAncestor = known_ancestor,
+    is_ancestor: IsAncestor = is_cached_ancestor,
     policy: Policy = NO_POLICY,
 ) -> TwoWays:
     """Merge three versions of one file; an empty original means that both sides added it.
@@ -135,12 +137,12 @@ def merge_file(
             return _choose_stored_base(texts)
         if name == KPTFILE:
             return _merge_kptfile(texts, path, is_ancestor, policy)
-        return TwoWays(*merge_twice(partial(_merge_resources, texts, path), policy))
+        return TwoWays(*merge_with_each_winner(partial(_merge_resources, texts, path), policy))
     except DocumentError as error:
         raise NotStructural(f"{error.what} {error.where}".strip()) from error
 
 
-def merge_twice(
+def merge_with_each_winner(
     merge: Merge[Result], policy: Policy = NO_POLICY, *, surely_differ: bool = False
 ) -> tuple[Result, Result, list[Decision]]:
     """Return the results with upstream and with local winning, and the latter's decisions.
@@ -155,9 +157,9 @@ def merge_twice(
         d.key
         for d in decisions
         if (
-            collided.get(d.key[:3], is_disputed(d))
+            collided.get(d.key[:3], is_comment_or_order_conflict(d))
             if d.subject is Subject.COMMENT_LINE
-            else is_disputed(d)
+            else is_comment_or_order_conflict(d)
         )
     ]
     if not (disputed or collided or surely_differ or any(map(_drops_edit, decisions))):
@@ -179,7 +181,7 @@ def _policy_with_winner(
     )
 
 
-def is_disputed(decision: Decision) -> bool:
+def is_comment_or_order_conflict(decision: Decision) -> bool:
     """Return whether both sides changed a comment or an order differently."""
     original, upstream, local = decision.original, decision.upstream, decision.local
     changed = original != upstream and original != local and upstream != local
@@ -223,7 +225,7 @@ def _choose_stored_base(texts: Sides[str]) -> TwoWays:
 
     The higher version wins if it has all changes of the other, which Git merges into the files.
     """
-    from pkgupdate.git.leftovers import drops_changes
+    from pkgupdate.git.leftovers import loser_has_unique_changes
     from pkgupdate.kptfile import lock
     from pkgupdate.package.tree import MemoryTree
     from pkgupdate.sources.base_file import parse_base
@@ -234,11 +236,13 @@ def _choose_stored_base(texts: Sides[str]) -> TwoWays:
     except PkgUpdateError as error:
         raise NotStructural(error.what) from error
     winner = (
-        lock.higher_side(theirs.version, ours.version) if theirs.source == ours.source else None
+        lock.side_with_higher_version(theirs.version, ours.version)
+        if theirs.source == ours.source
+        else None
     )
     if texts.original in (texts.upstream, texts.local):
         winner = "upstream" if texts.original == texts.local else "local"
-    elif winner and drops_changes(
+    elif winner and loser_has_unique_changes(
         Sides(*map(MemoryTree, (before, theirs.files, ours.files))), winner
     ):
         winner = None
@@ -253,9 +257,9 @@ def _merge_kptfile(
     """Decide the lock first, then merge the other fields."""
     from pkgupdate.kptfile import lock
 
-    documents = lock.with_changed_status(texts.map(lambda text: Document(text, name=path)))
-    winner = lock.later_side(documents, is_ancestor)
-    pins = documents.map(lock.pin_of)
+    documents = lock.copy_upstream_status(texts.map(lambda text: Document(text, name=path)))
+    winner = lock.side_with_newer_lock(documents, is_ancestor)
+    pins = documents.map(lock.pinned_upstream)
     are_both_new = pins.original != pins.upstream != pins.local != pins.original
     mixes = _drops_upstream_changes(texts, winner) if winner and are_both_new else False
     if winner and not mixes:
@@ -267,23 +271,27 @@ def _merge_kptfile(
         merged.upstream,
         merged.local,
         merged.decisions,
-        lock.line_spans(Document(merged.local, name=path)),
+        lock.lock_line_ranges(Document(merged.local, name=path)),
     )
 
 
 def _drops_upstream_changes(kptfiles: Sides[str], winner: Winner) -> bool | None:
     """Compare the locked commits; None if they are not cached. A stored base is judged apart."""
-    from pkgupdate.git.leftovers import both_updated, drops_changes, locked_versions
+    from pkgupdate.git.leftovers import (
+        both_branches_updated,
+        locked_upstream_trees,
+        loser_has_unique_changes,
+    )
     from pkgupdate.package.model.subpackages import kptfile_in
     from pkgupdate.package.tree import MemoryTree, Tree
 
     packages: Sides[Tree] = kptfiles.map(lambda text: MemoryTree({KPTFILE: text.encode()}))
     parsed = packages.map(kptfile_in)
     is_git = parsed.local is not None and not parsed.local.stores_base
-    if not (is_git and both_updated(parsed)):
+    if not (is_git and both_branches_updated(parsed)):
         return False
-    versions = locked_versions(packages)
-    return drops_changes(versions, winner) if versions else None
+    versions = locked_upstream_trees(packages)
+    return loser_has_unique_changes(versions, winner) if versions else None
 
 
 def _merge_with_fixed_lock(
@@ -292,15 +300,15 @@ def _merge_with_fixed_lock(
     """Merge both ways, taking the lock from the given side in each."""
     from pkgupdate.document.write.apply import apply_edits
     from pkgupdate.kptfile import lock
-    from pkgupdate.kptfile.merge import decide_kptfile
+    from pkgupdate.kptfile.merge import kptfile_merge_decisions
     from pkgupdate.merge.decisions import Place
 
     def merge_kptfile_fields(policy: Policy) -> tuple[str, list[Decision]]:
         winner = if_upstream if policy.on_conflict is OnConflict.UPSTREAM else if_local
         source = documents.upstream if winner == "upstream" else documents.local
-        sides = documents.map(lambda d: Document(lock.with_pin_of(d, source), name=d.name))
+        sides = documents.map(lambda d: Document(lock.copy_pinned_upstream(d, source), name=d.name))
         original = sides.original if documents.original.root is not None else None
-        decisions = decide_kptfile(
+        decisions = kptfile_merge_decisions(
             Sides(original, sides.upstream, sides.local),
             Place(documents.local.name),
             policy,
@@ -311,4 +319,6 @@ def _merge_with_fixed_lock(
         text = apply_edits(sides.local, edits) if edits else sides.local.text
         return bom + text.removeprefix(BOM), decisions
 
-    return TwoWays(*merge_twice(merge_kptfile_fields, base, surely_differ=if_upstream != if_local))
+    return TwoWays(
+        *merge_with_each_winner(merge_kptfile_fields, base, surely_differ=if_upstream != if_local)
+    )

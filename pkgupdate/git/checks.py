@@ -18,13 +18,13 @@ from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.markers import MARK, read_conflicts
-from pkgupdate.git.repair import leftover_problems
+from pkgupdate.git.repair import find_stale_version_files
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.kptfile.function_identity import short_name
+from pkgupdate.kptfile.function_identity import function_short_name
 from pkgupdate.kptfile.functions import SECTIONS
-from pkgupdate.kptfile.kptfile import Kptfile, full_directory, git_fields
-from pkgupdate.kptfile.lock import pin_of
-from pkgupdate.kptfile.validation import problems_of
+from pkgupdate.kptfile.kptfile import Kptfile, complete_porch_directory, git_section_fields
+from pkgupdate.kptfile.lock import pinned_upstream
+from pkgupdate.kptfile.validation import kptfile_problems
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import Route, route_of
@@ -144,12 +144,12 @@ def _check_identities(resources: Iterable[tuple[str, Part]]) -> Iterator[Package
 def _check_functions(kptfile: Kptfile) -> Iterator[PackageProblem]:
     for section in SECTIONS:
         seen: set[str] = set()
-        for node in kptfile.functions(section):
+        for node in kptfile.pipeline_function_nodes(section):
             function = node.data
             if not isinstance(function, dict):
                 continue
             line, name = kptfile.document.line_of(node.start), function.get("name")
-            where = f"pipeline.{section} {short_name(function)}"
+            where = f"pipeline.{section} {function_short_name(function)}"
             if isinstance(name, str) and name in seen:
                 text = f"{where}: another function has this name"
                 yield PackageProblem(Code.DUPLICATE_FUNCTION, KPTFILE, line, text)
@@ -158,8 +158,12 @@ def _check_functions(kptfile: Kptfile) -> Iterator[PackageProblem]:
 
 
 def _check_pipeline(kptfile: Kptfile, tree: Tree) -> Iterator[PackageProblem]:
-    for problem in problems_of(kptfile.document.data, tree.entries.__contains__):
-        nodes = kptfile.functions(problem.section)[problem.position :] if problem.section else ()
+    for problem in kptfile_problems(kptfile.document.data, tree.entries.__contains__):
+        nodes = (
+            kptfile.pipeline_function_nodes(problem.section)[problem.position :]
+            if problem.section
+            else ()
+        )
         line = kptfile.document.line_of(nodes[0].start) if nodes else 0
         code = Code.CONFIG if problem.kind == "config-clash" else Code.INVALID_PIPELINE
         yield PackageProblem(
@@ -184,8 +188,8 @@ def _check_base(tree: Tree, kptfile: Kptfile) -> Iterator[PackageProblem]:
 
 def _check_lock(kptfile: Kptfile) -> Iterator[PackageProblem]:
     follows, fetched = (
-        git_fields(kptfile.document.data, "upstream"),
-        git_fields(kptfile.document.data, "upstreamLock"),
+        git_section_fields(kptfile.document.data, "upstream"),
+        git_section_fields(kptfile.document.data, "upstreamLock"),
     )
     if not follows or not fetched:
         return
@@ -193,7 +197,9 @@ def _check_lock(kptfile: Kptfile) -> Iterator[PackageProblem]:
         if key in follows and key in fetched and not _lock_field_agrees(key, follows, fetched):
             text = f"upstream.git.{key} is not what upstreamLock.git.{key} says was fetched"
             hint = "run `pkgupdate update`, or restore both sections from one side"
-            yield PackageProblem(Code.LOCK, KPTFILE, kptfile.line_of("upstreamLock"), text, hint)
+            yield PackageProblem(
+                Code.LOCK, KPTFILE, kptfile.section_line_number("upstreamLock"), text, hint
+            )
 
 
 def _lock_field_agrees(key: str, follows: dict[Value, Value], fetched: dict[Value, Value]) -> bool:
@@ -208,7 +214,7 @@ def _lock_field_agrees(key: str, follows: dict[Value, Value], fetched: dict[Valu
             return followed == locked or same_repo(followed, locked)
         if key == "directory":
             return normal_directory(followed) == normal_directory(locked)
-        directory = full_directory(str(follows.get("directory", "")), locked)
+        directory = complete_porch_directory(str(follows.get("directory", "")), locked)
         return may_be_locked_as(followed, locked, directory)
     except UpstreamError:  # an invalid address or constraint
         return False
@@ -218,20 +224,24 @@ def _check_mixed_lock(
     merged: Kptfile | None, sides: Sequence[Kptfile | None], known: Sequence[PackageProblem]
 ) -> Iterator[PackageProblem]:
     """Report a lock that has the ref of one side and the commit of the other."""
-    locks = [git_fields(side.document.data, "upstreamLock") for side in sides if side is not None]
-    lock = git_fields(merged.document.data, "upstreamLock") if merged is not None else {}
+    locks = [
+        git_section_fields(side.document.data, "upstreamLock") for side in sides if side is not None
+    ]
+    lock = git_section_fields(merged.document.data, "upstreamLock") if merged is not None else {}
     if not lock or merged is None or any(f.code is Code.LOCK for f in known):
         return
-    units = [pin_of(side.document) for side in sides if side is not None]
+    units = [pinned_upstream(side.document) for side in sides if side is not None]
     pair = (lock.get("ref"), lock.get("commit"))
     pairs = [(other.get("ref"), other.get("commit")) for other in locks]
     is_mixed = pair not in pairs and all(
         part in [p[i] for p in pairs] for i, part in enumerate(pair)
     )
-    if is_mixed and pin_of(merged.document) not in units:
+    if is_mixed and pinned_upstream(merged.document) not in units:
         text = "the ref of upstreamLock comes from one side, the commit from the other"
         hint = "take both sections from one side, then run `pkgupdate update`"
-        yield PackageProblem(Code.LOCK, KPTFILE, merged.line_of("upstreamLock"), text, hint)
+        yield PackageProblem(
+            Code.LOCK, KPTFILE, merged.section_line_number("upstreamLock"), text, hint
+        )
 
 
 def _check_lost_functions(
@@ -250,7 +260,11 @@ def _check_lost_functions(
 
 
 def _function_names(kptfile: Kptfile | None, section: str) -> list[str]:
-    return [short_name(n.data) for n in kptfile.functions(section)] if kptfile else []
+    return (
+        [function_short_name(n.data) for n in kptfile.pipeline_function_nodes(section)]
+        if kptfile
+        else []
+    )
 
 
 def find_packages(paths: Iterable[Path]) -> list[Path]:
@@ -271,16 +285,16 @@ def check_packages(roots: Iterable[Path], start: Path) -> list[PackageProblem]:
     found: list[PackageProblem] = []
     for root in roots:
         with convert_read_errors(root):
-            tree, directory = _own_files(root, start)
+            tree, directory = _package_own_files(root, start)
             problems = prefix_paths(check_package(tree), directory)
-            found += problems or leftover_problems(root, directory)
+            found += problems or find_stale_version_files(root, directory)
     return found
 
 
 def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWarning]:
     """Return the warnings that need no earlier version. `fail` is `--fail-on-warning`."""
     with convert_read_errors(root):
-        tree, directory = _own_files(root, start)
+        tree, directory = _package_own_files(root, start)
         found = merge_warnings(root, Sides(EMPTY_TREE, EMPTY_TREE, EMPTY_TREE), tree, fail)
     return [
         warning.below(directory) for warning in found if warning.check in _SINGLE_VERSION_CHECKS
@@ -293,10 +307,10 @@ def merge_warnings(
     """Return the warnings about a merged package, under the policy at `root`."""
     from pkgupdate.package.package_merge import check_result
 
-    return check_result(sides, result, merged_config(root, fail).policy())
+    return check_result(sides, result, config_after_merge(root, fail).policy())
 
 
-def merged_config(root: Path, fail: bool | None = None) -> Config:
+def config_after_merge(root: Path, fail: bool | None = None) -> Config:
     """Return the settings of a package after a merge."""
     flags = {"fail_on_warning": fail}
     try:
@@ -315,7 +329,7 @@ def _packages_at(path: Path) -> Iterator[Path]:
         yield from folders_with((KPTFILE,), full)
 
 
-def _own_files(root: Path, start: Path) -> tuple[Tree, str]:
+def _package_own_files(root: Path, start: Path) -> tuple[Tree, str]:
     """Return a package without subpackages and ignored files, and its relative path."""
     whole = DiskTree(root)
     ignored: Set[str] = set()

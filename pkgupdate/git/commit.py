@@ -13,13 +13,13 @@ from typing import TYPE_CHECKING
 from pkgupdate.errors import ApplyError, PackageError, PkgUpdateError
 from pkgupdate.git.host_markup import (
     has_skip_marker,
-    inert_prose,
-    inert_subject,
-    without_active_values,
+    neutralize_prose,
+    neutralize_subject,
+    omit_mentions_and_references,
 )
-from pkgupdate.git.merge_state import is_present
-from pkgupdate.git.process import PATHS_FROM_STDIN, Git, top_level
-from pkgupdate.journal.journal import last_changes, last_contents, undo
+from pkgupdate.git.merge_state import has_state_file_or_ref
+from pkgupdate.git.process import PATHS_FROM_STDIN, Git, work_tree_root
+from pkgupdate.journal.journal import last_update_contents, undo, undo_changes
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.planning.policies import makes_policy
@@ -63,11 +63,11 @@ def check_commit(root: Path) -> None:
 
     Raises PackageError `not-a-repository`, `commit-impossible`.
     """
-    top = top_level(root)
+    top = work_tree_root(root)
     git = Git(top)
     for name, what in _IN_PROGRESS.items():
         is_ref = name.endswith("_HEAD")  # with reftable, refs are not files
-        if is_present(git, name) if is_ref else _git_path(git, name).exists():
+        if has_state_file_or_ref(git, name) if is_ref else _git_path(git, name).exists():
             raise _cannot_commit_error(
                 f"{what} is in progress", f"finish it first: git {what} --continue"
             )
@@ -84,7 +84,8 @@ def check_commit(root: Path) -> None:
         trial = ("commit-tree", "-S", "-m", "can this be signed?", empty)
         if (signed := git.run(*trial, seconds=None)).status:
             raise _cannot_commit_error(
-                signed.reason, "fix commit signing, or disable it: git config commit.gpgSign false"
+                signed.error_output,
+                "fix commit signing, or disable it: git config commit.gpgSign false",
             )
 
 
@@ -108,7 +109,7 @@ def author_and_committer(place: Path | None = None) -> tuple[str, str]:
     for answer in found:
         if answer.status:
             raise _cannot_commit_error(
-                answer.reason, "git config user.name NAME; git config user.email ADDRESS"
+                answer.error_output, "git config user.name NAME; git config user.email ADDRESS"
             )
     return found[0].text, found[1].text
 
@@ -123,7 +124,7 @@ def commit_updates(
     Ignored files are included, as are Helm values and the schema that a new policy file references.
     On failure, the files and index are restored and ApplyError `commit-failed` is raised.
     """
-    git = Git(top_level(next(iter(written))))
+    git = Git(work_tree_root(next(iter(written))))
     index = _git_path(git, "index")
     before = index.read_bytes() if index.exists() else None
     paths = [root.resolve() / change.path for root in written for change in written[root]]
@@ -172,7 +173,7 @@ def _values_files(git: Git, root: Path, changes: Sequence[FileChange]) -> list[P
     from pkgupdate.sources.helm import parse_options
 
     options = parse_options(read_kptfile((root / KPTFILE).read_bytes()).tracking.get("helm", ""))
-    top = top_level(root).resolve()
+    top = work_tree_root(root).resolve()
     paths = ((root / str(name)).resolve() for name in options.get("valuesFiles", ()))
     inside = [f":(literal){path}" for path in paths if path.is_relative_to(top) and path.is_file()]
     if not inside:
@@ -199,10 +200,12 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
         return undo(root, whole_walk=whole_walk)
     staged = {
         change.path
-        for change in last_changes(root, whole_walk=whole_walk)
+        for change in undo_changes(root, whole_walk=whole_walk)
         if change.path not in differing and (change.path in tracked or change.after)
     }
-    staged |= _partly_staged(git, last_contents(root, whole_walk=whole_walk), differing)
+    staged |= _partly_staged_files(
+        git, last_update_contents(root, whole_walk=whole_walk), differing
+    )
     if staged:
         check_index(git)
     paths = undo(root, whole_walk=whole_walk)
@@ -210,12 +213,12 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
     return paths
 
 
-def _partly_staged(
+def _partly_staged_files(
     git: Git, contents: Mapping[str, Sequence[bytes]], differing: Set[str]
 ) -> set[str]:
     """Return the files for which an earlier result of the update, or part of it, is staged.
 
-    contents: see `last_contents`. Files with unrelated staged changes are excluded.
+    contents: see `last_update_contents`. Files with unrelated staged changes are excluded.
     """
     paths = contents.keys() & differing
     blobs = git.read_blobs([f"{rev}:./{path}" for path in paths for rev in ("HEAD", "")])
@@ -285,7 +288,7 @@ def commit_message(reports: Sequence[Report], changelogs: Sequence[Changelog]) -
         for report, changelog in zip(reports, changelogs, strict=True)
         for package in report.packages
     ]
-    changes = map(inert_prose, dict.fromkeys(packages))
+    changes = map(neutralize_prose, dict.fromkeys(packages))
     return _join_message_blocks([commit_title(reports), *changes, *_report_blocks(reports)])
 
 
@@ -293,12 +296,12 @@ _STEP = "Upstream-Commit"
 """The trailer that identifies the commit of a walk step."""
 
 
-def is_walk_step_message(message: str, commit: str) -> bool:
+def is_stepwise_commit_message(message: str, commit: str) -> bool:
     """Return whether a message belongs to the walk step that applied this upstream commit."""
     return f"\n{_STEP}: {commit}\n" in f"{message}\n"
 
 
-def step_message(report: Report, commit: Commit, ref: str) -> str:
+def stepwise_commit_message(report: Report, commit: Commit, ref: str) -> str:
     """Build the message for a walk step that applied one upstream commit, named by `ref`."""
     trailers = {
         _STEP: commit.commit,
@@ -310,7 +313,7 @@ def step_message(report: Report, commit: Commit, ref: str) -> str:
         for name, value in trailers.items()
         if printable(value) == value and not has_skip_marker(value)  # exact, or omitted
     )
-    subject = inert_subject(printable(commit.subject)) or commit_title([report])
+    subject = neutralize_subject(printable(commit.subject)) or commit_title([report])
     return _join_message_blocks([subject, *_report_blocks([report]), lines])
 
 
@@ -332,8 +335,8 @@ def _report_blocks(reports: Sequence[Report]) -> Iterator[str]:
     else:
         page, end = Page(_WIDTH), summary(reports[0])
         text = page.render(render_body(reports[0], page, elsewhere=_DIFF))
-    yield without_active_values(text.strip("\n"))
-    yield without_active_values(end)
+    yield omit_mentions_and_references(text.strip("\n"))
+    yield omit_mentions_and_references(end)
 
 
 def read_changelog(
@@ -354,7 +357,7 @@ def read_changelog(
 
 def commit_title(reports: Sequence[Report]) -> str:
     """Return a commit or pull request title, with mentions and issue numbers neutralized."""
-    return inert_prose(_default_title(reports))
+    return neutralize_prose(_default_title(reports))
 
 
 def _default_title(reports: Sequence[Report]) -> str:

@@ -139,9 +139,9 @@ def _read_policy(folder: Path, settings: Settings) -> Policy:
         protected=tuple(protected), prefer_newer=config["prefer_newer"], matching=config["matching"]
     )
     if rules := [rule.outside(at) for at, file in files.items() for rule in file.rules]:
-        from pkgupdate.git.branch_merge import branch_rules
+        from pkgupdate.git.branch_merge import adapt_rules_to_branch_merge
 
-        return replace(policy, rules=branch_rules(rules))
+        return replace(policy, rules=adapt_rules_to_branch_merge(rules))
     return policy
 
 
@@ -153,7 +153,7 @@ def _may_be_protected(path: str, content: bytes, policy: Policy) -> bool:
 
 def _mark_all_as_conflicts(git: Git, arguments: Arguments, settings: Settings, reason: str) -> int:
     """Mark every incoming change as a conflict, so that none is applied or dropped unseen."""
-    from pkgupdate.git.markers import MarkerForm, write_markers
+    from pkgupdate.git.markers import MarkerForm, write_conflict_markers
 
     _print_message(f"{arguments.path}: left for you to merge: {reason}")
     theirs, _ = _merge_as_git(git, arguments, "--theirs")
@@ -161,7 +161,7 @@ def _mark_all_as_conflicts(git: Git, arguments: Arguments, settings: Settings, r
         base, _, ours = arguments.files
         contents = Sides(base.read_bytes(), theirs, ours.read_bytes())
         texts = contents.map(lambda content: content.decode(errors="surrogateescape"))
-        marked, _ = write_markers(
+        marked, _ = write_conflict_markers(
             texts, MarkerForm(settings.style, arguments.size, arguments.labels)
         )
         _write_atomically(ours, marked.encode(errors="surrogateescape"))
@@ -225,16 +225,25 @@ def merge_contents(
     by_lines: Git's clean line merge, which is returned if it is sound.
     """
     from pkgupdate.document.encoding import decode, decoding_problem, encode, encoding_of
-    from pkgupdate.git.branch_merge import NotStructural, TwoWays, is_disputed, merge_file
-    from pkgupdate.git.line_merge import is_safe_line_merge, resolved_by_lines
-    from pkgupdate.git.markers import has_markers, take_side, write_markers
+    from pkgupdate.git.branch_merge import (
+        NotStructural,
+        TwoWays,
+        is_comment_or_order_conflict,
+        merge_file,
+    )
+    from pkgupdate.git.line_merge import edits_placed_only_by_git, is_safe_line_merge
+    from pkgupdate.git.markers import (
+        has_conflict_markers,
+        resolve_conflicts_with_side,
+        write_conflict_markers,
+    )
 
     texts: list[str] = []
     for content in contents:
         text = decode(content)
         if text is None:
             raise NotStructural(decoding_problem(content)[1])
-        if has_markers(text):
+        if has_conflict_markers(text):
             raise NotStructural("it has conflict markers already")
         texts.append(text)
     merged = merge_file(Sides(*texts), path, policy=policy or Policy())
@@ -242,16 +251,22 @@ def merge_contents(
     if by_lines and not is_strict and (text := decode(by_lines)):
         is_same = text == merged.local == merged.upstream
         if not is_same and is_safe_line_merge(text, Sides(*texts), merged, path):
-            guesses = resolved_by_lines(merged.decisions)
+            guesses = edits_placed_only_by_git(merged.decisions)
             settled = [d for d in merged.decisions if d.kind in (Kind.APPLIED, Kind.KEPT)]
-            reported = [d for d in settled if (d.matched_by or d.check) and not is_disputed(d)]
+            reported = [
+                d
+                for d in settled
+                if (d.matched_by or d.check) and not is_comment_or_order_conflict(d)
+            ]
             return by_lines, TwoWays(text, text, reported, guesses=guesses)
     encoding = encoding_of(contents.local)
-    if merged.is_clean or (winner and not merged.protected):
+    if merged.is_clean or (winner and not merged.protected_changes):
         return encode(merged.upstream if winner == "theirs" else merged.local, encoding), merged
-    marked, _ = write_markers(Sides(texts[0], merged.upstream, merged.local), form, merged.spans)
+    marked, _ = write_conflict_markers(
+        Sides(texts[0], merged.upstream, merged.local), form, merged.spans
+    )
     for side, whole in (("ours", merged.local), ("theirs", merged.upstream)):
-        if take_side(marked, side).rstrip("\r\n") != whole.rstrip("\r\n"):
+        if resolve_conflicts_with_side(marked, side).rstrip("\r\n") != whole.rstrip("\r\n"):
             raise NotStructural("its collisions cannot be marked")
     return encode(marked, encoding), merged
 
@@ -270,7 +285,7 @@ def _merge_structurally(
         contents, arguments.path, form, settings.winner, policy=policy, by_lines=by_lines
     )
     _write_atomically(arguments.files.local, result)
-    winner = "" if merged.protected else settings.winner
+    winner = "" if merged.protected_changes else settings.winner
     _print_warnings(arguments.path, merged, winner)
     for decision in merged.collisions:
         if decision.kind is Kind.COLLISION and not decision.is_unsettled:
@@ -289,7 +304,7 @@ def _merge_structurally(
         _print_message(f"once the Kptfile and the manifests are merged, run: {command}")
     if merged.is_clean or winner:
         return CLEAN
-    for decision in merged.protected:
+    for decision in merged.protected_changes:
         guard = f"guarded by {decision.ruling.name}" if decision.ruling else "protected"
         _print_decision(arguments.path, decision, f"{guard}, but the other branch changed it")
     _print_message("to resolve interactively: pkgupdate resolve")

@@ -71,7 +71,7 @@ class _OutputEntry(NamedTuple):
     hint: str
 
 
-def _entries(
+def _output_entries(
     findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning]
 ) -> Iterator[_OutputEntry]:
     for f in findings:
@@ -83,7 +83,7 @@ def _entries(
 def render_text(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
     """Format findings as compiler-style lines."""
     lines = []
-    for finding in _entries(findings, warnings):
+    for finding in _output_entries(findings, warnings):
         location = f"{finding.file}:{finding.line}" if finding.line else finding.file
         location += ": warning" * (finding.level == "warning")
         lines.append(f"{printable(location)}: {finding.code}: {printable(finding.message)}")
@@ -105,7 +105,7 @@ def render_json(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarn
 def render_github(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
     """Format findings as GitHub workflow commands, which annotate a diff."""
     lines = []
-    for finding in _entries(findings, warnings):
+    for finding in _output_entries(findings, warnings):
         location = f"file={_escape_command_property(printable(finding.file))}"
         if finding.line:
             location += f",line={finding.line}"
@@ -137,7 +137,7 @@ def render_sarif(findings: Sequence[PackageProblem], warnings: Sequence[MergeWar
                 }
             ],
         }
-        for finding in _entries(findings, warnings)
+        for finding in _output_entries(findings, warnings)
     ]
     log = {
         "$schema": "https://json.schemastore.org/sarif-2.1.0.json",

@@ -7,12 +7,12 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from pkgupdate.errors import Location, PkgUpdateError
-from pkgupdate.git.checks import check_merge, merge_warnings, merged_config, prefix_paths
+from pkgupdate.git.checks import check_merge, config_after_merge, merge_warnings, prefix_paths
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.merge_builds import check_merged_builds
 from pkgupdate.git.merge_state import MergeState, read_merge_state
-from pkgupdate.git.process import Git, top_level
-from pkgupdate.git.repair import leftover_problems
+from pkgupdate.git.process import Git, work_tree_root
+from pkgupdate.git.repair import find_stale_version_files
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -44,7 +44,7 @@ def run_hook(
     Raises PkgUpdateError `several-branches` or `side-unknown` if a fix is impossible, and the
     errors of an update.
     """
-    root = top_level(directory)
+    root = work_tree_root(directory)
     git = Git(root)
     state = read_merge_state(git)
     if state is None:
@@ -54,19 +54,19 @@ def run_hook(
             [PackageProblem(Code.MARKERS, path, 0, "not merged yet") for path in unmerged]
         )
     outcome = HookOutcome()
-    for package, inner in state.packages().items():
+    for package, inner in state.touched_packages().items():
         findings = _check_merged_package(state, package, inner)
         if findings and fix:
             _remerge_and_stage(git, root, state, package, inner)
             outcome.fixed.append(package)
-        staged = state.index.below(package, without=inner)
-        findings = findings or list(leftover_problems(root / package, package, staged))
+        staged = state.index.subtree(package, without=inner)
+        findings = findings or list(find_stale_version_files(root / package, package, staged))
         outcome.findings += findings
         if not findings and len(state.theirs) == 1:
             trees = (state.index, state.base, state.theirs[0], state.ours)
-            merged, *sides = (tree.below(package, without=inner) for tree in trees)
+            merged, *sides = (tree.subtree(package, without=inner) for tree in trees)
             warnings = merge_warnings(root / package, Sides(*sides), merged)
-            config = merged_config(root / package)
+            config = config_after_merge(root / package)
             if built := check_merged_builds(root, state, package, config, warnings):
                 warnings = built.warnings
                 outcome.notes += built.notes
@@ -88,7 +88,7 @@ def run_hook(
 
 def _check_merged_package(state: MergeState, package: str, inner: set[str]) -> list[PackageProblem]:
     merged, base, ours, *theirs = (
-        tree.below(package, without=inner)
+        tree.subtree(package, without=inner)
         for tree in (state.index, state.base, state.ours, *state.theirs)
     )
     return prefix_paths(check_merge(merged, base, [ours, *theirs]), package)
@@ -97,10 +97,10 @@ def _check_merged_package(state: MergeState, package: str, inner: set[str]) -> l
 def _remerge_and_stage(
     git: Git, root: Path, state: MergeState, package: str, inner: set[str]
 ) -> None:
-    from pkgupdate.git.branch_merge import branch_rules
+    from pkgupdate.git.branch_merge import adapt_rules_to_branch_merge
     from pkgupdate.git.driver import read_settings
     from pkgupdate.git.markers import MarkerForm
-    from pkgupdate.git.remerge import remerge, stage
+    from pkgupdate.git.remerge import remerge_package, write_and_stage
 
     if not state.theirs:
         raise PkgUpdateError(
@@ -116,16 +116,18 @@ def _remerge_and_stage(
             hint="merge the branches one after the other",
         )
     trees = (state.base, state.theirs[0], state.ours)
-    sides: Sides[Tree] = Sides(*(tree.below(package, without=inner) for tree in trees))
+    sides: Sides[Tree] = Sides(*(tree.subtree(package, without=inner) for tree in trees))
     settings = read_settings(git)
     config = load_config(root / package, {"prefer_newer": settings.prefer_newer})
     policy = Policy(
-        rules=branch_rules(config.rules),
+        rules=adapt_rules_to_branch_merge(config.rules),
         protected=config.protected,
         prefer_newer=config["prefer_newer"],
         matching=config["matching"],
     )
-    stage(git, root, package, remerge(sides, MarkerForm(settings.style), policy=policy))
+    write_and_stage(
+        git, root, package, remerge_package(sides, MarkerForm(settings.style), policy=policy)
+    )
 
 
 def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: HookOutcome) -> None:
@@ -137,17 +139,19 @@ def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: HookOutco
     branch = git.run("symbolic-ref", "-q", "--short", "HEAD").text
     globs = git.run("config", "-z", "--get-all", f"branch.{branch}.pkgupdate").names
     opted_in = git.run("config", "--type=bool", "--get", "pkgupdate.updateOnMerge").text == "true"
-    for package in state.packages():
+    for package in state.touched_packages():
         named_here = any(fnmatchcase(package or ".", glob) for glob in globs)
         if not (named_here or opted_in):
             continue
         config = load_config(root / package)
         asks = opted_in and any(fnmatchcase(branch, glob) for glob in config.branches)
         if named_here or asks:
-            _update(git, root, package, config, outcome)
+            _update_and_stage_package(git, root, package, config, outcome)
 
 
-def _update(git: Git, root: Path, package: str, config: Config, outcome: HookOutcome) -> None:
+def _update_and_stage_package(
+    git: Git, root: Path, package: str, config: Config, outcome: HookOutcome
+) -> None:
     """Update and stage a package. Undecided collisions raise."""
     from pkgupdate.planning.plan import plan_update
     from pkgupdate.planning.update import run_update

@@ -82,7 +82,7 @@ def hook_states(directory: Path) -> list[HookState]:
     found = []
     for name in HOOKS:
         hook, place = directory / name, _hook_file(directory, name)
-        text = _read(place)
+        text = _read_hook_text(place)
         others = (
             place != hook
             or _without_managed_block(text, name)
@@ -123,16 +123,18 @@ def uninstall(directory: Path) -> None:
 def _hook_file(directory: Path, name: str) -> Path:
     """Return the file for our block: the hook, or pre-commit's `.legacy` copy if it has it."""
     legacy = directory / (name + _LEGACY)
-    return legacy if _has_managed_block(_read(legacy), name) else directory / name
+    return legacy if _has_managed_block(_read_hook_text(legacy), name) else directory / name
 
 
 def _files_with_block(directory: Path, name: str) -> list[Path]:
     return [
-        path for path in sorted(directory.glob(name + "*")) if _has_managed_block(_read(path), name)
+        path
+        for path in sorted(directory.glob(name + "*"))
+        if _has_managed_block(_read_hook_text(path), name)
     ]
 
 
-def _read(path: Path) -> str:
+def _read_hook_text(path: Path) -> str:
     """Return a hook's text; empty for a symlink or anything but a regular file."""
     if path.is_symlink() or not path.is_file():
         return ""
@@ -169,7 +171,7 @@ def _hook_block(name: str, *, made: bool) -> str:
 
 
 def _install_block(path: Path, name: str) -> None:
-    text, aside = _read(path), _backup_path(path, name)
+    text, aside = _read_hook_text(path), _backup_path(path, name)
     is_new = _exists_or_is_symlink(path) and not _has_managed_block(text, name)
     if is_new and _exists_or_is_symlink(aside) and not _are_hooks_identical(path, aside):
         raise ApplyError(
@@ -181,7 +183,7 @@ def _install_block(path: Path, name: str) -> None:
     others = _without_managed_block(text, name)
     first = _SHELL.match(others)
     if _exists_or_is_symlink(aside):
-        _link_under_own_name(aside, name)
+        _link_backup_under_hook_name(aside, name)
     if first and os.access(path, os.X_OK):
         end = first.end()
         lines = _hook_block(name, made=_exists_or_is_symlink(aside))
@@ -189,11 +191,11 @@ def _install_block(path: Path, name: str) -> None:
         return
     if is_new:
         path.replace(aside)
-        _link_under_own_name(aside, name)
+        _link_backup_under_hook_name(aside, name)
     _write_hook_file(path, _SHEBANG + _hook_block(name, made=True), 0o755)
 
 
-def _link_under_own_name(aside: Path, name: str) -> None:
+def _link_backup_under_hook_name(aside: Path, name: str) -> None:
     link = aside.with_name(_OWN_NAMES) / name
     link.parent.mkdir(exist_ok=True)
     link.unlink(missing_ok=True)
@@ -201,7 +203,7 @@ def _link_under_own_name(aside: Path, name: str) -> None:
 
 
 def _remove_block(path: Path, name: str) -> None:
-    rest, aside = _without_managed_block(_read(path), name), _backup_path(path, name)
+    rest, aside = _without_managed_block(_read_hook_text(path), name), _backup_path(path, name)
     if rest:
         _write_hook_file(path, rest, path.stat().st_mode)
     elif _exists_or_is_symlink(aside):

@@ -27,18 +27,18 @@ def has_skip_marker(text: str) -> bool:
     return _SKIP.search(text) is not None
 
 
-def inert_prose(text: str) -> str:
+def neutralize_prose(text: str) -> str:
     """Break up issue numbers, mentions and skip markers."""
-    return inert_subject(_ISSUE.sub(r"\g<0> ", text))
+    return neutralize_subject(_ISSUE.sub(r"\g<0> ", text))
 
 
-def inert_subject(text: str) -> str:
+def neutralize_subject(text: str) -> str:
     """Break up mentions, skip markers and those issue numbers that would close an issue."""
     text = _CLOSING.sub(lambda found: _ISSUE.sub(r"\g<0> ", found[0]), text)
     return _SKIP.sub(r"(\1\2)", _MENTION.sub("@ ", text))
 
 
-def without_active_values(report: str) -> str:
+def omit_mentions_and_references(report: str) -> str:
     """Omit each word or quoted value of a report that a host would act on."""
-    safe = _VALUE.sub(lambda v: v[0] if inert_prose(v[0]) == v[0] else _OMITTED, report)
+    safe = _VALUE.sub(lambda v: v[0] if neutralize_prose(v[0]) == v[0] else _OMITTED, report)
     return _SKIP.sub(_OMITTED, safe)

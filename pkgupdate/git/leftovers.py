@@ -33,19 +33,19 @@ def locked_commit(kptfile: Kptfile | None) -> str:
     return ""
 
 
-def both_updated(kptfiles: Sides[Kptfile | None]) -> bool:
+def both_branches_updated(kptfiles: Sides[Kptfile | None]) -> bool:
     """Return whether the merge base and the two branches lock three different versions."""
     return len(set(kptfiles.map(locked_commit)) - {""}) == len(kptfiles)
 
 
-def drops_changes(versions: Sides[Tree], winner: Winner) -> bool:
+def loser_has_unique_changes(versions: Sides[Tree], winner: Winner) -> bool:
     """Return whether the losing version has changes that the winner lacks."""
     original, theirs, ours = versions
     dropped, locked = (theirs, ours) if winner == "local" else (ours, theirs)
-    return mixture(original, dropped, locked) is not None
+    return mixed_upstream_tree(original, dropped, locked) is not None
 
 
-def locked_versions(
+def locked_upstream_trees(
     packages: Sides[Tree], secrets: Sequence[Tree] = (), *, offline: bool = True
 ) -> Sides[Tree] | None:
     """Return the upstream files that three versions of a package lock; None if unavailable.
@@ -70,7 +70,7 @@ def locked_versions(
     return None
 
 
-def mixture(
+def mixed_upstream_tree(
     original: Tree, dropped: Tree, locked: Tree, on_conflict: OnConflict = OnConflict.LOCAL
 ) -> Tree | None:
     """Return the upstream files as a merge combines them; None if they equal the locked version."""

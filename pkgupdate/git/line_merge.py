@@ -33,7 +33,7 @@ _EMBEDDED = (Rule.JSON, Rule.YAML, Rule.KEYS)
 
 def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str) -> bool:
     """Return whether `text`, Git's merge of `texts`, may replace the structural merge."""
-    if merged.protected:
+    if merged.protected_changes:
         return False
     try:
         result, *structural = map(_parse_documents, (text, merged.local, merged.upstream))
@@ -43,8 +43,8 @@ def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str)
             return True
         if is_kptfile(path) or any(_contradicts_line_merge(d, data) for d in merged.decisions):
             return False
-        renamed = {d.resource for d in resolved_by_lines(merged.decisions) if d.is_whole}
-        if renamed and renamed & _principal_resources(_parse_documents(texts.original)):
+        renamed = {d.resource for d in edits_placed_only_by_git(merged.decisions) if d.is_whole}
+        if renamed and renamed & _subject_or_tenant_resources(_parse_documents(texts.original)):
             return False
         ours, theirs = (_count_duplicates(_parse_documents(side)) for side in texts[1:])
         return _count_duplicates(result) <= ours | theirs
@@ -53,16 +53,16 @@ def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str)
         return is_same and not _is_valid_yaml(merged.local)
 
 
-def resolved_by_lines(decisions: list[Decision]) -> list[Decision]:
+def edits_placed_only_by_git(decisions: list[Decision]) -> list[Decision]:
     """Return the edits whose target the structural merge lost, so that only Git placed them."""
-    return [d for d in decisions if _is_deleted_and_edited(d) or _is_restructured(d)]
+    return [d for d in decisions if _is_deleted_and_edited(d) or _is_list_map_conversion(d)]
 
 
 def _is_deleted_and_edited(decision: Decision) -> bool:
     return decision.rule in (Rule.DELETE_EDIT, Rule.EDIT_DELETE) and decision.kind is not Kind.KEPT
 
 
-def _is_restructured(decision: Decision) -> bool:
+def _is_list_map_conversion(decision: Decision) -> bool:
     """Return whether one side converted between a list and a map that the other side edited."""
     types = {*map(type, (decision.original, decision.upstream, decision.local))}
     return decision.kind is Kind.COLLISION and types == {list, dict}
@@ -92,15 +92,15 @@ def _contradicts_line_merge(decision: Decision, data: list[Value]) -> bool:
             return decision.resource in {str(identity_of(value)) for value in data}
         edited = decision.local if decision.upstream is MISSING else decision.upstream
         is_real = edited == decision.original or edited in _nested_values(data)
-        return is_real or _changes_principal(decision, data)
-    if _is_restructured(decision):
+        return is_real or _changes_rbac_subject(decision, data)
+    if _is_list_map_conversion(decision):
         return False
     if decision.kind is Kind.COLLISION:
         return decision.subject is Subject.VALUE and decision.rule is not Rule.LIST_REPLACED
     return decision.rule in _EMBEDDED and decision.result not in _nested_values(data)
 
 
-def _changes_principal(decision: Decision, data: list[Value]) -> bool:
+def _changes_rbac_subject(decision: Decision, data: list[Value]) -> bool:
     """Return whether the edited item's principal or tenant is missing from Git's result."""
     parent = decision.path[:-1]
     if decision.path and isinstance(decision.path[-1], str):
@@ -109,7 +109,7 @@ def _changes_principal(decision: Decision, data: list[Value]) -> bool:
     return bool(old) and all(principal_of(value, parent) != old for value in _nested_values(data))
 
 
-def _principal_resources(documents: list[Document]) -> set[str]:
+def _subject_or_tenant_resources(documents: list[Document]) -> set[str]:
     """Return the resources that are principals, or that exist once per tenant namespace."""
     found = {identity for document in documents if (identity := identity_of(document.data))}
     tenants = Counter(
@@ -134,12 +134,12 @@ def _count_duplicates(documents: list[Document]) -> Counter[Hashable]:
     for document in documents:
         found.update(key for key, _ in document.duplicate_keys)
         found.update(
-            _duplicates_in(document.data, Schema(is_known=False, is_resource=True), schemas)
+            _duplicate_keys(document.data, Schema(is_known=False, is_resource=True), schemas)
         )
     return found
 
 
-def _duplicates_in(value: Value, schema: Schema, schemas: SchemaSet) -> Iterator[Hashable]:
+def _duplicate_keys(value: Value, schema: Schema, schemas: SchemaSet) -> Iterator[Hashable]:
     if isinstance(value, list):
         flags = cli_flags.flags_with_values(Sides(value, [], []))
         items = cli_flags.group_with_values(flags, value).values()
@@ -147,7 +147,7 @@ def _duplicates_in(value: Value, schema: Schema, schemas: SchemaSet) -> Iterator
         for row in profiles.rows("matching", "key"):
             yield from _repeated_keys([profile_key(row, item) for item in value])
         for item in value:
-            yield from _duplicates_in(item, schema.items(), schemas)
+            yield from _duplicate_keys(item, schema.items(), schemas)
     elif isinstance(value, dict):
         if schema.is_resource:
             api_version, kind = (key_text(value.get(key, "")) for key in ("apiVersion", "kind"))
@@ -157,7 +157,7 @@ def _duplicates_in(value: Value, schema: Schema, schemas: SchemaSet) -> Iterator
             if len(present) > 1 and not group.together:
                 yield present
         for key, part in value.items():
-            yield from _duplicates_in(part, schema.field(key_text(key)), schemas)
+            yield from _duplicate_keys(part, schema.field(key_text(key)), schemas)
 
 
 def _list_key(item: Value, schema: Schema) -> Hashable:

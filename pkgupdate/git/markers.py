@@ -59,7 +59,7 @@ def join(blocks: Sequence[DiffBlock], span: tuple[int, int]) -> list[DiffBlock]:
     return [*blocks[:at], whole, *blocks[at + len(inside) :]]
 
 
-def write_markers(
+def write_conflict_markers(
     texts: Sides[str], form: MarkerForm, spans: Sequence[tuple[int, int]] = ()
 ) -> tuple[str, int]:
     """Mark the differences between two merge results; return the text and the block count.
@@ -147,17 +147,17 @@ def read_conflicts(text: str) -> Iterator[Conflict]:
         at = found.end if found else at + 1
 
 
-def has_markers(text: str) -> bool:
+def has_conflict_markers(text: str) -> bool:
     """Return whether a text contains a complete conflict block."""
     return MARK in text and next(read_conflicts(text), None) is not None
 
 
-def take_side(text: str, side: str) -> str:
+def resolve_conflicts_with_side(text: str, side: str) -> str:
     """Replace every conflict block with its `ours`, `theirs` or `base` lines."""
-    return "".join(side_lines(text, side)[0])
+    return "".join(lines_of_side(text, side)[0])
 
 
-def side_lines(text: str, side: str) -> tuple[list[str], list[tuple[int, int]]]:
+def lines_of_side(text: str, side: str) -> tuple[list[str], list[tuple[int, int]]]:
     """Return the lines of one side's text, and the half-open range of each block in them."""
     lines = lines_of(text)
     out: list[str] = []
@@ -172,10 +172,10 @@ def side_lines(text: str, side: str) -> tuple[list[str], list[tuple[int, int]]]:
     return [*out, *lines[position:]], spans
 
 
-def base_of_blocks(text: str, base: str) -> list[str]:
+def base_text_of_conflicts(text: str, base: str) -> list[str]:
     """Return the merge base's text for each conflict block."""
     lines = lines_of(base)
-    (ours, first), (theirs, second) = (side_lines(text, side) for side in ("ours", "theirs"))
+    (ours, first), (theirs, second) = (lines_of_side(text, side) for side in ("ours", "theirs"))
     anchors = [align(ours, lines), align(theirs, lines)]
     blocks = map(DiffBlock, first, second)
     return ["".join(_base_lines(lines, anchors, block)) for block in blocks]

@@ -10,7 +10,7 @@ from pkgupdate.builds.usage import (
     Reader,
     RepositoryFile,
     disk_reader,
-    possible_users,
+    kustomizations_using_package,
     reader_with_tree,
 )
 from pkgupdate.git.merge_state import GitTree, MergeState
@@ -50,13 +50,13 @@ def check_merged_builds(
     paths = (
         p for p, entry in entries.items() if is_kustomization(p) or entry.kind is FileKind.LINK
     )
-    if not (folders := possible_users(package, paths, (before, after))):
+    if not (folders := kustomizations_using_package(package, paths, (before, after))):
         return None
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
 
-    files = state.ours.below(package)
-    merged = state.index.below(package).entries
+    files = state.ours.subtree(package)
+    merged = state.index.subtree(package).entries
     changed = [path for path, entry in merged.items() if files.entries.get(path) != entry]
-    original = reader_with_tree(before, package, state.base.below(package))
+    original = reader_with_tree(before, package, state.base.subtree(package))
     update = RepositoryUpdate(package, original, before, after, files, changed)
     return check_builds(update, folders, config.policy(), known, is_enabled=config["build"])

@@ -49,20 +49,20 @@ class MergeState:
     ours: GitTree
     theirs: tuple[GitTree, ...]
 
-    def touched(self) -> set[str]:
+    def touched_paths(self) -> set[str]:
         """Return the paths that the merge changed, or should have changed, on our side."""
         paths = _differing_paths(self.ours, self.index)
         for side in self.theirs:
             paths |= _differing_paths(self.base, side)
         return paths
 
-    def packages(self) -> dict[str, set[str]]:
+    def touched_packages(self) -> dict[str, set[str]]:
         """Map the directory of each touched package to those of its subpackages."""
         trees = (self.index, self.base, self.ours, *self.theirs)
         known = package_directories(path for tree in trees for path in tree.entries)
-        found = {directory_of(path, known) for path in self.touched()} - {None}
+        found = {containing_package(path, known) for path in self.touched_paths()} - {None}
         return {
-            directory: {k for k in known if k != directory and is_below(k, directory)}
+            directory: {k for k in known if k != directory and is_subdirectory(k, directory)}
             for directory in sorted(d for d in found if d is not None)
         }
 
@@ -77,13 +77,13 @@ def read_merge_state(git: Git) -> MergeState | None:
     base, heads = merged
     return MergeState(
         index_tree(git),
-        commit_tree(git, base),
-        commit_tree(git, "HEAD"),
-        tuple(commit_tree(git, head) for head in heads),
+        tree_of_commit(git, base),
+        tree_of_commit(git, "HEAD"),
+        tuple(tree_of_commit(git, head) for head in heads),
     )
 
 
-def merged_commits(git: Git) -> Sides[str] | None:
+def commits_being_merged(git: Git) -> Sides[str] | None:
     """Return the base, theirs and ours of the two-sided merge, pick or revert in progress."""
     base, heads = _merge_base_and_heads(git) or ("", [])
     if not heads and (reverted := _resolve_ref(git, "REVERT_HEAD")):
@@ -94,11 +94,12 @@ def merged_commits(git: Git) -> Sides[str] | None:
 def continue_command(git: Git) -> str:
     """Return the command to run after resolving; empty if none is needed, as after `stash pop`."""
     return next(
-        (command for ref, command in _CONTINUE_COMMANDS.items() if is_present(git, ref)), ""
+        (command for ref, command in _CONTINUE_COMMANDS.items() if has_state_file_or_ref(git, ref)),
+        "",
     )
 
 
-def names_of_sides(git: Git) -> Sides[str]:
+def git_side_names(git: Git) -> Sides[str]:
     """Map original, upstream and local to Git's base, theirs and ours.
 
     Local is always the user's own work. A rebase replays that work onto the other branch, so Git
@@ -124,12 +125,12 @@ def package_directories(paths: Iterable[str]) -> set[str]:
     return {p.rpartition("/")[0] for p in paths if is_kptfile(p)}
 
 
-def directory_of(path: str, packages: set[str]) -> str | None:
+def containing_package(path: str, packages: set[str]) -> str | None:
     """Return the innermost package that contains a file, if any."""
     return next((parent for parent in _parent_directories(path) if parent in packages), None)
 
 
-def is_below(directory: str, outer: str) -> bool:
+def is_subdirectory(directory: str, outer: str) -> bool:
     """Return whether a directory is inside `outer`, at any depth."""
     return not outer or directory.startswith(outer + "/")
 
@@ -145,14 +146,17 @@ def _merge_base_and_heads(git: Git) -> tuple[str, list[str]] | None:
 
     During `pre-merge-commit`, MERGE_HEAD does not exist yet; GITHEAD_* variables name the commits.
     """
-    heads = _read(git, "MERGE_HEAD").split() or _SQUASHED.findall(_read(git, "SQUASH_MSG"))[:1]
+    heads = (
+        _read_git_state_file(git, "MERGE_HEAD").split()
+        or _SQUASHED.findall(_read_git_state_file(git, "SQUASH_MSG"))[:1]
+    )
     heads = heads or sorted(match[1] for match in map(_GITHEAD.fullmatch, os.environ) if match)
     if heads:
         return git.run("merge-base", "HEAD", heads[0]).text.partition("\n")[0], heads
     for name in ("CHERRY_PICK_HEAD", "REBASE_HEAD"):
         if picked := _resolve_ref(git, name):
             return git.run("rev-parse", "-q", "--verify", f"{picked}^").text, [picked]
-    if any(is_present(git, trace) for trace in TRACES) or git.run(*NEW_MARKERS).status:
+    if any(has_state_file_or_ref(git, trace) for trace in TRACES) or git.run(*NEW_MARKERS).status:
         return "HEAD", []
     return None
 
@@ -161,12 +165,15 @@ def _resolve_ref(git: Git, ref: str) -> str:
     return git.run("rev-parse", "-q", "--verify", ref).text
 
 
-def is_present(git: Git, trace: str) -> bool:
+def has_state_file_or_ref(git: Git, trace: str) -> bool:
     """Return whether Git has a state file or a ref of this name."""
-    return bool(_read(git, trace)) or not git.run("rev-parse", "-q", "--verify", trace).status
+    return (
+        bool(_read_git_state_file(git, trace))
+        or not git.run("rev-parse", "-q", "--verify", trace).status
+    )
 
 
-def _read(git: Git, name: str) -> str:
+def _read_git_state_file(git: Git, name: str) -> str:
     """Read a file in the Git directory; empty if it does not exist."""
     path = (git.directory or Path()) / git.run_checked("rev-parse", "--git-path", name).text
     return path.read_text("utf-8", "replace") if path.is_file() else ""
@@ -208,7 +215,7 @@ class GitTree:
             self._blobs = self._git_section.read_blobs(sorted(wanted))
         return self._blobs[self._entries[path].oid]
 
-    def below(self, directory: str, *, without: Iterable[str] = ()) -> GitTree:
+    def subtree(self, directory: str, *, without: Iterable[str] = ()) -> GitTree:
         """Return a directory's subtree, excluding the directories in `without`."""
         start = f"{directory}/" if directory else ""
         left_out = tuple(f"{inner}/" for inner in without)
@@ -233,7 +240,7 @@ def index_tree(git: Git) -> GitTree:
     return GitTree(git, entries)
 
 
-def commit_tree(git: Git, commit: str) -> GitTree:
+def tree_of_commit(git: Git, commit: str) -> GitTree:
     """Return a commit's files; an empty `commit` gives an empty tree."""
     entries = {}
     listing = git.run_checked("ls-tree", "-r", "-z", "--full-tree", commit).names if commit else []

@@ -1,6 +1,6 @@
 """Find and resolve a work tree's conflict blocks and unmerged files.
 
-Each is presented as a collision, and the answers are written back to the files. `names_of_sides`
+Each is presented as a collision, and the answers are written back to the files. `git_side_names`
 determines which of Git's sides is local.
 """
 
@@ -24,14 +24,14 @@ from pkgupdate.git.markers import (
     GIT_SIDES,
     MARK,
     Conflict,
-    base_of_blocks,
-    has_markers,
+    base_text_of_conflicts,
+    has_conflict_markers,
+    lines_of_side,
     read_conflicts,
-    side_lines,
-    take_side,
+    resolve_conflicts_with_side,
 )
-from pkgupdate.git.merge_state import describe_sides, names_of_sides, read_merge_state
-from pkgupdate.git.process import Git, top_level
+from pkgupdate.git.merge_state import describe_sides, git_side_names, read_merge_state
+from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.lines import bare_lines, lines_of
 from pkgupdate.locks import open_file
 from pkgupdate.merge.decisions import (
@@ -78,7 +78,7 @@ class OpenFile:
         """Return each side's blob id in the index; empty for a missing side."""
         return self.names.map(lambda name: self.stages.get(_STAGES[name], ""))
 
-    def with_texts(self, decision: Decision, git: Git) -> Decision:
+    def attach_file_contents(self, decision: Decision, git: Git) -> Decision:
         """Add the masked contents to a whole-file decision, or the sizes for binary files."""
         ids, mask = self.version_ids(), Mask()
         contents = git.read_blobs(sorted({*ids} - {""}))
@@ -98,23 +98,25 @@ class OpenFile:
         """Return the file's conflicts as collisions, in order."""
         if self.text is None:
             return [self._whole_file_decision()]
-        base = take_side(self.text, "base") if self.base is None else self.base
-        hidden = _hidden_lines([base, *(take_side(self.text, side) for side in ("ours", "theirs"))])
+        base = resolve_conflicts_with_side(self.text, "base") if self.base is None else self.base
+        hidden = _secret_lines(
+            [base, *(resolve_conflicts_with_side(self.text, side) for side in ("ours", "theirs"))]
+        )
         conflicts = list(read_conflicts(self.text))
         known: list[str | None] = [None] * len(conflicts)
         if self.base is not None:
-            known = [*base_of_blocks(self.text, self.base)]
+            known = [*base_text_of_conflicts(self.text, self.base)]
         places = list(self._conflict_locations(self.text, conflicts))
         return [
             self._block_decision(conflict, conflict.base if base is None else base, place, hidden)
             for conflict, base, place in zip(conflicts, known, places, strict=True)
         ]
 
-    def resolved(self, answers: Mapping[DecisionKey, Choice]) -> str:
+    def resolved_text(self, answers: Mapping[DecisionKey, Choice]) -> str:
         """Return the text with each conflict block replaced by its answer."""
-        return "".join(self.pieces(answers))
+        return "".join(self.resolved_text_segments(answers))
 
-    def pieces(self, answers: Mapping[DecisionKey, Choice]) -> tuple[str, ...]:
+    def resolved_text_segments(self, answers: Mapping[DecisionKey, Choice]) -> tuple[str, ...]:
         """Return the unconflicted text and each block's answer, alternating.
 
         A block without an answer stays.
@@ -141,7 +143,7 @@ class OpenFile:
         self, text: str, conflicts: Sequence[Conflict]
     ) -> Iterator[tuple[str, tuple[Segment, ...]]]:
         """Yield each block's resource and field path; empty if the file cannot be parsed."""
-        sides = {side: side_lines(text, side) for side in ("ours", "theirs")}
+        sides = {side: lines_of_side(text, side) for side in ("ours", "theirs")}
         streams = {side: Stream("".join(lines)) for side, (lines, _) in sides.items()}
         is_yaml = route_of(self.path) in (Route.KPTFILE, Route.RESOURCES)
         for number, conflict in enumerate(conflicts):
@@ -178,7 +180,7 @@ class OpenFile:
         return _unresolved_collision(rule, case, f"the whole file: {describe_sides(self.names)}")
 
 
-def _hidden_lines(texts: Iterable[str]) -> set[str]:
+def _secret_lines(texts: Iterable[str]) -> set[str]:
     """Return the lines that can be recognized as secret only from their context."""
     found: set[str] = set()
     for text in texts:
@@ -231,12 +233,12 @@ def _unresolved_collision(rule: Rule, case: Case, note: str) -> Decision:
     return decision._replace(ruling=Ruling("Git", Then.ASK))
 
 
-def open_files(directory: Path | None = None) -> list[OpenFile]:
+def unresolved_files(directory: Path | None = None) -> list[OpenFile]:
     """Return the unresolved files below a directory, with paths relative to the work tree.
 
     Raises PackageError `not-a-repository`.
     """
-    root = top_level(directory)
+    root = work_tree_root(directory)
     here = Git(directory)
     stages: dict[str, dict[int, str]] = {}
     for line in here.run_checked("ls-files", "-u", "-z", "--full-name").names:
@@ -247,7 +249,7 @@ def open_files(directory: Path | None = None) -> list[OpenFile]:
     bases = {path: known[1] for path, known in stages.items() if 1 in known}
     if (staged := {*marked} - {*stages}) and (merge := read_merge_state(here)) and merge.theirs:
         bases |= {path: e.oid for path, e in merge.base.entries.items() if path in staged}
-    names = names_of_sides(here)
+    names = git_side_names(here)
     found = []
     for path in sorted({*stages, *marked}):
         text = _read_text(root / path)
@@ -269,12 +271,12 @@ def resolve_files(
     Files with unanswered blocks or invalid YAML are not staged. Raises WriteCheckError
     `write-check` before anything is written.
     """
-    root = top_level(directory)
+    root = work_tree_root(directory)
     git = Git(root)
-    texts = {file.path: file.resolved(answers) for file in files if file.text is not None}
+    texts = {file.path: file.resolved_text(answers) for file in files if file.text is not None}
     for file in files:
         if file.text is not None:
-            check_pieces(file.path, texts[file.path], file.pieces(answers))
+            check_pieces(file.path, texts[file.path], file.resolved_text_segments(answers))
     done: list[str] = []
     broken: list[str] = []
     for file in files:
@@ -284,7 +286,7 @@ def resolve_files(
             continue
         text = texts[file.path]
         (root / file.path).write_bytes(encode_for(root / file.path, text))
-        is_sound = not has_markers(text) and _is_valid_resolution(file.path, text)
+        is_sound = not has_conflict_markers(text) and _is_valid_resolution(file.path, text)
         (done if is_sound else broken).append(file.path)
     git.stage(done)
     return broken

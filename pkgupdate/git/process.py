@@ -47,7 +47,7 @@ class Result:
         return os.fsdecode(self.stdout).removesuffix("\n")
 
     @property
-    def reason(self) -> str:
+    def error_output(self) -> str:
         """Git's error output, with credentials redacted."""
         from pkgupdate.printable import redact  # late: the driver does without that layer
 
@@ -105,7 +105,7 @@ class Git:
             raise PackageError(
                 "git-failed",
                 f"git {args[0]} failed",
-                why=result.reason or f"it exited with status {result.status}",
+                why=result.error_output or f"it exited with status {result.status}",
             )
         return result
 
@@ -173,7 +173,7 @@ def _calling_git_dir(top: Path) -> Path | None:
     return here[1] if here else None
 
 
-def top_level(directory: Path | None = None) -> Path:
+def work_tree_root(directory: Path | None = None) -> Path:
     """Return the root of the enclosing work tree. Raises PackageError `not-a-repository`."""
     from pkgupdate.upstream.gateway import bare_discovery_off_variables
 
@@ -188,7 +188,7 @@ def top_level(directory: Path | None = None) -> Path:
         raise PackageError(
             "not-a-repository",
             f"{directory or Path.cwd()} is not inside a Git work tree",
-            why=result.reason,
+            why=result.error_output,
             hint="run this inside the repository, or `git init` first",
         )
     return Path(result.text)

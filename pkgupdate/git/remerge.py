@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from pkgupdate.document.encoding import decode, encode, encoding_of
-from pkgupdate.git.branch_merge import NO_POLICY, NotStructural, merge_twice
+from pkgupdate.git.branch_merge import NO_POLICY, NotStructural, merge_with_each_winner
 from pkgupdate.git.driver import merge_contents
-from pkgupdate.git.markers import MarkerForm, write_markers
+from pkgupdate.git.markers import MarkerForm, write_conflict_markers
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.locks import atomic_replacement
@@ -33,7 +33,7 @@ class Remerge:
     colliding: set[str] = field(default_factory=set)
 
 
-def remerge(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO_POLICY) -> Remerge:
+def remerge_package(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO_POLICY) -> Remerge:
     """Merge a package structurally; colliding files hold conflict markers."""
     result = Remerge()
     rest: Sides[Tree] = sides.map(
@@ -51,7 +51,7 @@ def remerge(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO_POLICY)
                 files[change.path] = change.after
         return files, merged.decisions
 
-    upstream, local, _ = merge_twice(merge_remaining_files, policy)
+    upstream, local, _ = merge_with_each_winner(merge_remaining_files, policy)
     for path in {*upstream, *local, *rest.upstream.entries, *rest.local.entries}:
         theirs, ours = upstream.get(path), local.get(path)
         if theirs == ours:
@@ -65,7 +65,7 @@ def remerge(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO_POLICY)
     return result
 
 
-def stage(git: Git, root: Path, directory: str, result: Remerge) -> None:
+def write_and_stage(git: Git, root: Path, directory: str, result: Remerge) -> None:
     """Write the files of a package and stage those that are merged."""
     start = f"{directory}/" if directory else ""
     for path, state in result.files.items():
@@ -81,7 +81,7 @@ def _file_with_markers(
     if texts[0] is None or texts[1] is None or (ours and ours.kind is FileKind.LINK):
         return ours
     before = decode(base.read(path)) if path in base.entries else ""
-    marked, _ = write_markers(Sides(before or "", texts[0], texts[1]), form)
+    marked, _ = write_conflict_markers(Sides(before or "", texts[0], texts[1]), form)
     kind = ours.kind if ours else FileKind.FILE
     return FileState.whole(kind, encode(marked, encoding_of(ours.content if ours else b"")))
 

@@ -14,13 +14,13 @@ from pkgupdate.document.encoding import lenient_text
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.leftovers import (
-    both_updated,
+    both_branches_updated,
     locked_commit,
-    locked_versions,
+    locked_upstream_trees,
     merge_versions,
-    mixture,
+    mixed_upstream_tree,
 )
-from pkgupdate.git.merge_state import commit_tree, merged_commits
+from pkgupdate.git.merge_state import commits_being_merged, tree_of_commit
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.merge.policy import OnConflict, Policy
@@ -45,7 +45,7 @@ def repair_command(package: str) -> str:
     return f"pkgupdate check --fix {quote(printable(package) or '.')}"
 
 
-def leftover_problems(
+def find_stale_version_files(
     root: Path, shown_as: str, staged: Tree | None = None
 ) -> Iterator[PackageProblem]:
     """Report the files that keep changes of a version that the lock does not record.
@@ -62,7 +62,7 @@ def leftover_problems(
         )
 
 
-def repair(root: Path) -> list[str]:
+def repair_package(root: Path) -> list[str]:
     """Restore the base that the Kptfile locks, remove leftovers, and return notes for the user."""
     from pkgupdate.journal.journal import apply_changes
     from pkgupdate.planning.plan import exclusive
@@ -84,9 +84,13 @@ def _leftover_file_changes(root: Path, staged: Tree | None = None) -> list[FileC
     local = staged or DiskTree(root)
     kptfile = kptfile_in(local)
     packages = _find_merged_updates(root, locked_commit(kptfile), in_history=staged is None)
-    versions = packages and locked_versions(packages, [local, *packages], offline=bool(staged))
+    versions = packages and locked_upstream_trees(
+        packages, [local, *packages], offline=bool(staged)
+    )
     # The dropped version wins, because a conflict that was resolved its way is a leftover too.
-    if not (kptfile and versions and (mixed := mixture(*versions, OnConflict.UPSTREAM))):
+    if not (
+        kptfile and versions and (mixed := mixed_upstream_tree(*versions, OnConflict.UPSTREAM))
+    ):
         return []
     locked = versions.local
     sides = Sides(mixed, locked, local_view(staged or checkout.files, kptfile, mixed, locked))
@@ -117,16 +121,16 @@ def _find_merged_updates(root: Path, commit: str, *, in_history: bool) -> Sides[
         texts = (blobs.get(f"{side}:{path}", b"") for side in merge)
         kptfiles = Sides(*(kptfile_in(MemoryTree({KPTFILE: text})) for text in texts))
         locks = kptfiles.map(locked_commit)
-        if both_updated(kptfiles) and commit in locks[1:]:
+        if both_branches_updated(kptfiles) and commit in locks[1:]:
             base, *sides = merge
             ordered = sides if locks.local == commit else sides[::-1]
-            return Sides(*(commit_tree(git, side).below(folder) for side in (base, *ordered)))
+            return Sides(*(tree_of_commit(git, side).subtree(folder) for side in (base, *ordered)))
     return None
 
 
 def _recent_merges(git: Git, path: str, commit: str, *, in_history: bool) -> Iterator[Sides[str]]:
     """Yield the merge in progress, the merge commits since `commit` was locked, then rebases."""
-    if merging := merged_commits(git):
+    if merging := commits_being_merged(git):
         yield merging
     log = ("--literal-pathspecs", "log", "--no-show-signature", "--no-follow")
     since = git.run(*log, "-1", "--format=%H", f"-S{commit}", "--", path).text if in_history else ""
@@ -168,7 +172,7 @@ def _restore_stored_base(root: Path) -> list[FileChange]:
     if before and matches_lock(before.content):
         return []
     git, path = Git(found[0]), path_in(_repository_relative_path(root, found[0]), BASE_FILE)
-    heads = [side for side in merged_commits(git) or ["HEAD"] if side]
+    heads = [side for side in commits_being_merged(git) or ["HEAD"] if side]
     listing = git.run("--literal-pathspecs", "rev-list", "--full-history", *heads, "--", path)
     for commit in listing.text.split():
         if matches_lock(content := git.run("cat-file", "blob", f"{commit}:{path}").stdout):

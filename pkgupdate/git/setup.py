@@ -22,7 +22,7 @@ from typing import Literal, TypeAlias
 
 from pkgupdate.errors import ApplyError, Location, PackageError
 from pkgupdate.git import hooks
-from pkgupdate.git.process import Git, top_level
+from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.kptfile import BASE_FILE, GENERATED_BASE
 from pkgupdate.lines import newline_of
 from pkgupdate.locks import open_file
@@ -87,15 +87,17 @@ def enable(scope: Scope, directory: Path | None = None, *, with_hooks: bool = Tr
     if hooks_directory:
         _uninstall_hooks(git, scope, but=hooks_directory)
         hooks.install(hooks_directory)
-    _change_attributes(attributes, add_block)
-    line = driver_line(_pkgupdate_command(), with_labels=_git_version(git) >= _LABELS_SINCE)
+    _change_attributes(attributes, add_attributes_block)
+    line = merge_driver_command(
+        _pkgupdate_command(), with_labels=_git_version(git) >= _LABELS_SINCE
+    )
     _change_config(settings, lambda _: _driver_config_text(line, dict.fromkeys(made)))
     _remove_inline_settings(git, config)
     _change_config(config, lambda text: add_include(text, _include_path(settings, scope)))
     return status(scope, directory)
 
 
-def driver_line(program: str, *, with_labels: bool) -> str:
+def merge_driver_command(program: str, *, with_labels: bool) -> str:
     """Return the driver's shell command, which falls back to `git merge-file`.
 
     program: how to start pkgupdate, quoted for the shell. with_labels: Git knows `%S %X %Y`.
@@ -110,7 +112,7 @@ def driver_line(program: str, *, with_labels: bool) -> str:
     )
 
 
-def program_of(line: str) -> str:
+def program_in_driver_command(line: str) -> str:
     """Extract the program from a generated or hand-written driver command."""
     return line.partition(" merge-driver")[0].rpartition("%A; ")[2].replace("%%", "%")
 
@@ -124,7 +126,7 @@ def disable(scope: Scope, directory: Path | None = None) -> Status:
         _change_config(config, lambda text: remove_include(text, _include_path(settings, scope)))
     _remove_inline_settings(git, config)
     settings.unlink(missing_ok=True)
-    _change_attributes(_attributes_file(git, scope), remove_block)
+    _change_attributes(_attributes_file(git, scope), remove_attributes_block)
     _uninstall_hooks(git, scope)
     for path in reversed(made):
         with suppress(OSError):  # it is in use by something else
@@ -164,7 +166,7 @@ def status(scope: Scope, directory: Path | None = None) -> Status:
         driver,
         where,
         attributes_file,
-        has_block(_read(attributes_file)),
+        has_attributes_block(_read_optional_text(attributes_file)),
         _patterns_using_driver(git, driver),
         hooks_directory,
         found,
@@ -178,7 +180,7 @@ def repository_root(scope: Scope, directory: Path | None) -> Path | None:
         return directory
     if Git(directory).run("rev-parse", "--is-bare-repository").text == "true":
         return Path(Git(directory).run_checked("rev-parse", "--absolute-git-dir").text)
-    return top_level(directory)
+    return work_tree_root(directory)
 
 
 def _pkgupdate_command() -> str:
@@ -228,11 +230,11 @@ def _config_file(git: Git, scope: Scope) -> Path:
         return _git_common_directory(git) / "config"
     if named := os.environ.get("GIT_CONFIG_GLOBAL"):
         return Path(named)
-    usual, other = Path.home() / ".gitconfig", _user_directory() / "config"
+    usual, other = Path.home() / ".gitconfig", _user_git_config_directory() / "config"
     return other if other.exists() and not usual.exists() else usual
 
 
-def _user_directory() -> Path:
+def _user_git_config_directory() -> Path:
     return Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config") / "git"
 
 
@@ -249,7 +251,7 @@ def _include_path(settings: Path, scope: Scope) -> str:
 
 
 def _driver_config_text(driver: str, made: Iterable[Path]) -> str:
-    program = program_of(driver)
+    program = program_in_driver_command(driver)
     return (
         "# Written by `pkgupdate git enable`\n"
         f'[merge "pkgupdate"]\n\tname = {_quote(_NAME)}\n\tdriver = {_quote(driver)}\n'
@@ -289,7 +291,9 @@ def _change_config(path: Path, change: Callable[[str], str]) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
         with lock.open("xb") as draft:
             try:
-                draft.write(change(_read(path) or "").encode("utf-8", "surrogateescape"))
+                draft.write(
+                    change(_read_optional_text(path) or "").encode("utf-8", "surrogateescape")
+                )
                 if path.exists():
                     lock.chmod(path.stat().st_mode)
                 lock.replace(path)
@@ -311,7 +315,7 @@ def _attributes_file(git: Git, scope: Scope) -> Path:
         path = git.run("config", "--global", "--type=path", "core.attributesFile").text
         if path:
             return Path(path)
-        return _user_directory() / "attributes"
+        return _user_git_config_directory() / "attributes"
     assert git.directory is not None
     if git.run("rev-parse", "--is-bare-repository").text == "true":
         return git.directory / "info" / "attributes"
@@ -319,7 +323,7 @@ def _attributes_file(git: Git, scope: Scope) -> Path:
 
 
 def _change_attributes(path: Path, change: Callable[[str | None], str | None]) -> None:
-    old = _read(path)
+    old = _read_optional_text(path)
     new = change(old)
     try:
         if new is None:
@@ -336,7 +340,7 @@ def _change_attributes(path: Path, change: Callable[[str | None], str | None]) -
         ) from error
 
 
-def _read(path: Path) -> str | None:
+def _read_optional_text(path: Path) -> str | None:
     try:
         with open_file(path) as file:
             return file.read().decode("utf-8", "surrogateescape")
@@ -356,8 +360,8 @@ def _patterns_using_driver(git: Git, driver: str) -> dict[str, bool]:
 def _setup_notes(
     git: Git, driver: str, scope: Scope, hooks_directory: Path | None
 ) -> Iterator[str]:
-    if driver and not _can_start_program(program_of(driver)):
-        yield f"the driver's program cannot be started: {program_of(driver)}"
+    if driver and not _can_start_program(program_in_driver_command(driver)):
+        yield f"the driver's program cannot be started: {program_in_driver_command(driver)}"
     if scope == "global" and hooks_directory is None:
         yield "hooks belong to a repository: run `pkgupdate git enable` in each"
     if scope == "local":
@@ -387,7 +391,7 @@ _BLOCK = regex(
 )
 
 
-def add_block(text: str | None) -> str:
+def add_attributes_block(text: str | None) -> str:
     """Add or refresh our block in an attributes file's text. None means no file."""
     is_new = text is None or _was_created_by_enable(text)
     rest = _BLOCK.sub("", text or "")
@@ -399,15 +403,15 @@ def add_block(text: str | None) -> str:
     return bom + "".join(line + newline for line in lines) + rest.removeprefix(bom)
 
 
-def remove_block(text: str | None) -> str | None:
-    """Reverse `add_block`; None if the file did not exist before."""
+def remove_attributes_block(text: str | None) -> str | None:
+    """Reverse `add_attributes_block`; None if the file did not exist before."""
     if text is None:
         return None
     rest = _BLOCK.sub("", text)
     return None if not rest and _was_created_by_enable(text) else rest
 
 
-def has_block(text: str | None) -> bool:
+def has_attributes_block(text: str | None) -> bool:
     """Return whether an attributes file contains our block."""
     return text is not None and _BLOCK.search(text) is not None
 

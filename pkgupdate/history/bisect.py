@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.errors import PackageError, PkgUpdateError, UsageError
-from pkgupdate.history.upstream_steps import Pace, UpstreamRoute, find_route
-from pkgupdate.kptfile.kptfile import kptfile_of
+from pkgupdate.history.upstream_steps import Pace, UpstreamRoute, find_upstream_steps
+from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.package.tree import DiskTree, write_tree
 from pkgupdate.planning.plan import plan_update
 from pkgupdate.planning.trees import changed_tree
@@ -99,7 +99,7 @@ class _Search:
         with tempfile.TemporaryDirectory(prefix="pkgupdate-") as folder:
             copy = Path(folder) / self.root.resolve().name
             write_tree(changed_tree(DiskTree(self.root), plan.changes), copy)
-            code = _run(self.command, copy)
+            code = _run_test_command(self.command, copy)
         verdict = {0: BisectVerdict.GOOD, _SKIP: BisectVerdict.SKIPPED}.get(code, BisectVerdict.BAD)
         name = ref or (step.ref if step else "")
         trial = Trial(number, name, step.commit if step else None, verdict)
@@ -122,13 +122,13 @@ def bisect_package(
     The command exits with 0 for good, 125 to skip, and any other code up to 127 for bad. Raises
     `bisect-ends`, `command-failed`, `usage`, and the errors of `route` and `plan_update`.
     """
-    kptfile = kptfile_of(root)
+    kptfile = read_package_kptfile(root)
     good = good or kptfile.require_lock().commit
-    history = find_route(kptfile, good, bad, Pace.CHANGES, repositories, options)
+    history = find_upstream_steps(kptfile, good, bad, Pace.CHANGES, repositories, options)
     return _Search(root, history, options, repositories, command, on_trial).run(good, bad)
 
 
-def _run(command: Sequence[str], folder: Path) -> int:
+def _run_test_command(command: Sequence[str], folder: Path) -> int:
     try:
         done = subprocess.run(command, cwd=folder, stdin=subprocess.DEVNULL, check=False)
     except OSError as error:

@@ -26,7 +26,7 @@ from pkgupdate.functions.invocation import (
     Invocation,
     recorded_invocations,
 )
-from pkgupdate.git.host_markup import has_skip_marker, inert_prose
+from pkgupdate.git.host_markup import has_skip_marker, neutralize_prose
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Choices, Kind
 from pkgupdate.merge.policy import OnConflict
@@ -60,7 +60,7 @@ class ReplayOutcome(StrEnum):
 
 @dataclass(slots=True)
 class StepReplay:
-    """The replay of one step. `extend` performs it and sets the outcome.
+    """The replay of one step. `add_function_effects` performs it and sets the outcome.
 
     invocations: the functions to run, with directories relative to the package.
     is_recorded: the step records a function, whether or not it can run.
@@ -74,7 +74,7 @@ class StepReplay:
     allowed_images: Sequence[str] = ()
 
     @property
-    def has_run(self) -> bool:
+    def all_functions_ran(self) -> bool:
         """Whether all of the functions ran."""
         return self.outcome in (ReplayOutcome.REPLAYED, ReplayOutcome.NO_EFFECT)
 
@@ -88,17 +88,17 @@ class StepReplay:
 
     def _build_trailers(self, directory: str) -> Iterator[tuple[str, str]]:
         yield "Replay-Outcome", self.outcome.value
-        yield "Replay-Reason", inert_prose(self.reason)
-        if not self.has_run:
+        yield "Replay-Reason", neutralize_prose(self.reason)
+        if not self.all_functions_ran:
             return
         yield REPLAY_TRAILER, self._function_names
         for invocation in self.invocations:  # so that forks of this fork can replay them too
             local = path_in(directory, invocation.directory).rstrip("/")
             value = invocation._replace(directory=local).trailer_value()
-            if inert_prose(printable(value)) == value and not has_skip_marker(value):
+            if neutralize_prose(printable(value)) == value and not has_skip_marker(value):
                 yield EVAL_TRAILER, value
 
-    def extend(
+    def add_function_effects(
         self, sides: Sides[Tree], merged: PackageMerge, settings: MergeSettings, strategy: str
     ) -> PackageMerge:
         """Add the functions' effects to a merge. Return it unchanged if any of them cannot run."""
@@ -107,7 +107,9 @@ class StepReplay:
             self.outcome, self.reason = ReplayOutcome.NOT_REPLAYABLE, f"{cause} rules out a replay"
             return merged
         original, local = Workspace(sides.original), Workspace(sides.local)
-        if not all(self._run(invocation, local, original) for invocation in self.invocations):
+        if not all(
+            self._run_function(invocation, local, original) for invocation in self.invocations
+        ):
             return merged
         if not local.changes():
             self.outcome = ReplayOutcome.NO_EFFECT
@@ -120,7 +122,7 @@ class StepReplay:
             sides, evaluated, merged, settings._replace(merge_comments=False)
         )
 
-    def _run(self, invocation: Invocation, *workspaces: Workspace) -> bool:
+    def _run_function(self, invocation: Invocation, *workspaces: Workspace) -> bool:
         """Run a function in each workspace. On failure, set the outcome and return False."""
         assert self.render
         is_allowed = any(fnmatchcase(invocation.image, glob) for glob in self.allowed_images)
@@ -156,19 +158,19 @@ def prepare_replay(
         recorded = recorded_invocations(step.commit.body)
     except UsageError as error:
         return StepReplay(ReplayOutcome.NOT_REPLAYABLE, f"invalid {EVAL_TRAILER}: {error.what}")
-    invocations = list(_invocations_within(recorded, PurePosixPath(directory.strip("/"))))
+    invocations = list(_invocations_in_package(recorded, PurePosixPath(directory.strip("/"))))
     if not invocations:
         reason = "no function is recorded for this package"
         return StepReplay(ReplayOutcome.PATCHED, reason, is_recorded=False)
     if not options.render:
         return StepReplay(ReplayOutcome.PATCHED, "functions are replayed only with --render")
-    reason = "no merge took place"  # remains if `extend` is never called
+    reason = "no merge took place"  # remains if `add_function_effects` is never called
     return StepReplay(
         ReplayOutcome.PATCHED, reason, True, invocations, options.render, options.replay_images
     )
 
 
-def _invocations_within(
+def _invocations_in_package(
     invocations: Sequence[Invocation], package: PurePosixPath
 ) -> Iterator[Invocation]:
     """Yield the invocations that ran on or inside a package, with directories relative to it."""

@@ -14,10 +14,16 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import PackageError
-from pkgupdate.git.merge_state import GitTree, commit_tree
-from pkgupdate.git.process import Git, top_level
+from pkgupdate.git.merge_state import GitTree, tree_of_commit
+from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import Kptfile, UpstreamSection, address_of, kptfile_of, source_of
+from pkgupdate.kptfile.kptfile import (
+    Kptfile,
+    UpstreamSection,
+    format_upstream,
+    normalized_source,
+    read_package_kptfile,
+)
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.file_types import Route, route_of
@@ -71,9 +77,9 @@ def replay_commits(
     check_package(onto)
     checkout = Checkout(onto)
     check_clean(checkout, allow_dirty=options.allow_dirty)
-    git = Git(top_level())
-    target = kptfile_of(onto)
-    directory = place_in_repository(onto) if top_level(onto) == top_level() else None
+    git = Git(work_tree_root())
+    target = read_package_kptfile(onto)
+    directory = place_in_repository(onto) if work_tree_root(onto) == work_tree_root() else None
     replayer = _Replayer(checkout, Workspace(checkout.files), options)
     for name in commits:
         picks = list(_changes_to_pick(git, name, target))
@@ -89,7 +95,7 @@ def replay_commits(
                 f"{printable(name)} has no local change to replay onto {onto}",
                 why="it only fetches or updates the package"
                 if own
-                else f"{onto} follows {printable(address_of(target.require_upstream()))}",
+                else f"{onto} follows {printable(format_upstream(target.require_upstream()))}",
                 hint="name a commit that edited this package, or another fork of its upstream",
             )
     replayer.result.changes = checkout.on_disk(replayer.workspace.changes())
@@ -171,10 +177,12 @@ def _base_tree_for(pick: _Pick, current: Tree) -> Tree:
 def _changes_to_pick(git: Git, name: str, target: Kptfile) -> Iterator[_Pick]:
     """Yield the changes that a commit or range made to forks of the target's upstream."""
     for commit, parent, subject in _list_commits(git, name):
-        before, after = commit_tree(git, parent), commit_tree(git, commit)
+        before, after = tree_of_commit(git, parent), tree_of_commit(git, commit)
         for fork in _changed_packages(before, after):
             if _is_fork(after, fork, target):
-                yield _Pick(f"{commit[:7]} {subject}", fork, before.below(fork), after.below(fork))
+                yield _Pick(
+                    f"{commit[:7]} {subject}", fork, before.subtree(fork), after.subtree(fork)
+                )
 
 
 def _is_update(pick: _Pick) -> bool:
@@ -190,7 +198,7 @@ def _list_commits(git: Git, name: str) -> Iterator[tuple[str, str, str]]:
         raise PackageError(
             "commit-unknown",
             f"there is no commit {printable(name)} in this repository",
-            why=found.reason,
+            why=found.error_output,
             hint="run this inside the repository that has the commit",
         )
     for line in found.text.split("\n") if found.text else ():
@@ -220,4 +228,6 @@ def _upstream_section(tree: GitTree, directory: str) -> UpstreamSection | None:
 
 def _is_fork(tree: GitTree, directory: str, target: Kptfile) -> bool:
     upstream = _upstream_section(tree, directory)
-    return upstream is not None and source_of(upstream) == source_of(target.require_upstream())
+    return upstream is not None and normalized_source(upstream) == normalized_source(
+        target.require_upstream()
+    )

@@ -15,24 +15,24 @@ from shlex import quote
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.builds.outcome import net_builds
+from pkgupdate.builds.outcome import final_build_results
 from pkgupdate.errors import ApplyError, PkgUpdateError
 from pkgupdate.functions.kpt_render import FAILURES
 from pkgupdate.git.commit import (
     check_index,
     commit_updates,
-    is_walk_step_message,
-    step_message,
+    is_stepwise_commit_message,
+    stepwise_commit_message,
     undo_update,
 )
-from pkgupdate.git.merge_state import commit_tree
-from pkgupdate.git.process import PATHS_FROM_STDIN, Git, top_level
+from pkgupdate.git.merge_state import tree_of_commit
+from pkgupdate.git.process import PATHS_FROM_STDIN, Git, work_tree_root
 from pkgupdate.history.function_replay import StepReplay, prepare_replay
 from pkgupdate.history.upstream_steps import UpstreamRoute, UpstreamStep
-from pkgupdate.journal.journal import begin_walk, last_changes, undo
-from pkgupdate.journal.stopped_walk import StoppedWalk, keep_walk, stopped_walk
+from pkgupdate.journal.journal import begin_walk, undo, undo_changes
+from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk, save_walk_progress
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.kptfile.kptfile import kptfile_of, read_kptfile
+from pkgupdate.kptfile.kptfile import read_kptfile, read_package_kptfile
 from pkgupdate.lines import bare_lines
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
@@ -100,7 +100,7 @@ class Walk:
     """The function replay of the current step."""
 
     @property
-    def is_changed(self) -> bool:
+    def has_commits(self) -> bool:
         """Whether any step was committed."""
         return any(step.made for step in self.steps)
 
@@ -110,7 +110,7 @@ class Walk:
         made = 0
         if not (self.state.staged or self.dry_run):
             begin_walk(self.root)
-            git = Git(top_level(self.root))
+            git = Git(work_tree_root(self.root))
             staged, edited = (
                 git.run_checked("write-tree").text,
                 _paths_changed_since(git, "HEAD", self.root),
@@ -122,10 +122,10 @@ class Walk:
                 return False
             skipped = self.skips and not number
             base = step.commit.commit if skipped else step.base or self.state.base
-            options = self.route.options_for(step, self.options, base)
+            options = self.route.step_options(step, self.options, base)
             self._replay = prepare_replay(step, self.route.directory, options, is_skipped=skipped)
             if self._replay.invocations:
-                options = options._replace(after_merge=self._replay.extend)
+                options = options._replace(after_merge=self._replay.add_function_effects)
             try:
                 result = self.decide(partial(self._plan_step, options))
             except PkgUpdateError as error:
@@ -143,17 +143,17 @@ class Walk:
             if skipped:
                 outcome = StepOutcome.SKIPPED
             if has_effect or (step is steps[-1] and plan.changes):
-                self._commit(step, outcome, result)
+                self._commit_step(step, outcome, result)
                 made += 1
             else:
                 self._record_step(step, outcome, plan)
                 self.state = self.state._replace(base=step.commit.commit)
         if not self.dry_run:
-            keep_walk(self.root, None)
+            save_walk_progress(self.root, None)
         return True
 
     def _merged_outcome(self, plan: Plan) -> StepOutcome:
-        has_run = self._replay.has_run if self._replay.is_recorded else plan.is_rendered
+        has_run = self._replay.all_functions_ran if self._replay.is_recorded else plan.is_rendered
         return (
             StepOutcome.RENDERED if has_run and not plan.skipped_functions else StepOutcome.MERGED
         )
@@ -168,7 +168,7 @@ class Walk:
         plan.root = self.root
         return plan
 
-    def _commit(self, step: UpstreamStep, outcome: StepOutcome, result: UpdateResult) -> None:
+    def _commit_step(self, step: UpstreamStep, outcome: StepOutcome, result: UpdateResult) -> None:
         plan = result.plan
         if self.dry_run:
             self.tree = changed_tree(self.tree or DiskTree(self.root), plan.changes)
@@ -178,7 +178,9 @@ class Walk:
             return
         write(result, is_step=True)
         trailers = self._replay.trailers(place_in_repository(self.root))
-        message = step_message(report_plan("update", plan), step.commit, step.ref) + trailers
+        message = (
+            stepwise_commit_message(report_plan("update", plan), step.commit, step.ref) + trailers
+        )
         commit = commit_updates({plan.root: plan.changes}, message, date=step.commit.date)
         self._record_step(step, outcome, plan, commit)
         self.state = self.state._replace(base="", head=commit, made=(*self.state.made, commit))
@@ -206,7 +208,7 @@ class Walk:
         commit = at.commit
         self.state = self.state._replace(left=left, at=commit.commit, subject=commit.subject)
         if not self.dry_run:
-            keep_walk(self.root, self.state)
+            save_walk_progress(self.root, self.state)
 
     def report(self, notes: Sequence[str], next_steps: Iterable[str]) -> Report:
         """Combine the reports of all steps."""
@@ -234,7 +236,7 @@ class Walk:
             changes=tuple(_net_changes(change for report in done for change in report.changes)),
             notes=(*dict.fromkeys(n for report in self.reports for n in report.notes), *notes),
             warnings=tuple(dict.fromkeys(w for report in self.reports for w in report.warnings)),
-            builds=net_builds(report.builds for report in self.reports),
+            builds=final_build_results(report.builds for report in self.reports),
             next_steps=tuple(next_steps),
             dry_run=self.dry_run,
             standing="" if self.steps[-1].outcome in _STOPS else last.standing,
@@ -242,15 +244,15 @@ class Walk:
         )
 
 
-def new_walk(root: Path, target: str | None, flags: dict[str, object]) -> StoppedWalk:
+def new_walk_state(root: Path, target: str | None, flags: dict[str, object]) -> StoppedWalk:
     """Create the state of a new walk. Raises PackageError `not-a-repository`, `git-failed`."""
-    head = Git(top_level(root)).run_checked("rev-parse", "HEAD").text
+    head = Git(work_tree_root(root)).run_checked("rev-parse", "HEAD").text
     return StoppedWalk(target, flags, head, head)
 
 
-def require_stopped(root: Path) -> StoppedWalk:
+def require_stopped_walk(root: Path) -> StoppedWalk:
     """Return the stopped walk. Raises ApplyError `no-walk`."""
-    walk = stopped_walk(root)
+    walk = load_stopped_walk(root)
     if walk is None:
         raise ApplyError(
             "no-walk",
@@ -262,9 +264,9 @@ def require_stopped(root: Path) -> StoppedWalk:
 
 def recover_walk(root: Path) -> StoppedWalk:
     """Return the stopped walk, after reverting a step that was written but never committed."""
-    walk = require_stopped(root)
-    git = Git(top_level(root))
-    lock = kptfile_of(root).lock
+    walk = require_stopped_walk(root)
+    git = Git(work_tree_root(root))
+    lock = read_package_kptfile(root).lock
     is_written = lock is not None and lock.commit == walk.at
     if is_written and git.run_checked("rev-parse", "HEAD").text == walk.head:
         undo_update(root)
@@ -275,7 +277,11 @@ def recover_walk(root: Path) -> StoppedWalk:
 def _with_last_commit(git: Git, walk: StoppedWalk) -> StoppedWalk:
     """Add a step that was committed just before the process was killed."""
     head, parents, message = git.run_checked("log", "-1", "--format=%H%n%P%n%B").text.split("\n", 2)
-    if parents != walk.head or head in walk.made or not is_walk_step_message(message, walk.at):
+    if (
+        parents != walk.head
+        or head in walk.made
+        or not is_stepwise_commit_message(message, walk.at)
+    ):
         return walk
     made = (*walk.made, head)
     return walk._replace(head=head, made=made, left=walk.left - 1, base="", at="")
@@ -300,9 +306,9 @@ def abort_walk(root: Path) -> AbortResult:
     Other edits to the package are removed too; uncommitted ones are first saved in a commit. Raises
     ApplyError `no-walk`, `walk-passed` on a different branch, and the errors of `undo`.
     """
-    git = Git(top_level(root))
+    git = Git(work_tree_root(root))
     check_index(git)
-    walk = _with_last_commit(git, require_stopped(root))
+    walk = _with_last_commit(git, require_stopped_walk(root))
     start, head = walk.start, git.run_checked("rev-parse", "HEAD").text
     if git.run("merge-base", "--is-ancestor", start, head).status:
         raise ApplyError(
@@ -334,7 +340,7 @@ def abort_walk(root: Path) -> AbortResult:
     gone = bare_lines(git.run_checked("log", "--reverse", "--format=%H %s", f"{end}..{last}").text)
     git.run_checked("update-ref", "-m", "pkgupdate: back to before the walk", "HEAD", end, last)
     git.run_checked("--literal-pathspecs", "reset", "-q", walk.staged, "--", str(root.resolve()))
-    keep_walk(root, None)
+    save_walk_progress(root, None)
     commits = [(commit, subject) for commit, _, subject in (line.partition(" ") for line in gone)]
     foreign = [commit for commit in commits if commit[0] not in walk.made]
     return AbortResult(len(commits) - len(foreign), foreign, stays)
@@ -343,7 +349,7 @@ def abort_walk(root: Path) -> AbortResult:
 def _reverting_changes(root: Path) -> list[FileChange]:
     """Return the changes that revert the walk; none if another command has written since."""
     try:
-        return last_changes(root, whole_walk=True)
+        return undo_changes(root, whole_walk=True)
     except ApplyError as error:
         if error.code != "nothing-to-undo":
             raise
@@ -385,11 +391,11 @@ def differences_from_squash(
 
 def _user_edits_during_walk(root: Path, walk: StoppedWalk) -> Iterator[str]:
     """Yield the locations that the user's own commits changed during the walk."""
-    git, place = Git(top_level(root)), place_in_repository(root)
+    git, place = Git(work_tree_root(root)), place_in_repository(root)
     since = ("log", "--first-parent", "--format=%H", f"{walk.start}..{walk.head}")
     for commit in git.run_checked(*since, "--", str(root.resolve())).text.split():
         if commit not in walk.made:
-            sides = (commit_tree(git, name).below(place) for name in (f"{commit}^", commit))
+            sides = (tree_of_commit(git, name).subtree(place) for name in (f"{commit}^", commit))
             yield from differing_locations(*sides)
 
 
@@ -419,7 +425,7 @@ def _changes_more_than_lock(changes: Iterable[FileChange]) -> bool:
 
 def _shared_kptfile_data(kptfile: bytes) -> object:
     try:
-        return read_kptfile(kptfile).shared_data
+        return read_kptfile(kptfile).data_without_own_fields
     except PkgUpdateError:
         return kptfile
 

@@ -62,13 +62,13 @@ class UpstreamRoute(NamedTuple):
     steps: Sequence[UpstreamStep]
     directory: str = "/"
 
-    def after(self, commit: str) -> UpstreamRoute:
+    def remaining_after_commit(self, commit: str) -> UpstreamRoute:
         """Return the remaining route for a package locked at this commit."""
         ids = [step.commit.commit for step in self.steps[:-1]]
         done = ids.index(commit) + 1 if commit in ids else 0
         return self._replace(steps=self.steps[-1 if commit == self.target.commit else done :])
 
-    def options_for(self, step: UpstreamStep, options: UpdateOptions, base: str) -> UpdateOptions:
+    def step_options(self, step: UpstreamStep, options: UpdateOptions, base: str) -> UpdateOptions:
         """Derive one step's update options. `base` defaults to the package's lock."""
         options = options._replace(original=base or options.original)
         if step is self.steps[-1]:
@@ -80,7 +80,7 @@ class UpstreamRoute(NamedTuple):
         return options._replace(ref=step.ref, resolved=earlier, in_place_of=then)
 
 
-def find_route(
+def find_upstream_steps(
     kptfile: Kptfile,
     start: str | None,
     target: str | None,
@@ -154,10 +154,10 @@ def find_route(
         ]
     upstream.ensure([*ids, resolved.commit], directory)
     found = UpstreamRoute(fetched.commit, resolved, steps, directory)
-    return found._replace(steps=list(_with_replay_obstacles(upstream, found)))
+    return found._replace(steps=list(_mark_unreplayable_steps(upstream, found)))
 
 
-def _with_replay_obstacles(upstream: Upstream, found: UpstreamRoute) -> Iterator[UpstreamStep]:
+def _mark_unreplayable_steps(upstream: Upstream, found: UpstreamRoute) -> Iterator[UpstreamStep]:
     """Mark the steps whose own trailers do not describe the change that they merge."""
 
     def commits_with_trailers(old: str, new: str) -> set[str]:

@@ -11,7 +11,12 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import PackageError
-from pkgupdate.inspect.blame_files import Committed, commit_lines, history_notes, short_id
+from pkgupdate.inspect.blame_files import (
+    Committed,
+    format_commit_lines,
+    history_notes,
+    short_commit_id,
+)
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import Target
 from pkgupdate.paths import covers, format_path
@@ -39,7 +44,7 @@ class Blamed(NamedTuple):
     """The recorded functions that wrote it, locally or upstream."""
 
     @property
-    def origin(self) -> Origin:
+    def local_origin(self) -> Origin:
         """The origin in the local history."""
         return self.line.origin
 
@@ -77,24 +82,31 @@ def blame_package(
     with open_origins(root, options) as origins, convert_read_errors(root):
         if target and target.path:  # the colon may be part of a name: ClusterRole/system:auth
             resource = Target(f"{target.resource}:{format_path(target.path)}")
-            target = resource if any(origins.local.lines(resource.names)) else target
+            target = resource if any(origins.local.blame_lines(resource.names)) else target
         found = [
-            _blame_line(line, origins, deep=deep)
-            for line in (origins.local.lines(target.names) if target else origins.local.lines())
+            _blame_value(line, origins, deep=deep)
+            for line in (
+                origins.local.blame_lines(target.names) if target else origins.local.blame_lines()
+            )
             if target is None or covers(target.path, line.path)
         ]
         if target and not found:
-            raise _no_match_error(root, target, origins.local.lines())
-        return Blame(package, found, origins.local.oldest, tuple(origins.local.unknown))
+            raise _no_match_error(root, target, origins.local.blame_lines())
+        return Blame(
+            package,
+            found,
+            origins.local.shallow_boundary_commit,
+            tuple(origins.local.unavailable_versions),
+        )
 
 
-def _blame_line(line: Line, origins: PackageOrigins, *, deep: bool) -> Blamed:
+def _blame_value(line: Line, origins: PackageOrigins, *, deep: bool) -> Blamed:
     upstream = origins.in_upstream(line) if deep else None
     return Blamed(_mask_secret(line), upstream, origins.function(line, upstream))
 
 
 def _format_source(value: Blamed) -> str:
-    return f"{source_text(value.origin)} {printable(value.function)}".rstrip()
+    return f"{source_text(value.local_origin)} {printable(value.function)}".rstrip()
 
 
 def render_blame(blame: Blame, *, style: Style = unstyled) -> str:
@@ -109,12 +121,12 @@ def render_blame(blame: Blame, *, style: Style = unstyled) -> str:
             lines += [""] * bool(lines) + [style(name, "title")]
             before = subject
         head = "  ".join(cell.ljust(width) for cell, width in zip(cells, widths, strict=False))
-        lines.append(f"  {style(head, value.origin.source)}  {_format_path_and_value(value)}")
-    lines += commit_lines(
-        "Commits", _distinct_commits(value.origin for value in blame.values), style
+        lines.append(f"  {style(head, value.local_origin.source)}  {_format_path_and_value(value)}")
+    lines += format_commit_lines(
+        "Commits", _distinct_commits(value.local_origin for value in blame.values), style
     )
     theirs = _distinct_commits(value.upstream for value in blame.values if value.upstream)
-    lines += commit_lines("Upstream's commits", theirs, style)
+    lines += format_commit_lines("Upstream's commits", theirs, style)
     notes = history_notes(blame.oldest, blame.unknown)
     lines += (line for note in notes for line in ("", f"note: {note}"))
     return "\n".join(lines) + "\n"
@@ -134,7 +146,7 @@ def render_blame_markdown(blame: Blame) -> str:
             escape(who.subject),
         )
         for value in blame.values
-        for who in [value.upstream or value.origin]
+        for who in [value.upstream or value.local_origin]
     )
     blocks = ["\n".join(table(head, rows))]
     blocks += (f"> **Note:** {escape(note)}" for note in history_notes(blame.oldest, blame.unknown))
@@ -147,15 +159,15 @@ def render_blame_json(blame: Blame) -> str:
         "apiVersion": API_VERSION,
         "kind": KIND,
         "package": {"name": blame.package.name, "directory": str(blame.package.root)},
-        "values": [_value_data(value) for value in blame.values],
+        "values": [_value_json(value) for value in blame.values],
         "historyEnds": blame.oldest or None,
         "unknownVersions": list(blame.unknown),
     }
     return json.dumps(data, indent=2) + "\n"
 
 
-def _value_data(value: Blamed) -> dict[str, Any]:
-    origin, upstream = value.origin, value.upstream
+def _value_json(value: Blamed) -> dict[str, Any]:
+    origin, upstream = value.local_origin, value.upstream
     return {
         "file": value.line.file,
         "resource": value.line.resource,
@@ -195,13 +207,13 @@ def _mask_secret(line: Line) -> Line:
 
 
 def _commit_ids(value: Blamed) -> tuple[str, str]:
-    return _short_commit_id(value.origin), _short_commit_id(
+    return _short_commit_id(value.local_origin), _short_commit_id(
         value.upstream
     ) if value.upstream else ""
 
 
 def _short_commit_id(origin: Origin) -> str:
-    return short_id(origin.commit, is_oldest=origin.is_oldest)
+    return short_commit_id(origin.commit, is_oldest=origin.is_oldest)
 
 
 def _distinct_commits(origins: Iterable[Origin]) -> Iterator[Committed]:

@@ -53,7 +53,9 @@ def blame_files(root: Path, options: UpdateOptions) -> FileBlame:
 def render_file_blame(blame: FileBlame, *, style: Style = unstyled) -> str:
     """List each locally changed file with its latest commits, then the commits' details."""
     changed, rows = blame.changed, {path: ("uncommitted", "", path) for path in blame.uncommitted}
-    names = {name: short_id(name, is_oldest=name == changed.oldest) for name in changed.commits}
+    names = {
+        name: short_commit_id(name, is_oldest=name == changed.oldest) for name in changed.commits
+    }
     for path, change, by in changed.files:
         ids = [names[commit] for commit in by[:_MAX_COMMITS]]
         ids += [f"+{len(by) - _MAX_COMMITS}"] if len(by) > _MAX_COMMITS else []
@@ -70,7 +72,7 @@ def render_file_blame(blame: FileBlame, *, style: Style = unstyled) -> str:
         Committed(names[each.commit], each.date, each.author, each.subject)
         for each in changed.commits.values()
     )
-    lines += commit_lines("Commits", commits, style)
+    lines += format_commit_lines("Commits", commits, style)
     notes = history_notes(changed.oldest, changed.unknown)
     lines += (line for note in notes for line in ("", f"note: {note}"))
     return "\n".join(lines) + "\n"
@@ -85,12 +87,12 @@ class Committed(NamedTuple):
     subject: str
 
 
-def short_id(commit: str, *, is_oldest: bool) -> str:
+def short_commit_id(commit: str, *, is_oldest: bool) -> str:
     """Abbreviate a commit ID. Like `git blame`, mark a shallow boundary with ^."""
     return "^" * is_oldest + commit[:ID_LENGTH]
 
 
-def commit_lines(title: str, commits: Iterable[Committed], style: Style) -> Iterator[str]:
+def format_commit_lines(title: str, commits: Iterable[Committed], style: Style) -> Iterator[str]:
     """Yield one line per commit, newest first."""
     unique = {each.name: each for each in commits}.values()
     found = sorted(unique, key=lambda each: each.time, reverse=True)

@@ -43,7 +43,7 @@ class DiffType(StrEnum):
     """Both with the locked version."""
 
     @property
-    def pairs(self) -> tuple[tuple[Side, Side], ...]:
+    def compared_side_pairs(self) -> tuple[tuple[Side, Side], ...]:
         """The (before, after) sides of each comparison."""
         pairs: dict[DiffType, tuple[tuple[Side, Side], ...]] = {
             DiffType.LOCAL: (("original", "local"),),
@@ -134,10 +134,10 @@ def _versions_from_source(
     repositories: Repositories,
 ) -> tuple[dict[Side, Tree], ResolvedRef | None]:
     from pkgupdate.planning.snapshots import take_snapshot
-    from pkgupdate.sources.base_file import base_tree
+    from pkgupdate.sources.base_file import read_base_tree
 
     if kind is DiffType.LOCAL:
-        return {"original": base_tree(local, kptfile)}, None
+        return {"original": read_base_tree(local, kptfile)}, None
     snapshot = take_snapshot(local, kptfile, options.ref, options, repositories)
     target = ResolvedRef(snapshot.new.id, snapshot.new.version, "tag")
     return {"original": snapshot.original, "upstream": snapshot.upstream}, target

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.inspect.compared_versions import ComparedVersions, DiffType, Side
-from pkgupdate.inspect.text_trees import text_trees
+from pkgupdate.inspect.text_trees import trees_for_text_diff
 from pkgupdate.package.tree import write_tree
 
 TOOL_VARIABLE = "KPT_EXTERNAL_DIFF"
@@ -43,7 +43,7 @@ def run_diff_tool(versions: ComparedVersions, kind: DiffType, tool: str, options
         arguments = shlex.split(options)
     except ValueError as e:
         raise UsageError("usage", "cannot read --diff-tool-opts", why=str(e)) from e
-    trees = text_trees(versions.trees)
+    trees = trees_for_text_diff(versions.trees)
     with tempfile.TemporaryDirectory(prefix="pkgupdate-diff-") as folder:
         directories = []
         for side in _ORDER[kind]:

@@ -54,7 +54,7 @@ _SIGNS = {"added": "+", "deleted": "-", "changed": "~", "moved": ">"}
 _COLORS = {"added": "A", "deleted": "D", "changed": "M", "moved": "M"}
 
 
-def dropped_changes(sides: Sides[Tree]) -> list[Difference]:
+def dropped_upstream_changes(sides: Sides[Tree]) -> list[Difference]:
     """Return the upstream changes that `--keep-local` would drop."""
     merge = merge_trees(sides, policy=Policy(rules=(KEEP_LOCAL,)))
     return [
@@ -64,21 +64,22 @@ def dropped_changes(sides: Sides[Tree]) -> list[Difference]:
     ]
 
 
-def with_origins(root: Path, found: Sequence[Difference]) -> list[Difference]:
+def attach_commit_origins(root: Path, found: Sequence[Difference]) -> list[Difference]:
     """Attach the responsible commit to each local change, if the history is available."""
     provenance = found and try_provenance(root, {difference.place.file for difference in found})
     return [
-        _with_origin(difference, provenance) if provenance else difference for difference in found
+        _attach_commit_origin(difference, provenance) if provenance else difference
+        for difference in found
     ]
 
 
-def _with_origin(difference: Difference, provenance: Provenance) -> Difference:
+def _attach_commit_origin(difference: Difference, provenance: Provenance) -> Difference:
     place, after = difference.place, difference.after
     # A local-only list item is identified by its local index.
     path = tuple(s.position if isinstance(s, Foreign) else s for s in place.path)
     is_value = place.subject is Subject.VALUE
     value = after if is_value and not isinstance(after, Missing) else None
-    origin = provenance.origin(place.file, place.resource, path, value)
+    origin = provenance.field_origin(place.file, place.resource, path, value)
     return replace(difference, place=attach_origin(place, origin))
 
 
@@ -122,7 +123,7 @@ def render_text(
     versions: ComparedVersions, kind: DiffType, found: Found, *, style: Style = unstyled
 ) -> str:
     """Format one line per difference, grouped by file and resource."""
-    lines = [style(title_of(versions, kind), "title"), ""]
+    lines = [style(comparison_title(versions, kind), "title"), ""]
     if len(found) == 1:
         (pair,) = found
         lines += _render_two_way(found[pair], style)
@@ -137,7 +138,7 @@ def render_stat(
     versions: ComparedVersions, kind: DiffType, found: Found, *, style: Style = unstyled
 ) -> str:
     """Count the differences in each file, like `git diff --stat`."""
-    lines = [style(title_of(versions, kind), "title"), ""]
+    lines = [style(comparison_title(versions, kind), "title"), ""]
     for (_, side), differences in found.items():
         files: dict[str, Counter[str]] = {}
         for difference in differences:
@@ -158,7 +159,7 @@ def render_stat(
 
 def render_markdown(versions: ComparedVersions, kind: DiffType, found: Found) -> str:
     """Format the changes made on both sides, then one table per comparison."""
-    blocks = [[f"## {escape(title_of(versions, kind))}"], [_summary_line(found)]]
+    blocks = [[f"## {escape(comparison_title(versions, kind))}"], [_summary_line(found)]]
     if len(found) > 1:
         upstream, local = found.values()
         theirs = {d.key for d in upstream}
@@ -203,18 +204,18 @@ def render_json(versions: ComparedVersions, kind: DiffType, found: Found) -> str
         },
         "original": {"ref": versions.ref, "commit": versions.commit},
         "upstream": {"ref": target.ref, "commit": target.commit} if target else None,
-        "differences": list(_three_way_data(found) if len(found) > 1 else _two_way_data(found)),
+        "differences": list(_three_way_json(found) if len(found) > 1 else _two_way_json(found)),
         "leftOut": versions.left_out,
         "summary": _total_extent(found)._asdict(),
     }
     return json.dumps(data, indent=2) + "\n"
 
 
-def difference_data(difference: Difference) -> dict[str, Any]:
+def difference_as_json(difference: Difference) -> dict[str, Any]:
     """Convert a difference to plain data with secrets masked."""
     shown, before, after = _redact_difference(difference)
     sides = {"before": before, "after": after}
-    return {**_place_data(shown), "change": difference.change, **_values_data(sides)}
+    return {**_location_json(shown), "change": difference.change, **_values_json(sides)}
 
 
 def difference_lines(found: Sequence[Difference], style: Style = unstyled) -> Iterator[str]:
@@ -297,7 +298,7 @@ def _render_three_way(found: Found, style: Style) -> Iterator[str]:
         yield ""
 
 
-def title_of(versions: ComparedVersions, kind: DiffType) -> str:
+def comparison_title(versions: ComparedVersions, kind: DiffType) -> str:
     """Describe which versions are compared."""
     name, target = printable(versions.package.name), versions.target
     fetched = f"{versions.ref or 'commit'} ({versions.commit[:_COMMIT]})"
@@ -320,10 +321,10 @@ def _not_compared_note(directory: str, versions: ComparedVersions) -> str:
 
 
 def _summary_line(found: Found) -> str:
-    return f"{extent_text(_total_extent(found)).capitalize()}."
+    return f"{format_difference_counts(_total_extent(found)).capitalize()}."
 
 
-def extent_text(size: Extent) -> str:
+def format_difference_counts(size: Extent) -> str:
     """Format as ``3 differences in 2 resources and 1 file``."""
     if not size.paths:
         return "no differences"
@@ -336,12 +337,12 @@ def _total_extent(found: Found) -> Extent:
     return count_differences(d for differences in found.values() for d in differences)
 
 
-def _two_way_data(found: Found) -> Iterator[dict[str, Any]]:
+def _two_way_json(found: Found) -> Iterator[dict[str, Any]]:
     for differences in found.values():
-        yield from map(difference_data, differences)
+        yield from map(difference_as_json, differences)
 
 
-def _three_way_data(found: Found) -> Iterator[dict[str, Any]]:
+def _three_way_json(found: Found) -> Iterator[dict[str, Any]]:
     upstream, local = ({d.key: d for d in differences} for differences in found.values())
     for key in sorted({**upstream, **local}):
         theirs, ours = upstream.get(key), local.get(key)
@@ -352,10 +353,10 @@ def _three_way_data(found: Found) -> Iterator[dict[str, Any]]:
         for name, difference in (("upstream", theirs), ("local", ours)):
             sides[name] = _redact_difference(difference)[2] if difference else before
         changed = [n for n, d in (("upstream", theirs), ("local", ours)) if d]
-        yield {**_place_data(shown), "changedBy": changed, **_values_data(sides)}
+        yield {**_location_json(shown), "changedBy": changed, **_values_json(sides)}
 
 
-def _place_data(shown: Decision) -> dict[str, Any]:
+def _location_json(shown: Decision) -> dict[str, Any]:
     data = {
         "file": shown.file,
         "resource": shown.resource,
@@ -365,7 +366,7 @@ def _place_data(shown: Decision) -> dict[str, Any]:
     return data | ({"newPath": shown.new_path} if shown.new_path else {})
 
 
-def _values_data(sides: Mapping[str, MaybeValue]) -> dict[str, Any]:
+def _values_json(sides: Mapping[str, MaybeValue]) -> dict[str, Any]:
     absent = [name for name, value in sides.items() if isinstance(value, Missing)]
     return {
         **{name: to_plain(value, as_written=True) for name, value in sides.items()},

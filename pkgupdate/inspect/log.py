@@ -69,7 +69,7 @@ def render_log(log: PackageLog, *, oneline: bool = False, style: Style = unstyle
             subject = printable(commit.subject)
             lines.append(f"{style(commit.commit[:_COMMIT], 'M')} {commit.date[:10]} {subject}")
         else:
-            lines += ["", *_commit(commit, style)]
+            lines += ["", *_format_commit(commit, style)]
     return "\n".join(lines) + "\n"
 
 
@@ -122,7 +122,7 @@ def _format_title(log: PackageLog) -> str:
     return printable(f"{log.package.name} {span}: {number}{back}")
 
 
-def _commit(commit: Commit, style: Style) -> Iterator[str]:
+def _format_commit(commit: Commit, style: Style) -> Iterator[str]:
     yield style(f"commit {commit.commit}", "M")
     yield f"Author: {printable(commit.author)} <{printable(commit.email)}>"
     yield f"Date:   {printable(commit.date)}"

@@ -123,7 +123,7 @@ def render_tree(tree: Branch, *, style: Style = unstyled) -> str:
 def render_tree_json(tree: Branch) -> str:
     """Format the tree as JSON."""
     return (
-        json.dumps({"apiVersion": API_VERSION, "kind": KIND, **_branch_data(tree)}, indent=2) + "\n"
+        json.dumps({"apiVersion": API_VERSION, "kind": KIND, **_branch_json(tree)}, indent=2) + "\n"
     )
 
 
@@ -153,16 +153,16 @@ def _format_leaf(leaf: Leaf, style: Style) -> str:
     return f"{file}  {style(printable(identity.kind), 'hint')} {name}".rstrip()
 
 
-def _branch_data(branch: Branch) -> dict[str, Any]:
+def _branch_json(branch: Branch) -> dict[str, Any]:
     return {
         "path": branch.path,
         "package": branch.is_package,
-        "resources": [_resource_leaf_data(leaf) for leaf in branch.leaves],
-        "directories": [_branch_data(below) for below in branch.branches],
+        "resources": [_resource_leaf_json(leaf) for leaf in branch.leaves],
+        "directories": [_branch_json(below) for below in branch.branches],
     }
 
 
-def _resource_leaf_data(leaf: Leaf) -> dict[str, str]:
+def _resource_leaf_json(leaf: Leaf) -> dict[str, str]:
     identity = leaf.identity
     if identity is None:
         return {"file": leaf.file, "error": leaf.error}

@@ -14,14 +14,14 @@ from typing import TYPE_CHECKING, Any, Final, cast
 
 from pkgupdate.errors import PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.inspect.differences import (
+    attach_commit_origins,
     count_differences,
-    difference_data,
+    difference_as_json,
     difference_lines,
-    extent_text,
-    with_origins,
+    format_difference_counts,
 )
-from pkgupdate.journal.state import pending
-from pkgupdate.journal.stopped_walk import StoppedWalk, stopped_walk
+from pkgupdate.journal.state import has_unfinished_change
+from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection
 from pkgupdate.package.comparison import Difference, differences
 from pkgupdate.package.tree import EMPTY_TREE
@@ -103,7 +103,7 @@ class PackageStatus:
     pending_files: Sequence[str] = ()
 
     @property
-    def follows(self) -> UpstreamSection | None:
+    def upstream_section(self) -> UpstreamSection | None:
         """The Kptfile's upstream, if any."""
         return self.package.kptfile.upstream if self.package else None
 
@@ -118,7 +118,7 @@ class PackageStatus:
         return self.package is not None and self.package.kptfile.stores_base
 
     @property
-    def distance(self) -> str:
+    def behind_text(self) -> str:
         """How far the package is behind, with the unit."""
         return count(self.commits_behind or 0, "version" if self.stores_base else "commit")
 
@@ -128,7 +128,7 @@ class PackageStatus:
         return bool(self.commits_behind or self.pending_files)
 
     @property
-    def is_changed(self) -> bool:
+    def has_local_changes(self) -> bool:
         """Whether the package has local changes or an unfinished operation."""
         return bool(self.local_changes) or self.state is not OperationState.SETTLED
 
@@ -141,13 +141,13 @@ def package_statuses(
     Upstream repositories are queried once each, concurrently. A failure is stored in the package's
     `error`. local: also find local changes. in_range: apply each package's `range`.
     """
-    statuses = [_read(root, in_range=in_range) for root in roots]
+    statuses = [_read_package_status(root, in_range=in_range) for root in roots]
     statuses = [s for s in statuses if not _is_dependent_subpackage(s, statuses)]
     groups: dict[tuple[str, str, str], list[PackageStatus]] = defaultdict(list)
     for status in statuses:
-        if status.follows and status.lock:
+        if status.upstream_section and status.lock:
             try:
-                groups[parse_remote(status.follows.repo).key].append(status)
+                groups[parse_remote(status.upstream_section.repo).key].append(status)
             except UpstreamError as e:
                 status.error = e
     with ExitStack() as stack:
@@ -155,9 +155,9 @@ def package_statuses(
             _Survey(group, stack.enter_context(Repositories(options)), options, local)
             for group in groups.values()
         ]
-        run_concurrently(_Survey.fetch, surveys)
+        run_concurrently(_Survey.fetch_upstream_history, surveys)
         for survey in surveys:
-            survey.compare()
+            survey.find_local_changes()
     return statuses
 
 
@@ -176,10 +176,10 @@ class _Survey:
         self._options = options
         self._local = local
 
-    def fetch(self) -> None:
+    def fetch_upstream_history(self) -> None:
         """Fetch the required refs and history, and count commits."""
         try:
-            self._look_up()
+            self._resolve_upstream_refs()
             if not self._statuses[0].stores_base:
                 self._prefetch_commits()
         except UpstreamError as e:
@@ -189,7 +189,7 @@ class _Survey:
             if status.newest and not status.error:
                 self._count_commits_behind(status)
 
-    def compare(self) -> None:
+    def find_local_changes(self) -> None:
         """Find the local changes. Runs on the main thread, since merging is not thread-safe.
 
         After an upstream failure, only the cache is consulted.
@@ -202,11 +202,13 @@ class _Survey:
                             status, cached if status.error else self._repositories
                         )
                         blames = self._options.trace_kept
-                        status.local_changes = with_origins(status.root, found) if blames else found
+                        status.local_changes = (
+                            attach_commit_origins(status.root, found) if blames else found
+                        )
                 except PkgUpdateError as e:
                     status.error = status.error or e
 
-    def _look_up(self) -> None:
+    def _resolve_upstream_refs(self) -> None:
         follows, _ = _upstream_and_lock(self._statuses[0])
         upstream = self._repositories.open(follows.repo)
         upstream.refs()
@@ -278,9 +280,9 @@ def _local_differences(status: PackageStatus, repositories: Repositories) -> lis
     assert status.package
     commit = locked_tree(upstream, lock, status.package.kptfile)
     if status.stores_base:
-        from pkgupdate.sources.base_file import base_tree
+        from pkgupdate.sources.base_file import read_base_tree
 
-        commit = base_tree(local, status.package.kptfile)
+        commit = read_base_tree(local, status.package.kptfile)
     original = fetched_files(commit, left_out, status.package.kptfile)
     local = local_view(local, status.package.kptfile, original)
     return differences(original, checkout.compared(local, original, EMPTY_TREE))
@@ -291,18 +293,18 @@ def _is_unversioned_tag(newest: ResolvedRef) -> bool:
 
 
 def _upstream_and_lock(status: PackageStatus) -> tuple[UpstreamSection, LockSection]:
-    assert status.follows is not None and status.lock is not None
-    return status.follows, status.lock
+    assert status.upstream_section is not None and status.lock is not None
+    return status.upstream_section, status.lock
 
 
-def _read(root: Path, *, in_range: bool) -> PackageStatus:
+def _read_package_status(root: Path, *, in_range: bool) -> PackageStatus:
     status = PackageStatus(root)
     try:
         status.package = open_package(root)
         status.state = _operation_state(root)
-        status.walk = stopped_walk(root)
+        status.walk = load_stopped_walk(root)
         status.pending_files = pending_files(status.package.kptfile)
-        if status.follows:
+        if status.upstream_section:
             status.package.require_lock()
             status.range = load_config(root)["range"] if in_range else None
     except PkgUpdateError as e:
@@ -311,7 +313,7 @@ def _read(root: Path, *, in_range: bool) -> PackageStatus:
 
 
 def _operation_state(root: Path) -> OperationState:
-    if pending(root):
+    if has_unfinished_change(root):
         return OperationState.INTERRUPTED
     try:
         check_clean(Checkout(root), allow_dirty=True)
@@ -323,7 +325,7 @@ def _operation_state(root: Path) -> OperationState:
 
 
 def _is_dependent_subpackage(status: PackageStatus, others: Iterable[PackageStatus]) -> bool:
-    if status.follows or status.package is None:
+    if status.upstream_section or status.package is None:
         return False
     parents = status.root.resolve().parents
     return any(other.root.resolve() in parents for other in others)
@@ -349,13 +351,15 @@ def status_line(statuses: Sequence[PackageStatus]) -> str:
     """Summarize the statuses in one line: ``3 packages: 1 behind.``"""
     found = {
         "behind": sum(status.is_behind for status in statuses),
-        "changed locally": sum(status.is_changed for status in statuses),
+        "changed locally": sum(status.has_local_changes for status in statuses),
         "unknown": sum(status.error is not None for status in statuses),
-        "without an upstream": sum(not status.follows and not status.error for status in statuses),
+        "without an upstream": sum(
+            not status.upstream_section and not status.error for status in statuses
+        ),
     }
     parts = ", ".join(f"{number} {name}" for name, number in found.items() if number)
     undetermined = sum(
-        s.commits_behind is None and bool(s.follows) and not s.error for s in statuses
+        s.commits_behind is None and bool(s.upstream_section) and not s.error for s in statuses
     )
     if undetermined:
         of_some = f" of {undetermined}" if undetermined < len(statuses) else ""
@@ -389,7 +393,7 @@ def render_status_json(statuses: Sequence[PackageStatus]) -> str:
     data = {
         "apiVersion": API_VERSION,
         "kind": KIND,
-        "packages": [_status_data(status) for status in statuses],
+        "packages": [_status_json(status) for status in statuses],
     }
     return json.dumps(data, indent=2) + "\n"
 
@@ -404,7 +408,7 @@ def error_line(status: PackageStatus) -> str:
 
 
 def _table_row(status: PackageStatus) -> tuple[str, ...]:
-    follows, lock = status.follows, status.lock
+    follows, lock = status.upstream_section, status.lock
     name = printable(str(status.root))
     if status.package is not None and follows is None:
         return name, _NONE, _NONE, _NONE, _NONE, "follows no upstream"
@@ -415,12 +419,12 @@ def _table_row(status: PackageStatus) -> tuple[str, ...]:
         or _NONE,
         lock.commit[:_COMMIT] if lock else _NONE,
         _format_newest(status),
-        "?" if status.commits_behind is None else status.distance,
+        "?" if status.commits_behind is None else status.behind_text,
         "?"
         if changes is None
         else _NONE
         if not changes
-        else extent_text(count_differences(changes)),
+        else format_difference_counts(count_differences(changes)),
     )
 
 
@@ -480,7 +484,7 @@ def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
     elif status.pending_files and not status.commits_behind:
         yield f"{name}: {_describe_pending_files(status)}"
     elif status.is_behind and lock and newest:
-        commits = status.distance
+        commits = status.behind_text
         old, new = short_ref(lock.ref or lock.commit), newest.ref
         if old == new:
             old, new = (f"{old} ({c[:_COMMIT]})" for c in (lock.commit, newest.commit))
@@ -491,8 +495,8 @@ def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
         yield f"{name} is at {printable(lock.ref)}; {FORM_UNKNOWN}"
 
 
-def _status_data(status: PackageStatus) -> dict[str, Any]:
-    follows, lock, changes = status.follows, status.lock, status.local_changes
+def _status_json(status: PackageStatus) -> dict[str, Any]:
+    follows, lock, changes = status.upstream_section, status.lock, status.local_changes
     return {
         "directory": str(status.root),
         "name": status.package.name if status.package else "",
@@ -500,24 +504,24 @@ def _status_data(status: PackageStatus) -> dict[str, Any]:
         "upstreamDirectory": follows.directory if follows else None,
         "ref": follows.ref if follows else None,
         "lock": {"ref": lock.ref, "commit": lock.commit} if lock else None,
-        "newest": _newest_data(status.newest),
+        "newest": _newest_version_json(status.newest),
         "behind": status.is_behind or (None if status.commits_behind is None else False),
         "commitsBehind": status.commits_behind,
-        "changed": status.is_changed,
+        "changed": status.has_local_changes,
         "localChanges": None
         if changes is None
         else {
             **count_differences(changes)._asdict(),
-            "differences": [difference_data(d) for d in changes],
+            "differences": [difference_as_json(d) for d in changes],
         },
         "state": status.state.value,
-        "walk": _stepwise_update_data(status.walk),
+        "walk": _stepwise_update_json(status.walk),
         **({"pendingFiles": [*status.pending_files]} if status.pending_files else {}),
         "error": error_data(status.error),
     }
 
 
-def _stepwise_update_data(walk: StoppedWalk | None) -> dict[str, Any] | None:
+def _stepwise_update_json(walk: StoppedWalk | None) -> dict[str, Any] | None:
     if walk is None:
         return None
     return {
@@ -529,7 +533,7 @@ def _stepwise_update_data(walk: StoppedWalk | None) -> dict[str, Any] | None:
     }
 
 
-def _newest_data(newest: ResolvedRef | None) -> dict[str, str] | None:
+def _newest_version_json(newest: ResolvedRef | None) -> dict[str, str] | None:
     if newest is None:
         return None
     return {"ref": newest.ref, "commit": newest.commit, "kind": newest.kind}

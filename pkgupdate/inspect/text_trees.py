@@ -21,7 +21,7 @@ from pkgupdate.document.write.edits import DeleteEntry, Edit
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
-from pkgupdate.kptfile.rewrite import with_fields_of
+from pkgupdate.kptfile.rewrite import copy_fields
 from pkgupdate.lines import lines_of, with_line_ends_of
 from pkgupdate.package.load.normalize import FETCH_ANNOTATIONS, has_fetch_metadata
 from pkgupdate.package.model.file_types import Route, route_of
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from pkgupdate.inspect.compared_versions import Side
 
 
-def text_trees(trees: Mapping[Side, Tree]) -> dict[Side, Tree]:
+def trees_for_text_diff(trees: Mapping[Side, Tree]) -> dict[Side, Tree]:
     """Return the trees with the local fetch metadata. Invalid YAML is left unchanged."""
     local = trees["local"]
     return {
@@ -52,7 +52,7 @@ def _with_fetch_metadata(tree: Tree, local: Tree) -> Tree:
             kptfile, own = kptfile_in(tree), kptfile_in(local)
             if kptfile is None or own is None:
                 continue
-            content = with_fields_of(kptfile.document, own.document, OWN_FIELDS).encode()
+            content = copy_fields(kptfile.document, own.document, OWN_FIELDS).encode()
         elif route_of(path) is Route.RESOURCES:
             is_link = local_entry is not None and local_entry.kind is FileKind.LINK
             marked = b"" if local_entry is None or is_link else local.read(path)

@@ -17,7 +17,7 @@ from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pkgupdate.errors import ApplyError, Location, newer_format
-from pkgupdate.journal.folder import ChangedError, Folder, Found, mode_for
+from pkgupdate.journal.folder import ChangedError, Folder, Found, replacement_file_mode
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.tree import FileKind
 from pkgupdate.package.upstream_paths import path_problem, shorten_path
@@ -52,9 +52,9 @@ class PathChange(NamedTuple):
     between: tuple[Found, ...] = ()
 
     @property
-    def is_change(self) -> bool:
+    def changes_file(self) -> bool:
         """Whether the final content or file type differs from the initial one."""
-        return not is_same(self.before, self.after)
+        return not is_same_file_state(self.before, self.after)
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,11 +71,11 @@ class ChangeRecord:
     directories: dict[str, int]
     entries: tuple[PathChange, ...]
 
-    def temporary(self, path: str) -> str:
+    def temporary_name(self, path: str) -> str:
         """Return the name of the temporary file beside `path`."""
         return f".pkgupdate-{self.id}-{hashlib.sha256(_encode_text(path)).hexdigest()[:8]}"
 
-    def inverse(self) -> Iterator[PathChange]:
+    def reverting_entries(self) -> Iterator[PathChange]:
         """Yield the entries that revert this change."""
         for entry in self.entries:
             yield PathChange(entry.path, entry.after, entry.before)
@@ -94,9 +94,9 @@ def record_changes(
         if why := path_problem(change.path):
             what = f"refusing to write to {shorten_path(change.path)}"
             raise ApplyError("unsafe-path", what, why=why, hint="nothing was changed")
-        found = folder.find(change.path)
+        found = folder.read_file(change.path)
         before = _expected_state(change.before)
-        if not (found is before is None or (found is not None and found.same_as(before))):
+        if not (found is before is None or (found is not None and found.has_same_content(before))):
             raise ChangedError(change.path)
         entries.append(PathChange(change.path, found, _expected_state(change.after, found)))
     return new_record(folder, purpose, entries)
@@ -107,7 +107,7 @@ def new_record(
 ) -> ChangeRecord:
     """Return a record of `entries`, in order: deletions, files, then Kptfiles, the root's last."""
     ordered = sorted(entries, key=_entry_sort_key)
-    parents = {parent for entry in ordered for parent in parents_of(entry.path)}
+    parents = {parent for entry in ordered for parent in parent_directories(entry.path)}
     modes = {path: folder.directory_mode(path) for path in sorted(parents)}
     directories = {path: mode for path, mode in modes.items() if mode is not None}
     return ChangeRecord(purpose, secrets.token_hex(4), directories, tuple(ordered))
@@ -127,24 +127,26 @@ def combine_records(
         known = entries.get(entry.path)
         if known is None:
             entries[entry.path] = entry
-        elif is_same(entry.before, known.after):
+        elif is_same_file_state(entry.before, known.after):
             passed = (known.after,) if amends and known.after else ()
             between = (*known.between, *passed)
             entries[entry.path] = PathChange(entry.path, known.before, entry.after, between)
-    met = {parent for entry in earlier.entries for parent in parents_of(entry.path)}
+    met = {parent for entry in earlier.entries for parent in parent_directories(entry.path)}
     others = {path: mode for path, mode in later.directories.items() if path not in met}
     return replace(
         earlier,
         directories=earlier.directories | others,
         entries=tuple(
-            sorted((e for e in entries.values() if e.is_change or e.between), key=_entry_sort_key)
+            sorted(
+                (e for e in entries.values() if e.changes_file or e.between), key=_entry_sort_key
+            )
         ),
     )
 
 
-def is_same(one: Found | None, other: Found | None) -> bool:
+def is_same_file_state(one: Found | None, other: Found | None) -> bool:
     """Return whether both files are absent, or equal in type and content."""
-    return one is other is None or (one is not None and one.same_as(other))
+    return one is other is None or (one is not None and one.has_same_content(other))
 
 
 def file_change(entry: PathChange) -> FileChange:
@@ -159,7 +161,7 @@ def file_change(entry: PathChange) -> FileChange:
     return FileChange(entry.path, before, after)
 
 
-def parents_of(path: str) -> list[str]:
+def parent_directories(path: str) -> list[str]:
     """Return the directories above `path` inside the package, deepest first."""
     return [str(p) for p in PurePosixPath(path).parents][:-1]
 
@@ -177,7 +179,7 @@ def _expected_state(state: FileState | None, replaced: Found | None = None) -> F
     if state is None:
         return None
     owner = replaced.owner if replaced else None
-    return Found(state.kind, state.content, mode_for(state.kind, replaced), owner)
+    return Found(state.kind, state.content, replacement_file_mode(state.kind, replaced), owner)
 
 
 def encode(record: ChangeRecord) -> bytes:
@@ -218,7 +220,7 @@ def encode(record: ChangeRecord) -> bytes:
     return json.dumps(head).encode() + b"\n" + b"".join(contents)
 
 
-def decode(data: bytes, *, file: str = "the journal") -> ChangeRecord:
+def decode_record(data: bytes, *, file: str = "the journal") -> ChangeRecord:
     """Parse a record. Raises ApplyError `journal-broken`, `format-too-new`."""
     line, _, contents = data.partition(b"\n")
 
@@ -269,7 +271,9 @@ def _validate_path(path: str) -> str:
 def temporary_paths(record: ChangeRecord) -> Sequence[str]:
     """Return the possible paths of this change's temporary files."""
     return [
-        f"{directory}/{record.temporary(e.path)}" if directory else record.temporary(e.path)
+        f"{directory}/{record.temporary_name(e.path)}"
+        if directory
+        else record.temporary_name(e.path)
         for e in record.entries
         for directory in (e.path.rpartition("/")[0],)
     ]

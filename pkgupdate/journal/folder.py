@@ -42,12 +42,12 @@ class Found(NamedTuple):
     mode: int | None = None
     owner: tuple[int, int] | None = None
 
-    def same_as(self, other: Found | None) -> bool:
+    def has_same_content(self, other: Found | None) -> bool:
         """Return whether the file type and content are equal."""
         return other is not None and (self.kind, self.content) == (other.kind, other.content)
 
 
-def mode_for(kind: FileKind, replaced: Found | None) -> int | None:
+def replacement_file_mode(kind: FileKind, replaced: Found | None) -> int | None:
     """Return the replaced file's permissions, adjusted for `kind`; None means the default."""
     if replaced is None or replaced.mode is None or FileKind.LINK in (kind, replaced.kind):
         return None
@@ -83,12 +83,12 @@ class Folder:
     def __exit__(self, *_: object) -> None:
         os.close(self._fd)
 
-    def find(self, path: str) -> Found | None:
+    def read_file(self, path: str) -> Found | None:
         """Read the file or symlink at `path`; return None if it is missing or a directory."""
         directory, name = os.path.split(path)
         try:
             with self._open_subdirectory(directory) as fd:
-                return None if _differs_in_case(name, fd) else _read(name, fd)
+                return None if _differs_in_case(name, fd) else _read_file_or_link(name, fd)
         except OSError as e:
             if e.errno in _NOT_THERE:
                 return None
@@ -104,10 +104,10 @@ class Folder:
                 return None
             raise
 
-    def stage(self, path: str, new: Found, temporary: str) -> None:
+    def stage_file(self, path: str, new: Found, temporary: str) -> None:
         """Write `new` beside `path` under the name `temporary`; make missing directories.
 
-        The next `commit` syncs it to disk.
+        The next `commit_staged_file` syncs it to disk.
         """
         directory = os.path.dirname(path)  # noqa: PTH120
         with self._open_subdirectory(directory, make=True) as fd:
@@ -116,7 +116,7 @@ class Folder:
         if new.kind is not FileKind.LINK:
             self._unsynced[os.path.join(directory, temporary)] = None  # noqa: PTH118
 
-    def commit(self, path: str, temporary: str, *, expected: Found | None) -> None:
+    def commit_staged_file(self, path: str, temporary: str, *, expected: Found | None) -> None:
         """Rename the staged file to `path`. Raises ChangedError unless `expected` is there."""
         self._sync_staged()
         directory, name = os.path.split(path)
@@ -124,17 +124,17 @@ class Folder:
             self._touched.add(directory)
             if expected is None and _differs_in_case(name, fd):
                 raise FileExistsError(errno.EEXIST, _CASE_CLASH)
-            _check_expected_state(path, _read(name, fd), expected)
+            _check_expected_state(path, _read_file_or_link(name, fd), expected)
             system_calls.rename(temporary, name, fd)
 
-    def put(self, path: str, new: Found, *, expected: Found | None, temporary: str) -> None:
+    def write_file(self, path: str, new: Found, *, expected: Found | None, temporary: str) -> None:
         """Stage and commit a file. A failure leaves no temporary file."""
         try:
-            self.stage(path, new, temporary)
-            self.commit(path, temporary, expected=expected)
+            self.stage_file(path, new, temporary)
+            self.commit_staged_file(path, temporary, expected=expected)
         except BaseException:
             with suppress(OSError):
-                self.discard(os.path.join(os.path.dirname(path), temporary))  # noqa: PTH118, PTH120
+                self.discard_temporary_file(os.path.join(os.path.dirname(path), temporary))  # noqa: PTH118, PTH120
             raise
 
     def remove(self, path: str, *, expected: Found | None) -> None:
@@ -142,10 +142,10 @@ class Folder:
         directory, name = os.path.split(path)
         with self._open_subdirectory(directory) as fd:
             self._touched.add(directory)
-            _check_expected_state(path, _read(name, fd), expected)
+            _check_expected_state(path, _read_file_or_link(name, fd), expected)
             system_calls.unlink(name, fd)
 
-    def discard(self, path: str) -> None:
+    def discard_temporary_file(self, path: str) -> None:
         """Delete a temporary file if it is there."""
         self._unsynced.pop(path, None)
         directory, name = os.path.split(path)
@@ -164,7 +164,7 @@ class Folder:
         with self._open_subdirectory(path) as fd:
             system_calls.chmod(fd, mode)
 
-    def prune(self, path: str) -> None:
+    def remove_empty_directory(self, path: str) -> None:
         """Remove the directory `path` if it is there and empty."""
         parent, name = os.path.split(path)
         try:
@@ -241,7 +241,7 @@ class ChangedError(Exception):
 def _check_expected_state(path: str, found: Found | None, expected: Found | None) -> None:
     if found is None and expected is None:
         return
-    if found is None or not found.same_as(expected):
+    if found is None or not found.has_same_content(expected):
         raise ChangedError(path)
 
 
@@ -256,7 +256,7 @@ def _differs_in_case(name: str, dir_fd: int) -> bool:
     return name not in names and name.lower() in map(str.lower, names)
 
 
-def _read(name: str, dir_fd: int) -> Found | None:
+def _read_file_or_link(name: str, dir_fd: int) -> Found | None:
     """Read a file or symlink in an open directory; None if it is missing or a directory."""
     try:
         status = os.stat(name, dir_fd=dir_fd, follow_symlinks=False)

@@ -31,22 +31,22 @@ from pkgupdate.journal.change_record import (
     ChangeRecord,
     PathChange,
     combine_records,
-    decode,
+    decode_record,
     encode,
     file_change,
-    is_same,
+    is_same_file_state,
     new_record,
-    parents_of,
+    parent_directories,
     record_changes,
     temporary_paths,
 )
 from pkgupdate.journal.folder import ChangedError, Folder, Found, open_directory
 from pkgupdate.journal.state import (
     PENDING,
-    check_not_pending,
-    locked,
-    pending,
+    has_unfinished_change,
+    lock_package,
     recovery_command,
+    require_no_unfinished_change,
     state_error,
 )
 from pkgupdate.locks import open_file
@@ -87,8 +87,8 @@ def apply_changes(
         return
     for change in changes:
         check_write(change.path, change.after)
-    with locked(root) as state, _open_folder(root) as folder:
-        check_not_pending(root)
+    with lock_package(root) as state, _open_folder(root) as folder:
+        require_no_unfinished_change(root)
         walks = is_step or (amends and _load_change_record(state / _WALK) is not None)
         try:
             record = record_changes(
@@ -96,7 +96,9 @@ def apply_changes(
             )
         except ChangedError as e:
             raise _file_changed_error(str(e)) from e
-        targets = {parent for e in record.entries if e.after for parent in parents_of(e.path)}
+        targets = {
+            parent for e in record.entries if e.after for parent in parent_directories(e.path)
+        }
         kept = {path: mode for path, mode in record.directories.items() if path in targets}
         earlier = _load_change_record(state / _UNDO) if amends else None
         _apply_record(folder, state, record, kept)
@@ -106,24 +108,24 @@ def apply_changes(
 
 def begin_walk(root: Path) -> None:
     """Start recording a new walk. Raises ApplyError `package-locked`."""
-    with locked(root) as state:
+    with lock_package(root) as state:
         _write_record(state, ChangeRecord(ChangePurpose.STEP, "", {}, ()), _WALK)
 
 
-def last_changes(root: Path, *, whole_walk: bool = False) -> list[FileChange]:
+def undo_changes(root: Path, *, whole_walk: bool = False) -> list[FileChange]:
     """Return the changes that would revert the last update, ignoring later edits.
 
     whole_walk: all steps of the last walk. Raises ApplyError `nothing-to-undo`, `package-locked`,
     `journal-broken`.
     """
-    entries = _last_record(root, whole_walk=whole_walk).inverse()
-    return [file_change(entry) for entry in entries if entry.is_change]
+    entries = _last_record(root, whole_walk=whole_walk).reverting_entries()
+    return [file_change(entry) for entry in entries if entry.changes_file]
 
 
-def last_contents(root: Path, *, whole_walk: bool = False) -> dict[str, tuple[bytes, ...]]:
+def last_update_contents(root: Path, *, whole_walk: bool = False) -> dict[str, tuple[bytes, ...]]:
     """Return the successive contents of each file in the last update, oldest first.
 
-    Raises as `last_changes`.
+    Raises as `undo_changes`.
     """
     return {
         path: (
@@ -135,10 +137,10 @@ def last_contents(root: Path, *, whole_walk: bool = False) -> dict[str, tuple[by
 
 
 def _last_record(root: Path, *, whole_walk: bool) -> ChangeRecord:
-    with locked(root) as state:
+    with lock_package(root) as state:
         record = _load_change_record(state / (_WALK if whole_walk else _UNDO))
     if record is None:
-        raise _nothing_to_undo(root)
+        raise _nothing_to_undo_error(root)
     return record
 
 
@@ -148,15 +150,15 @@ def recover(root: Path) -> Recovery | None:
     Raises ApplyError `recovery-blocked` if files were edited since (nothing is overwritten then),
     `journal-broken`, `rollback-failed`.
     """
-    if not pending(root):
+    if not has_unfinished_change(root):
         return None
-    with locked(root) as state:
+    with lock_package(root) as state:
         record = _load_change_record(state / PENDING)
         if record is None:
             return None
         with _open_folder(root) as folder:
-            found = {entry.path: folder.find(entry.path) for entry in record.entries}
-            if all(is_same(found[e.path], e.after) for e in record.entries):
+            found = {entry.path: folder.read_file(entry.path) for entry in record.entries}
+            if all(is_same_file_state(found[e.path], e.after) for e in record.entries):
                 with _explain_rollback_errors(root):
                     _finish_applied_change(folder, state, record)
                 return Recovery.FINISHED
@@ -178,11 +180,11 @@ def undo(root: Path, *, whole_walk: bool = False, edited_too: bool = False) -> l
     Raises ApplyError `nothing-to-undo`, `undo-changed` (files were edited since the update), and
     the errors of `apply_changes`.
     """
-    with locked(root) as state, _open_folder(root) as folder:
+    with lock_package(root) as state, _open_folder(root) as folder:
         record = _load_change_record(state / (_WALK if whole_walk else _UNDO))
         if record is None or (whole_walk and not record.entries):
-            raise _nothing_to_undo(root)
-        left = _left_to_revert(folder, record, everything=edited_too)
+            raise _nothing_to_undo_error(root)
+        left = _entries_to_revert(folder, record, everything=edited_too)
         if (edited := _edited_paths(left)) and not edited_too:
             raise ApplyError(
                 "undo-changed",
@@ -204,13 +206,13 @@ def can_undo(root: Path) -> bool:
 
     Raises ApplyError `package-locked`, `journal-broken`.
     """
-    with locked(root) as state, _open_folder(root) as folder:
+    with lock_package(root) as state, _open_folder(root) as folder:
         record = _load_change_record(state / _UNDO)
-        return record is not None and not _edited_paths(_left_to_revert(folder, record))
+        return record is not None and not _edited_paths(_entries_to_revert(folder, record))
 
 
-def protected_since(root: Path, *, whole_walk: bool = False) -> tuple[Target, ...]:
-    """Return the protections added during the last update. Raises like `last_changes`."""
+def protections_from_last_update(root: Path, *, whole_walk: bool = False) -> tuple[Target, ...]:
+    """Return the protections added during the last update. Raises like `undo_changes`."""
     entries = _last_record(root, whole_walk=whole_walk).entries
     return tuple(target for entry in entries for target in _protections_added_by(entry, root))
 
@@ -226,7 +228,7 @@ def _protections_added_by(entry: PathChange, root: Path) -> tuple[Target, ...]:
     return added_protections(before, after, root)
 
 
-def _left_to_revert(
+def _entries_to_revert(
     folder: Folder, record: ChangeRecord, *, everything: bool = False
 ) -> list[tuple[PathChange, Found | None]]:
     """Return the entries that still need reverting, each with the current file.
@@ -234,15 +236,17 @@ def _left_to_revert(
     everything: include policy files to which protections were added.
     """
     present = (
-        (entry, folder.find(entry.path))
+        (entry, folder.read_file(entry.path))
         for entry in record.entries
-        if entry.is_change and (everything or not _protections_added_by(entry, folder.root))
+        if entry.changes_file and (everything or not _protections_added_by(entry, folder.root))
     )
-    return [(entry, found) for entry, found in present if not is_same(found, entry.before)]
+    return [
+        (entry, found) for entry, found in present if not is_same_file_state(found, entry.before)
+    ]
 
 
 def _edited_paths(left: Iterable[tuple[PathChange, Found | None]]) -> list[str]:
-    return [entry.path for entry, found in left if not is_same(found, entry.after)]
+    return [entry.path for entry, found in left if not is_same_file_state(found, entry.after)]
 
 
 def _apply_record(
@@ -267,7 +271,7 @@ def _apply_record(
             done.append(entry)
             if entry.path not in staged:
                 _stage_file_content(folder, record, entry, directories)
-            _replace(folder, record, entry, directories)
+            _replace_path(folder, record, entry, directories)
         at = ""
         folder.flush()
         _mark_finished(state, record)
@@ -332,24 +336,26 @@ def _stage_file_content(
 ) -> str:
     """Write an entry's new content to a temporary file and return the entry's path."""
     if entry.after is not None:
-        for parent in reversed(parents_of(entry.path)):
+        for parent in reversed(parent_directories(entry.path)):
             if parent in directories and folder.directory_mode(parent) is None:
                 folder.make_directory(parent, directories[parent])
-        folder.stage(entry.path, entry.after, record.temporary(entry.path))
+        folder.stage_file(entry.path, entry.after, record.temporary_name(entry.path))
     return entry.path
 
 
-def _replace(
+def _replace_path(
     folder: Folder, record: ChangeRecord, entry: PathChange, directories: dict[str, int]
 ) -> None:
     """Bring one path from `before` to `after`, which is staged."""
     if entry.after is not None:
-        folder.commit(entry.path, record.temporary(entry.path), expected=entry.before)
+        folder.commit_staged_file(
+            entry.path, record.temporary_name(entry.path), expected=entry.before
+        )
         return
     folder.remove(entry.path, expected=entry.before)
-    for parent in parents_of(entry.path):
+    for parent in parent_directories(entry.path):
         if parent not in directories:
-            folder.prune(parent)
+            folder.remove_empty_directory(parent)
 
 
 def _roll_back(
@@ -357,24 +363,24 @@ def _roll_back(
 ) -> None:
     """Restore `entries` in reverse order and discard the record."""
     for temporary in temporary_paths(record):
-        folder.discard(temporary)
+        folder.discard_temporary_file(temporary)
     _remove_empty_directories(folder, (e.path for e in record.entries), keep=record.directories)
     edited = []
     for entry in reversed(list(entries)):
-        found = folder.find(entry.path)
+        found = folder.read_file(entry.path)
         if not _is_in_recorded_state(found, entry):
             edited.append(entry.path)
-        elif not is_same(found, entry.before):
+        elif not is_same_file_state(found, entry.before):
             back = PathChange(entry.path, found, entry.before)
             _stage_file_content(folder, record, back, record.directories)
-            _replace(folder, record, back, record.directories)
+            _replace_path(folder, record, back, record.directories)
     if edited:
         raise _recovery_blocked_error(edited)
     _remove_empty_directories(folder, (e.path for e in record.entries), keep=record.directories)
     folder.flush()
     walked = _load_change_record(state / _WALK)
     if walked and walked.id == record.id:
-        reverted = replace(record, entries=tuple(record.inverse()))
+        reverted = replace(record, entries=tuple(record.reverting_entries()))
         _write_record(state, replace(combine_records(walked, reverted), id=""), _WALK)
     with open_directory(state) as fd:
         for name in (PENDING, _NEW):
@@ -386,7 +392,7 @@ def _roll_back(
 def _finish_applied_change(folder: Folder, state: Path, record: ChangeRecord) -> None:
     """Finish a change whose content is all in place."""
     for temporary in temporary_paths(record):
-        folder.discard(temporary)
+        folder.discard_temporary_file(temporary)
     _remove_empty_directories(folder, (e.path for e in record.entries if e.after is None), keep=())
     folder.flush()
     _mark_finished(state, record)
@@ -394,21 +400,23 @@ def _finish_applied_change(folder: Folder, state: Path, record: ChangeRecord) ->
 
 def _remove_empty_directories(folder: Folder, paths: Iterable[str], keep: Container[str]) -> None:
     """Remove the empty directories above `paths`, except those in `keep`."""
-    parents = {parent for path in paths for parent in parents_of(path)}
+    parents = {parent for path in paths for parent in parent_directories(path)}
     for parent in sorted(parents, key=len, reverse=True):
         if parent not in keep:
-            folder.prune(parent)
+            folder.remove_empty_directory(parent)
 
 
 def _is_in_recorded_state(found: Found | None, entry: PathChange) -> bool:
     """Return whether the file is absent or in its recorded before or after state."""
-    return found is None or found.same_as(entry.before) or found.same_as(entry.after)
+    return (
+        found is None or found.has_same_content(entry.before) or found.has_same_content(entry.after)
+    )
 
 
 def _load_change_record(path: Path) -> ChangeRecord | None:
     try:
         with open_file(path) as file:
-            return decode(file.read(), file=str(path))
+            return decode_record(file.read(), file=str(path))
     except FileNotFoundError:
         return None
     except OSError as e:
@@ -444,7 +452,7 @@ def _explain_rollback_errors(root: Path) -> Iterator[None]:
         ) from e
 
 
-def _nothing_to_undo(root: Path) -> PkgUpdateError:
+def _nothing_to_undo_error(root: Path) -> PkgUpdateError:
     what = f"there is no update of {root} to undo"
     return ApplyError("nothing-to-undo", what)
 

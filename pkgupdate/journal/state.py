@@ -38,19 +38,19 @@ def state_directory(root: Path) -> Path:
     return user_state_directory() / _sha256_hex(str(root))
 
 
-def pending(root: Path) -> bool:
+def has_unfinished_change(root: Path) -> bool:
     """Return whether a change is unfinished; False if the journal belongs to another user."""
     with suppress(PermissionError):
         return (state_directory(root) / PENDING).exists()
     return False
 
 
-def check_not_pending(root: Path) -> None:
+def require_no_unfinished_change(root: Path) -> None:
     """Refuse to change a package whose last update was interrupted.
 
     Raises ApplyError `update-pending`.
     """
-    if pending(root):
+    if has_unfinished_change(root):
         raise ApplyError(
             "update-pending",
             f"an earlier update of {root} was interrupted",
@@ -140,7 +140,7 @@ class Holder(NamedTuple):
 
 
 @contextmanager
-def locked(root: Path, timeout: float = LOCK_TIMEOUT) -> Iterator[Path]:
+def lock_package(root: Path, timeout: float = LOCK_TIMEOUT) -> Iterator[Path]:
     """Lock the package at `root` and yield its state directory.
 
     Reentrant within one thread. Raises ApplyError `package-locked` after `timeout` seconds, or

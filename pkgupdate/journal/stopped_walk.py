@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.errors import ApplyError, newer_format
-from pkgupdate.journal.state import locked, state_directory, state_error
+from pkgupdate.journal.state import lock_package, state_directory, state_error
 from pkgupdate.locks import atomic_replacement, open_file
 
 _NAME: Final = "stopped-walk"
@@ -51,7 +51,7 @@ class StoppedWalk(NamedTuple):
     resolved: Sequence[Any] = ()
 
 
-def stopped_walk(root: Path) -> StoppedWalk | None:
+def load_stopped_walk(root: Path) -> StoppedWalk | None:
     """Load the package's unfinished walk; None if there is none or it is another user's.
 
     Raises ApplyError `journal-broken`, `state-unusable`.
@@ -76,9 +76,9 @@ def stopped_walk(root: Path) -> StoppedWalk | None:
         ) from error
 
 
-def keep_walk(root: Path, walk: StoppedWalk | None) -> None:
+def save_walk_progress(root: Path, walk: StoppedWalk | None) -> None:
     """Save the walk's progress, or delete it if None. Raises ApplyError `state-unusable`."""
-    with locked(root) as state:
+    with lock_package(root) as state:
         file = state / _NAME
         try:
             if walk is None:

@@ -8,7 +8,7 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, MaybeValue, Value
-from pkgupdate.kptfile.functions import SECTIONS, functions_of, is_variant
+from pkgupdate.kptfile.functions import SECTIONS, is_package_variant_function, pipeline_functions
 from pkgupdate.matching.thresholds import SIMILAR_ITEM
 from pkgupdate.merge.match.item_names import KeyOf, key_by_name, keys_of
 from pkgupdate.merge.match.similarity import similarity
@@ -21,15 +21,20 @@ _CONFIG_LOCATION: Final = ("configPath", "configRef")
 _SELECTION: Final = ("selectors", "exclude", "when")
 
 
-def choose_key(kptfiles: Sides[MaybeValue], *, knows_variants: bool = True) -> KeyOf | None:
+def choose_function_merge_key(
+    kptfiles: Sides[MaybeValue], *, knows_variants: bool = True
+) -> KeyOf | None:
     """Return the merge key that fits all functions of the three Kptfiles, if any."""
     function_lists = [
-        functions_of(kptfile, section) for kptfile in kptfiles for section in SECTIONS
+        pipeline_functions(kptfile, section) for kptfile in kptfiles for section in SECTIONS
     ]
     functions = list(chain.from_iterable(function_lists))
     if all(key_by_name(function) for function in functions):
         return key_by_name if _is_unique_function_key(key_by_name, function_lists) else None
-    has_names = any(key_by_name(f) and not (knows_variants and is_variant(f)) for f in functions)
+    has_names = any(
+        key_by_name(f) and not (knows_variants and is_package_variant_function(f))
+        for f in functions
+    )
     return (
         key_by_image
         if not has_names and _is_unique_function_key(key_by_image, function_lists)
@@ -45,7 +50,7 @@ def _is_unique_function_key(key_of: KeyOf, function_lists: Iterable[list[Value]]
 
 def key_by_image(function: Value) -> Keyed | None:
     """Key a function by its unversioned image or its command, but a PackageVariant's by name."""
-    if is_variant(function):
+    if is_package_variant_function(function):
         return key_by_name(function)
     if not isinstance(function, dict):
         return None
@@ -55,7 +60,7 @@ def key_by_image(function: Value) -> Keyed | None:
     return Keyed((("exec", command),)) if isinstance(command, str) and command else None
 
 
-def short_name(function: Value) -> str:
+def function_short_name(function: Value) -> str:
     """Return a function's name, or else the final path component of its image or command."""
     if not isinstance(function, dict):
         return ""
@@ -73,38 +78,38 @@ def program_name(function: Value) -> str:
     if not isinstance(function, dict):
         return ""
     return (
-        short_name({"image": function["image"]})
+        function_short_name({"image": function["image"]})
         if "image" in function
         else str(function.get("exec", ""))
     )
 
 
-def fingerprint(function: Value) -> Hashable:
+def unversioned_function_key(function: Value) -> Hashable:
     """Return all of a function except the registry and version of its image."""
     if not isinstance(function, dict) or "image" not in function:
         return freeze(function)
     return freeze({**function, "tag": "", "image": program_name(function)})
 
 
-def step_identity(function: Value) -> Hashable:
+def program_and_config_key(function: Value) -> Hashable:
     """Return a function's program and the location of its config, which edits rarely change."""
     return program_name(function), _select_fields(function, _CONFIG_LOCATION)
 
 
-def job_identity(function: Value) -> Hashable:
+def config_and_selector_key(function: Value) -> Hashable:
     """Return the config location and the selection, which distinguish two runs of one program."""
     config = function.get("configMap", MISSING) if isinstance(function, dict) else MISSING
-    selecting = (row["selecting"] for row in _generic_function_rows(function))
+    selecting = (row["selecting"] for row in _config_driven_function_rules(function))
     inline = _select_fields(config, chain.from_iterable(selecting))
     return _select_fields(function, (*_CONFIG_LOCATION, *_SELECTION)), inline
 
 
-def is_generic(function: Value) -> bool:
+def is_config_driven_function(function: Value) -> bool:
     """Return whether a function's config alone determines which fields it writes."""
-    return bool(_generic_function_rows(function))
+    return bool(_config_driven_function_rules(function))
 
 
-def _generic_function_rows(function: Value) -> list[profiles.Row]:
+def _config_driven_function_rules(function: Value) -> list[profiles.Row]:
     return [
         r
         for r in profiles.rows("pipeline_edits", "generic")
@@ -128,4 +133,4 @@ def function_similarity(a: Value, b: Value) -> float:
         return similarity(a, b)
     if image_a == image_b:
         return SIMILAR_ITEM + (1 - SIMILAR_ITEM) * similarity(a, b)
-    return similarity(a, b) if short_name(a) == short_name(b) else 0.0
+    return similarity(a, b) if function_short_name(a) == function_short_name(b) else 0.0

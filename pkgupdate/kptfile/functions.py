@@ -15,14 +15,14 @@ CONFIG_FIELDS: Final = ("config", "configMap", "configPath", "configRef")
 """The mutually exclusive sources of a function config. `config` predates kpt.dev/v1."""
 
 
-def functions_of(kptfile: MaybeValue | None, section: str) -> list[Value]:
+def pipeline_functions(kptfile: MaybeValue | None, section: str) -> list[Value]:
     """Return the mutators or validators of a Kptfile."""
     pipeline = kptfile.get("pipeline") if isinstance(kptfile, dict) else None
     functions = pipeline.get(section) if isinstance(pipeline, dict) else None
     return functions if isinstance(functions, list) else []
 
 
-def is_referenced(resource: MaybeValue, reference: Mapping[str, str]) -> bool:
+def matches_config_ref(resource: MaybeValue, reference: Mapping[str, str]) -> bool:
     """Return whether a resource matches every field of a `configRef`."""
     if not isinstance(resource, dict) or not isinstance(metadata := resource.get("metadata"), dict):
         return False
@@ -33,7 +33,7 @@ def is_referenced(resource: MaybeValue, reference: Mapping[str, str]) -> bool:
     )
 
 
-def owner_of(path: str, paths: Container[str]) -> str:
+def owning_package_directory(path: str, paths: Container[str]) -> str:
     """Return the directory of the innermost package that contains a file."""
     while path := path.rpartition("/")[0]:
         if f"{path}/{KPTFILE}" in paths:
@@ -41,6 +41,6 @@ def owner_of(path: str, paths: Container[str]) -> str:
     return path
 
 
-def is_variant(function: Value) -> bool:
+def is_package_variant_function(function: Value) -> bool:
     """Return whether Porch prepended a function for a PackageVariant."""
     return isinstance(function, dict) and str(function.get("name")).startswith("PackageVariant.")

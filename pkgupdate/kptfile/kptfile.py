@@ -140,13 +140,13 @@ class Kptfile:
         source, version = get("source", ""), get("version", "")
         if self.source_type not in (*GIT_TYPES, "generator", "url", "helm", "oci"):
             why = f"{TRACKING_PREFIX}type {self.source_type!r} is unknown to this release"
-            raise _broken_kptfile_error(self.file, self.line_of("metadata"), why)
+            raise _broken_kptfile_error(self.file, self.section_line_number("metadata"), why)
         if self.stores_base:
             return LockSection(f"{self.source_type}::{source}", "/", version, get("base", ""))
         return LockSection(source, get("path", "/"), version, get("commit", ""))
 
     @property
-    def is_independent(self) -> bool:
+    def has_own_upstream(self) -> bool:
         """Whether the package has its own upstream."""
         with suppress(PackageError):  # a malformed annotation is reported when it is used
             return self._has_upstream_section or bool(self.source_type)
@@ -204,17 +204,17 @@ class Kptfile:
         raise PackageError(
             "kptfile-version",
             f"the Kptfile has {'the old' if is_old else 'an unknown'} version {version!r}",
-            where=Location(self.file, self.line_of("apiVersion")),
+            where=Location(self.file, self.section_line_number("apiVersion")),
             why=f"only {_API_VERSION} is supported",
             hint=_MIGRATION if is_old else f"upgrade pkgupdate, or use {_API_VERSION}",
         )
 
-    def check(self) -> None:
+    def validate(self) -> None:
         """Read all sections now. Raises PackageError `kptfile-broken`, `kptfile-version`."""
         _ = self.name, self.upstream, self.lock
 
     @property
-    def shared_data(self) -> Value:
+    def data_without_own_fields(self) -> Value:
         """The data without `OWN_FIELDS`."""
         return without_fields(self.document.data)
 
@@ -237,7 +237,7 @@ class Kptfile:
             raise PackageError(
                 "lock-missing",
                 "the Kptfile does not record the last fetched commit",
-                where=Location(self.file, self.line_of("upstreamLock")),
+                where=Location(self.file, self.section_line_number("upstreamLock")),
                 why="a three-way merge needs the original version to determine which "
                 "differences are local changes",
                 hint="find that version: pkgupdate adopt PACKAGE\n"
@@ -246,14 +246,14 @@ class Kptfile:
             )
         return self.lock
 
-    def functions(self, pipeline_list: str) -> list[Node]:
+    def pipeline_function_nodes(self, pipeline_list: str) -> list[Node]:
         """Return the nodes of the `mutators` or `validators`."""
         pipeline = _resolve_alias(self._root.get("pipeline"))
         functions = pipeline.get(pipeline_list) if isinstance(pipeline, MappingNode) else None
         functions = _resolve_alias(functions)
         return [e.value for e in functions.entries] if isinstance(functions, ListNode) else []
 
-    def line_of(self, section: str) -> int:
+    def section_line_number(self, section: str) -> int:
         """Return the first line of a section; 0 if it is missing."""
         index = self._root.index(section)
         key = self._root.entries[index].key if index >= 0 else None
@@ -266,27 +266,27 @@ class Kptfile:
         if node is None:
             return ""
         if not isinstance(node, Scalar):
-            raise self._error_at(node, f"{key} must be a string")
+            raise self._error_at_node(node, f"{key} must be a string")
         return "" if node.text in ("null", "~") and not node.style else node.text
 
     def _upstream_directory(self, git: MappingNode) -> str:
-        locked = git_fields(self.document.data, "upstreamLock").get("ref")
+        locked = git_section_fields(self.document.data, "upstreamLock").get("ref")
         ref = locked if isinstance(locked, str) else self._scalar_text(git, "ref")
-        return full_directory(self._scalar_text(git, "directory") or "/", ref)
+        return complete_porch_directory(self._scalar_text(git, "directory") or "/", ref)
 
     def _git_section(self, section: MappingNode) -> MappingNode:
         kind = self._scalar_text(section, "type")
         if kind not in ("", "git"):
-            raise self._error_at(section, f"type {kind!r} is not supported; only git is")
+            raise self._error_at_node(section, f"type {kind!r} is not supported; only git is")
         git = self._nonempty_map(section, "git")
         if git is None:
-            raise self._error_at(section, "`git` with repo, directory and ref is missing")
+            raise self._error_at_node(section, "`git` with repo, directory and ref is missing")
         return git
 
     def _required_field(self, git: MappingNode, key: str, where: str) -> str:
         text = self._scalar_text(git, key)
         if not text:
-            raise self._error_at(git, f"{where}.{key} is missing or empty")
+            raise self._error_at_node(git, f"{where}.{key} is missing or empty")
         return text
 
     def _nonempty_map(self, parent: MappingNode, key: str) -> MappingNode | None:
@@ -294,23 +294,23 @@ class Kptfile:
         if node is None or (isinstance(node, Scalar) and not isinstance(node.data, str)):
             return None
         if not isinstance(node, MappingNode):
-            raise self._error_at(node, f"{key} must be a map")
+            raise self._error_at_node(node, f"{key} must be a map")
         return node if node.entries else None
 
-    def _error_at(self, node: Node, why: str) -> PackageError:
+    def _error_at_node(self, node: Node, why: str) -> PackageError:
         line = self.document.line_of(node.start)
         cause = find_invalid_whitespace(self.document.text, self.document.line_of(node.end) + 1)
         return _broken_kptfile_error(self.file, *(cause or (line, why)))
 
 
-def kptfile_of(package: Folder) -> Kptfile:
+def read_package_kptfile(package: Folder) -> Kptfile:
     """Read the Kptfile of a package on disk. Raises OSError, `too-large`, and as `read_kptfile`."""
     path = package / KPTFILE
     with open_file(path) as file:
         return read_kptfile(read_limited(file, str(path)), str(path))
 
 
-def created_like(kptfile: Kptfile) -> bytes:
+def initial_kptfile_content(kptfile: Kptfile) -> bytes:
     """Return the new Kptfile that this one began as. Before 0.3.0, it had no annotation."""
     return NEW_KPTFILE if _LOCAL_CONFIG in kptfile.document.text else _BARE_KPTFILE
 
@@ -330,7 +330,7 @@ def read_kptfile(content: bytes, file: str = KPTFILE) -> Kptfile:
         raise _broken_kptfile_error(file, e.where.line, e.why or e.what) from e
 
 
-def full_directory(directory: str, ref: str) -> str:
+def complete_porch_directory(directory: str, ref: str) -> str:
     """Complete a directory that Porch wrote relative to the one registered for its repository.
 
     Heuristic: it has no leading slash, unlike kpt's, and the tag is `PREFIX/DIRECTORY/vNUMBER`.
@@ -339,7 +339,7 @@ def full_directory(directory: str, ref: str) -> str:
     return f"/{tag[1]}" if tag and tag[1].endswith(f"/{directory}") else directory
 
 
-def source_of(section: UpstreamSection | LockSection) -> tuple[tuple[str, str, str], str]:
+def normalized_source(section: UpstreamSection | LockSection) -> tuple[tuple[str, str, str], str]:
     """Return the normalized repository and directory. Raises UpstreamError `bad-address`."""
     from pkgupdate.upstream.address import normal_directory
     from pkgupdate.upstream.remote import parse_remote
@@ -347,7 +347,7 @@ def source_of(section: UpstreamSection | LockSection) -> tuple[tuple[str, str, s
     return parse_remote(section.repo).key, normal_directory(section.directory)
 
 
-def address_of(section: UpstreamSection | LockSection) -> str:
+def format_upstream(section: UpstreamSection | LockSection) -> str:
     """Format repository, directory and ref as on the command line, without credentials."""
     from pkgupdate.printable import printable, redact
     from pkgupdate.upstream.remote import is_source
@@ -362,7 +362,7 @@ def address_of(section: UpstreamSection | LockSection) -> str:
     return printable(redact(f"{place}@{section.ref}" if section.ref else place))
 
 
-def git_fields(data: MaybeValue, section: str) -> dict[Value, Value]:
+def git_section_fields(data: MaybeValue, section: str) -> dict[Value, Value]:
     """Return the raw `upstream.git` or `upstreamLock.git`; empty if it is not a map."""
     fields = data.get(section) if isinstance(data, dict) else None
     git = fields.get("git") if isinstance(fields, dict) else None

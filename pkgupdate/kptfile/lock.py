@@ -20,10 +20,10 @@ from pkgupdate.kptfile.kptfile import (
     STATUS,
     Kptfile,
     LockSection,
+    normalized_source,
     read_kptfile,
-    source_of,
 )
-from pkgupdate.kptfile.rewrite import set_tracking, with_fields_of
+from pkgupdate.kptfile.rewrite import copy_fields, set_tracking
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner, decide
@@ -35,7 +35,7 @@ IsAncestor = Callable[[str, str, str], bool]
 """Takes a repository and two commits; true if the first is known to precede the second."""
 
 
-def pin_of(document: Document) -> MaybeValue:
+def pinned_upstream(document: Document) -> MaybeValue:
     """Return the pin, or `MISSING` if there is none."""
     data = document.data if isinstance(document.data, dict) else {}
     pin: dict[Value, Value] = {key: data[key] for key in SECTIONS if key in data}
@@ -46,9 +46,9 @@ def pin_of(document: Document) -> MaybeValue:
     return pin or MISSING
 
 
-def later_side(sides: Sides[Document], is_ancestor: IsAncestor) -> Winner | None:
+def side_with_newer_lock(sides: Sides[Document], is_ancestor: IsAncestor) -> Winner | None:
     """Return the side whose pin wins; None if both changed it and neither is newer."""
-    pins = sides.map(pin_of)
+    pins = sides.map(pinned_upstream)
     outcome = decide(*pins)
     if outcome is None:
         return "local"
@@ -58,13 +58,13 @@ def later_side(sides: Sides[Document], is_ancestor: IsAncestor) -> Winner | None
     if upstream is None or local is None or not _is_same_source(upstream, local):
         return None
     if Kptfile(sides.local, sides.local.name).stores_base:
-        return higher_side(upstream.ref, local.ref)
+        return side_with_higher_version(upstream.ref, local.ref)
     if is_ancestor(local.repo, local.commit, upstream.commit):
         return "upstream"
     return "local" if is_ancestor(local.repo, upstream.commit, local.commit) else None
 
 
-def higher_side(upstream: str, local: str) -> Winner | None:
+def side_with_higher_version(upstream: str, local: str) -> Winner | None:
     """Return the side with the higher version. A stored base and its lock both follow this."""
     from pkgupdate.upstream.versions import higher_version
 
@@ -72,9 +72,9 @@ def higher_side(upstream: str, local: str) -> Winner | None:
     return None if higher is None else "local" if higher == local else "upstream"
 
 
-def with_pin_of(target: Document, source: Document) -> str:
+def copy_pinned_upstream(target: Document, source: Document) -> str:
     """Return the target's text with the source's pin. Raises DocumentError."""
-    text = with_fields_of(target, source, FOLLOWED, apart=_NOT_PINNED)
+    text = copy_fields(target, source, FOLLOWED, apart=_NOT_PINNED)
     wanted = _source_annotations(source)
     if wanted == _source_annotations(target) or not isinstance(target.root, Mapping):
         return text
@@ -92,7 +92,7 @@ def _source_annotations(document: Document) -> dict[str, str]:
     return {key: value for key, value in tracking.items() if key in SOURCE_KEYS}
 
 
-def with_changed_status(sides: Sides[Document]) -> Sides[Document]:
+def copy_upstream_status(sides: Sides[Document]) -> Sides[Document]:
     """Copy `status` to the local side if only upstream changed it; the merge skips that field."""
     status = sides.map(
         lambda d: d.data.get(str(STATUS[0]), MISSING) if isinstance(d.data, dict) else MISSING
@@ -100,11 +100,11 @@ def with_changed_status(sides: Sides[Document]) -> Sides[Document]:
     outcome = decide(*status)
     if outcome is None or outcome.kind is not Kind.APPLIED:
         return sides
-    local = Document(with_fields_of(sides.local, sides.upstream, [STATUS]), name=sides.local.name)
+    local = Document(copy_fields(sides.local, sides.upstream, [STATUS]), name=sides.local.name)
     return sides._replace(local=local)
 
 
-def line_spans(document: Document) -> list[tuple[int, int]]:
+def lock_line_ranges(document: Document) -> list[tuple[int, int]]:
     """Return the 0-based line ranges of the pin, joining adjacent sections."""
     spans: list[tuple[int, int]] = []
     root = document.root
@@ -132,6 +132,6 @@ def _read_lock(document: Document) -> LockSection | None:
 
 def _is_same_source(one: LockSection, other: LockSection) -> bool:
     try:
-        return source_of(one) == source_of(other)
+        return normalized_source(one) == normalized_source(other)
     except UpstreamError:
         return False

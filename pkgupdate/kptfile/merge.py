@@ -9,9 +9,9 @@ from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
-from pkgupdate.kptfile.function_identity import choose_key
+from pkgupdate.kptfile.function_identity import choose_function_merge_key
 from pkgupdate.kptfile.functions import CONFIG_FIELDS, FUNCTION_LISTS, SECTIONS
-from pkgupdate.kptfile.kptfile import FOLLOWED, OWN_FIELDS, STATUS, git_fields
+from pkgupdate.kptfile.kptfile import FOLLOWED, OWN_FIELDS, STATUS, git_section_fields
 from pkgupdate.kptfile.pipeline import FUNCTIONS, merge_function_list
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Case, Restriction, Verdict, judge
@@ -41,7 +41,7 @@ RENDERED: Final = "Rendered"
 """The condition in which kpt records the result of rendering this copy of the package."""
 
 
-def decide_kptfile(
+def kptfile_merge_decisions(
     sides: Sides[Document | None],
     place: Place,
     policy: Policy,
@@ -59,10 +59,10 @@ def decide_kptfile(
         edits of that config are merged in its new location.
     """
     data = sides.map(lambda document: MISSING if document is None else document.data)
-    key_of = choose_key(data, knows_variants=policy.refinements.pairs_items)
+    key_of = choose_function_merge_key(data, knows_variants=policy.refinements.pairs_items)
     has_key = key_of is not None or policy.pipeline_fallback == "align"
     diverged = None if is_root else _kept_upstream_ref(data, place, policy)
-    own = OWN_FIELDS if is_root else _local_status(data)
+    own = OWN_FIELDS if is_root else _locally_changed_status_paths(data)
     if is_fork:
         own = (*own, ("inventory",))
     walk = DocumentMerge(
@@ -81,7 +81,7 @@ def decide_kptfile(
 
 def _kept_upstream_ref(data: Sides[MaybeValue], place: Place, policy: Policy) -> Verdict | None:
     """Return the verdict on a subpackage's source if both sides changed it and local wins."""
-    verdict = judge_upstream_ref(data, place, policy)
+    verdict = decide_upstream_ref(data, place, policy)
     return verdict if verdict and verdict.winner == "local" else None
 
 
@@ -91,11 +91,13 @@ def _config_paths(function: MaybeValue, key_of: KeyOf | None) -> frozenset[Path]
     return frozenset((*path, key, f) for path in FUNCTION_LISTS for f in CONFIG_FIELDS if key)
 
 
-def judge_upstream_ref(
+def decide_upstream_ref(
     data: Sides[MaybeValue], place: Place, policy: Policy, at: Restriction | None = None
 ) -> Verdict | None:
     """Decide a subpackage's `upstream.git` if both sides changed it. Local wins by default."""
-    follows: Sides[MaybeValue] = data.map(lambda side: git_fields(side, "upstream") or MISSING)
+    follows: Sides[MaybeValue] = data.map(
+        lambda side: git_section_fields(side, "upstream") or MISSING
+    )
     outcome = decide(*follows)
     if outcome is None or outcome.rule is not Rule.EDIT_EDIT:
         return None
@@ -103,7 +105,7 @@ def judge_upstream_ref(
     return judge(outcome._replace(winner="local"), policy, case, at)
 
 
-def _local_status(kptfiles: Sides[MaybeValue]) -> tuple[Path, ...]:
+def _locally_changed_status_paths(kptfiles: Sides[MaybeValue]) -> tuple[Path, ...]:
     """Return the path of `status` if a tool changed it locally."""
     original, _, local = kptfiles.map(_kptfile_status)
     return () if original == local else (STATUS,)

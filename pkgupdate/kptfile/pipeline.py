@@ -14,17 +14,17 @@ from typing import Final
 
 from pkgupdate.document.values import MISSING, Value
 from pkgupdate.kptfile.function_identity import (
-    fingerprint,
+    config_and_selector_key,
+    function_short_name,
     function_similarity,
-    is_generic,
-    job_identity,
+    is_config_driven_function,
     key_by_image,
+    program_and_config_key,
     program_name,
-    short_name,
-    step_identity,
+    unversioned_function_key,
 )
-from pkgupdate.kptfile.functions import is_variant
-from pkgupdate.kptfile.replacement import replace_list
+from pkgupdate.kptfile.functions import is_package_variant_function
+from pkgupdate.kptfile.replacement import replace_function_list
 from pkgupdate.matching.engine import Pass
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.judge import Allowed, Restriction, note_decision
@@ -55,12 +55,12 @@ IMAGE_PASSES: Final[tuple[RowPass, ...]] = (
     Pass(
         "function-registry",
         "heuristic",
-        lambda m: m.match_by_item_key(_key_if_has_image(fingerprint)),
+        lambda m: m.match_by_item_key(_key_if_has_image(unversioned_function_key)),
     ),
     Pass(
         "function-image-name",
         "heuristic",
-        lambda m: m.match_by_item_key(_key_if_has_image(short_name)),
+        lambda m: m.match_by_item_key(_key_if_has_image(function_short_name)),
     ),
 )
 """Follow a function that is keyed by image to a different registry."""
@@ -98,7 +98,7 @@ def choose_strategy(
     if policy.pipeline_fallback == "align":
         return PipelineStrategy.ALIGN
     if policy.refinements.pairs_items:
-        shared = _without_local_variants(items)
+        shared = _without_local_variant_functions(items)
         if _keeps_function_order(shared):
             return PipelineStrategy.BY_POSITION
         if is_protected or any(reason(shared) for reason in _REASONS_TO_ALIGN):
@@ -116,7 +116,7 @@ def merge_functions(
     matching = _match_functions(strategy, sides, merge.policy)
     is_refined = merge.policy.refinements.pairs_items
     if strategy is PipelineStrategy.REPLACE:
-        replace_list(
+        replace_function_list(
             record,
             sides,
             path,
@@ -127,7 +127,7 @@ def merge_functions(
     first = len(record.decisions)
     if is_refined:
         matching = _separate_unrelated_additions(merge, matching, items, path)
-        _report_added_twice(record, matching, items, path)
+        _report_functions_added_twice(record, matching, items, path)
     merge.merge_items(sides, path, FUNCTIONS, matching, lambda f: key_by_name(f) or key_by_image(f))
     names = dict(
         zip(matching.segments, (_function_name(row, items) for row in matching.rows), strict=True)
@@ -142,10 +142,12 @@ def merge_functions(
 def _local_package_variant_functions(items: Items) -> list[Value]:
     """Return the PackageVariant functions that only local has."""
     shared = {key_by_name(function) for function in (*items.original, *items.upstream)}
-    return [f for f in items.local if is_variant(f) and key_by_name(f) not in shared]
+    return [
+        f for f in items.local if is_package_variant_function(f) and key_by_name(f) not in shared
+    ]
 
 
-def _without_local_variants(items: Items) -> Items:
+def _without_local_variant_functions(items: Items) -> Items:
     variants = _local_package_variant_functions(items)
     return items._replace(local=[f for f in items.local if f not in variants])
 
@@ -168,7 +170,7 @@ def _may_be_reordered(before: list[Value], after: list[Value]) -> bool:
     changed = [
         (old, new)
         for old, new in zip(before, after, strict=True)
-        if fingerprint(old) != fingerprint(new)
+        if unversioned_function_key(old) != unversioned_function_key(new)
     ]
     return any(
         program_name(other) == program_name(new)
@@ -179,29 +181,33 @@ def _may_be_reordered(before: list[Value], after: list[Value]) -> bool:
 
 def upstream_edited_no_function(items: Items) -> bool:
     """Return whether upstream only added, removed or moved functions, or changed their images."""
-    return not _has_exchanged_keys(items.original, items.upstream, fingerprint)
+    return not _has_swapped_function_keys(items.original, items.upstream, unversioned_function_key)
 
 
 def local_only_moved_or_changed_images(items: Items) -> bool:
     """Return whether local has exactly the original functions, whatever their order and version."""
-    return Counter(map(fingerprint, items.local)) == Counter(map(fingerprint, items.original))
+    return Counter(map(unversioned_function_key, items.local)) == Counter(
+        map(unversioned_function_key, items.original)
+    )
 
 
-def steps_are_distinct(items: Items) -> bool:
+def changed_functions_are_identifiable(items: Items) -> bool:
     """Return whether program and config file identify each function that upstream changed."""
-    are_unique = all(len({*map(step_identity, side)}) == len(side) for side in items)
-    return are_unique and not _has_exchanged_keys(items.original, items.upstream, step_identity)
+    are_unique = all(len({*map(program_and_config_key, side)}) == len(side) for side in items)
+    return are_unique and not _has_swapped_function_keys(
+        items.original, items.upstream, program_and_config_key
+    )
 
 
 _REASONS_TO_ALIGN: Final = (
     upstream_edited_no_function,
     local_only_moved_or_changed_images,
-    steps_are_distinct,
+    changed_functions_are_identifiable,
 )
 """The cases in which aligning cannot put one side's edit into the wrong function."""
 
 
-def _has_exchanged_keys(
+def _has_swapped_function_keys(
     before: list[Value], after: list[Value], key: Callable[[Value], Hashable]
 ) -> bool:
     """Return whether one program both lost and gained a key, which may or may not be an edit."""
@@ -222,7 +228,10 @@ def _match_functions(strategy: PipelineStrategy, sides: SlotSides, policy: Polic
         return _match_by_position(items)
     by_step = refinements.pairs_items and policy.pipeline_fallback != "align"
     return _align_functions(
-        items, step_identity if by_step and steps_are_distinct(items) else fingerprint
+        items,
+        program_and_config_key
+        if by_step and changed_functions_are_identifiable(items)
+        else unversioned_function_key,
     )
 
 
@@ -255,9 +264,9 @@ def _separate_unrelated_additions(
         if original is not None or j is None or k is None:
             continue
         upstream, local = items.upstream[j], items.local[k]
-        if step_identity(upstream) == step_identity(local) and job_identity(
-            upstream
-        ) == job_identity(local):
+        if program_and_config_key(upstream) == program_and_config_key(
+            local
+        ) and config_and_selector_key(upstream) == config_and_selector_key(local):
             continue
         if key_by_name(local):
             merge.treat_as_atomic((*path, segment))
@@ -266,7 +275,9 @@ def _separate_unrelated_additions(
     return matching._replace(rows=[*rows.values()], segments=[*rows])
 
 
-def _report_added_twice(record: Record, matching: ListMatching, items: Items, path: Path) -> None:
+def _report_functions_added_twice(
+    record: Record, matching: ListMatching, items: Items, path: Path
+) -> None:
     """Report each program that both sides added as separate steps.
 
     The note is also a warning unless the program is generic: a second `set-namespace` overwrites
@@ -278,18 +289,25 @@ def _report_added_twice(record: Record, matching: ListMatching, items: Items, pa
         if i is None and k is None and j is not None
     }
     for segment, (i, j, k) in zip(matching.segments, matching.rows, strict=True):
-        if i is not None or j is not None or k is None or is_variant(function := items.local[k]):
+        if (
+            i is not None
+            or j is not None
+            or k is None
+            or is_package_variant_function(function := items.local[k])
+        ):
             continue
         if program_name(function) in added - {""}:
             case = record.case((*path, segment), Sides(MISSING, MISSING, MISSING))
-            check = "" if is_generic(function) else "possible-duplicate"
+            check = "" if is_config_driven_function(function) else "possible-duplicate"
             note = note_decision(case, Rule.AMBIGUOUS, _ADDED_TWICE)
             record.decisions.append(note._replace(check=check))
 
 
 def _function_name(row: Row, items: Items) -> str:
     """Return the short name of a row's function, preferring the local one."""
-    return short_name([side[i] for side, i in zip(items, row, strict=True) if i is not None][-1])
+    return function_short_name(
+        [side[i] for side, i in zip(items, row, strict=True) if i is not None][-1]
+    )
 
 
 def _key_if_has_image(key: Callable[[Value], Hashable]) -> Callable[[Value], Hashable | None]:

@@ -8,7 +8,7 @@ from typing import Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
 from pkgupdate.document.write.edits import FromData
-from pkgupdate.kptfile.function_identity import fingerprint, short_name
+from pkgupdate.kptfile.function_identity import function_short_name, unversioned_function_key
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.judge import Verdict
 from pkgupdate.merge.match.order import common_orders
@@ -25,7 +25,7 @@ _RESTORED: Final = "upstream's list restores this locally deleted function"
 _REORDERED: Final = "the local order is lost; --pipeline-fallback align merges the lists instead"
 
 
-def replace_list(
+def replace_function_list(
     record: Record, sides: SlotSides, path: Path, matching: ListMatching, kept: list[Value]
 ) -> None:
     """Replace the local list by the `kept` local functions, followed by upstream's list."""
@@ -61,7 +61,7 @@ def _function_decision(verdict: Verdict, segment: Segment, versions: Sides[Maybe
     note = _LOST if isinstance(segment, int) else _RESTORED
     decision = verdict.decision(note=note if verdict.rule is Rule.PIPELINE_REPLACED else "")
     function = next(f for f in versions if not isinstance(f, Missing))
-    return decision._replace(function=short_name(function))
+    return decision._replace(function=function_short_name(function))
 
 
 def _apply_choices(upstream: list[Value], results: Mapping[Segment, MaybeValue]) -> list[Value]:
@@ -86,12 +86,14 @@ def _restored_functions(
     items: Items, matching: ListMatching
 ) -> Mapping[Segment, Sides[MaybeValue]]:
     """Return the functions that local deleted, rather than moved, and that upstream still has."""
-    deleted = Counter(map(fingerprint, items.original)) - Counter(map(fingerprint, items.local))
+    deleted = Counter(map(unversioned_function_key, items.original)) - Counter(
+        map(unversioned_function_key, items.local)
+    )
     return {
         Foreign("+", j): Sides(items.original[i], items.upstream[j], MISSING)
         for i, j, k in matching.rows
         if i is not None and j is not None and k is None
-        if fingerprint(items.original[i]) in deleted
+        if unversioned_function_key(items.original[i]) in deleted
     }
 
 

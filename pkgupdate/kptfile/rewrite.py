@@ -16,8 +16,8 @@ from pkgupdate.kptfile.kptfile import (
     Kptfile,
     LockSection,
     UpstreamSection,
-    full_directory,
-    git_fields,
+    complete_porch_directory,
+    git_section_fields,
 )
 from pkgupdate.paths import Path
 
@@ -58,8 +58,8 @@ def set_upstream(kptfile: Kptfile, upstream: UpstreamSection, lock: LockSection)
         "ref": lock.ref,
         "commit": lock.commit,
     }
-    written = str(git_fields(kptfile.document.data, "upstream").get("directory", "/"))
-    if full_directory(written, lock.ref) == upstream.directory == lock.directory:
+    written = str(git_section_fields(kptfile.document.data, "upstream").get("directory", "/"))
+    if complete_porch_directory(written, lock.ref) == upstream.directory == lock.directory:
         follows["directory"] = fetched["directory"] = written  # keep Porch's relative form
     sections: dict[str, _Fields] = {
         "upstream": {"type": "git", "git": follows, **strategy},
@@ -75,8 +75,8 @@ def set_tracking(kptfile: Kptfile, values: Mapping[str, str]) -> bytes:
     document = kptfile.document
     wanted = {TRACKING_PREFIX + key: values[key] for key in TRACKING_KEYS if values.get(key)}
     stale = {TRACKING_PREFIX + key for key in kptfile.tracking} - wanted.keys()
-    metadata = _map_at(document, ("metadata",))
-    annotations = _map_at(document, ("metadata", "annotations"))
+    metadata = _mapping_at_path(document, ("metadata",))
+    annotations = _mapping_at_path(document, ("metadata", "annotations"))
     edits: list[Edit]
     if not (wanted or stale):
         edits = []
@@ -103,7 +103,7 @@ def set_name(kptfile: Kptfile, name: str) -> bytes:
     return _set_sections(kptfile.document, {"metadata": {"name": name}})
 
 
-def with_fields_of(
+def copy_fields(
     target: Document, source: Document, fields: Sequence[Path], *, apart: Sequence[str] = ()
 ) -> str:
     """Copy fields from source to target, with their formatting. Raises DocumentError.
@@ -113,7 +113,7 @@ def with_fields_of(
     """
     edits: list[Edit] = []
     for parent, paths in groupby(fields, lambda path: path[:-1]):
-        in_target, in_source = (_map_at(document, parent) for document in (target, source))
+        in_target, in_source = (_mapping_at_path(document, parent) for document in (target, source))
         if in_target is not None and in_source is not None:
             keys: list[Value] = [str(path[-1]) for path in paths]
             order: Sequence[Value] = keys if parent else _ORDER
@@ -195,7 +195,7 @@ def _insertion_index(node: MappingNode, key: Value, order: Sequence[Value]) -> i
     return max((node.index(known) for known in before), default=-1)
 
 
-def _map_at(document: Document, path: Path) -> MappingNode | None:
+def _mapping_at_path(document: Document, path: Path) -> MappingNode | None:
     node: Node | None = document.root
     for key in path:
         node = node.get(str(key)) if isinstance(node, MappingNode) else None

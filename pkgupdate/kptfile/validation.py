@@ -7,8 +7,8 @@ from posixpath import normpath
 from typing import Any, Final, Literal, NamedTuple
 
 from pkgupdate.document.values import NULL, MaybeValue, Value, key_text
-from pkgupdate.kptfile.function_identity import short_name
-from pkgupdate.kptfile.functions import CONFIG_FIELDS, SECTIONS, functions_of
+from pkgupdate.kptfile.function_identity import function_short_name
+from pkgupdate.kptfile.functions import CONFIG_FIELDS, SECTIONS, pipeline_functions
 from pkgupdate.references.image_ref import parse_image
 
 # A shape is `str` for a scalar, a list of one shape, a map of shapes (`*` is any key), or None for
@@ -39,7 +39,7 @@ class Problem(NamedTuple):
     position: int = 0
 
 
-def problems_of(kptfile: MaybeValue, exists: Callable[[str], bool]) -> Iterator[Problem]:
+def kptfile_problems(kptfile: MaybeValue, exists: Callable[[str], bool]) -> Iterator[Problem]:
     """Validate a Kptfile's data. `exists` tests a path relative to the package."""
     if not isinstance(kptfile, dict):
         return
@@ -48,8 +48,8 @@ def problems_of(kptfile: MaybeValue, exists: Callable[[str], bool]) -> Iterator[
         return
     yield from _shape_problems(kptfile, _KPTFILE, "the Kptfile")
     for section in SECTIONS:
-        for position, function in enumerate(functions_of(kptfile, section)):
-            label = f"pipeline.{section} {short_name(function) or position}"
+        for position, function in enumerate(pipeline_functions(kptfile, section)):
+            label = f"pipeline.{section} {function_short_name(function) or position}"
             for problem in _function_problems(function, exists):
                 yield Problem(f"{label}: {problem.message}", problem.kind, section, position)
 

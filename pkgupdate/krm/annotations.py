@@ -16,7 +16,7 @@ from pkgupdate.document.values import Typed, Value
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, InsertEntry, SetValue
 from pkgupdate.errors import DocumentError
-from pkgupdate.krm.resource_list import data_text
+from pkgupdate.krm.resource_list import serialize_document
 
 INTERNAL: Final = "internal.config.kubernetes.io/"
 PATHS: Final = ("config.kubernetes.io/path", INTERNAL + "path")
@@ -30,7 +30,7 @@ _SELECTION_ID: Final = "internal.config.k8s.io/kpt-resource-id"
 _OTHER_TRACKING = (*PATHS, *INDEXES, "config.k8s.io/id", KUSTOMIZE_ID, _SELECTION_ID, SET)
 
 
-def annotations_of(data: Value) -> dict[str, str]:
+def scalar_annotations(data: Value) -> dict[str, str]:
     """Return an item's scalar annotations as strings."""
     found = data
     for key in ("metadata", "annotations"):
@@ -47,11 +47,13 @@ def annotations_of(data: Value) -> dict[str, str]:
 def tracking_annotations(data: Value) -> dict[str, str]:
     """Return an item's tracking annotations."""
     return {
-        key: value for key, value in annotations_of(data).items() if _is_tracking_annotation(key)
+        key: value
+        for key, value in scalar_annotations(data).items()
+        if _is_tracking_annotation(key)
     }
 
 
-def without_tracking(text: str) -> str:
+def remove_tracking_annotations(text: str) -> str:
     """Remove the tracking annotations, and maps that become empty. Raises DocumentError."""
     document = Document(text)
     root = document.root
@@ -59,7 +61,7 @@ def without_tracking(text: str) -> str:
     annotations = _editable_map(metadata, "annotations")
     if not isinstance(root, MapNode) or metadata is None or annotations is None:
         plain = _data_without_tracking(document.data)
-        return text if plain == document.data else data_text(plain)
+        return text if plain == document.data else serialize_document(plain)
     removed = [
         i
         for i, entry in enumerate(annotations.entries)
@@ -75,7 +77,7 @@ def without_tracking(text: str) -> str:
     return _edit_or_serialize(document, edits, _data_without_tracking(document.data))
 
 
-def with_tracking(text: str, values: Mapping[str, str]) -> str:
+def add_tracking_annotations(text: str, values: Mapping[str, str]) -> str:
     """Add annotations to an item's text. Raises DocumentError."""
     document = Document(text)
     intended = _data_with_annotations(document.data, values)
@@ -114,7 +116,7 @@ def _edit_or_serialize(document: Document, edits: Iterable[Edit], intended: Valu
     try:
         return apply_edits(document, edits)
     except DocumentError:
-        return data_text(intended)
+        return serialize_document(intended)
 
 
 def _data_without_tracking(data: Value) -> Value:

@@ -12,7 +12,7 @@ from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateErr
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import NEW_KPTFILE, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
-from pkgupdate.krm.annotations import KUSTOMIZE_ID, PATHS, SET, annotations_of
+from pkgupdate.krm.annotations import KUSTOMIZE_ID, PATHS, SET, scalar_annotations
 from pkgupdate.krm.function_config import MERGE, Mode, read_config
 from pkgupdate.krm.hidden_policy import check_policies_are_visible
 from pkgupdate.krm.item_package import ItemPackage
@@ -33,7 +33,7 @@ from pkgupdate.krm.results import (
     make_result,
     report_results,
 )
-from pkgupdate.krm.write_back import write_back
+from pkgupdate.krm.write_back import apply_changes_to_items
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.identity import Identity, identity_of_part
@@ -67,7 +67,7 @@ class FunctionOutput:
     shows_results: bool = True
 
     @property
-    def messages(self) -> list[str]:
+    def stderr_lines(self) -> list[str]:
         """The lines for stderr: errors, and the warnings that the caller would hide."""
         shown = (ERROR,) if self.shows_results else (ERROR, WARNING)
         return [f"{r['severity']}: {r['message']}" for r in self.results if r["severity"] in shown]
@@ -95,7 +95,7 @@ def run_function(data: bytes) -> FunctionOutput:
         items, results = None, [error_result(_convert_os_error(e))]
     if items is None or any(found["severity"] == ERROR for found in results):
         items = [item.listed for item in source.items]
-    is_kustomize = any(KUSTOMIZE_ID in annotations_of(item.data) for item in source.items)
+    is_kustomize = any(KUSTOMIZE_ID in scalar_annotations(item.data) for item in source.items)
     return FunctionOutput(write_resource_list(source, items, results), results, not is_kustomize)
 
 
@@ -139,7 +139,7 @@ class _FunctionRun:
             results += (_planned_change_result(change) for change in merged.changes)
             return [item.listed for item in self._items], results
         in_sets = {number for numbers in self._sets.values() for number in numbers}
-        texts = write_back(
+        texts = apply_changes_to_items(
             self._items, self._local, merged.changes, self._item_trees.restored, left_out=in_sets
         )
         return texts, results
@@ -151,14 +151,14 @@ class _FunctionRun:
         sides = {name: side for side, name in self._config.sets.items()}
         found: dict[str, list[int]] = {side: [] for side in sides.values()}
         for number, item in enumerate(self._items):
-            name = annotations_of(item.data).get(SET)
+            name = scalar_annotations(item.data).get(SET)
             if name is None:
                 continue
             if name not in sides:
                 raise PackageError(
                     "set-unknown",
                     f"an item belongs to the set {name!r}, which is not in the function config",
-                    where=Location(annotations_of(item.data).get(PATHS[0], "")),
+                    where=Location(scalar_annotations(item.data).get(PATHS[0], "")),
                     hint=near_match(name, tuple(sides)) or f"known: {', '.join(sides)}",
                 )
             found[sides[name]].append(number)

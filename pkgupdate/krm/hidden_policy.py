@@ -49,7 +49,7 @@ def _may_have_policy(kptfile: Kptfile) -> bool:
 
     The annotation says where a policy would be; `adopt` writes it before there is one.
     """
-    folders = [path.parent for path in _nearby_kptfiles() if _is_copy_of(kptfile, path)]
+    folders = [path.parent for path in _nearby_kptfiles() if _is_same_package(kptfile, path)]
     return not folders or any(os.path.lexists(folder / UNDEPLOYED_POLICY) for folder in folders)
 
 
@@ -66,7 +66,7 @@ def _nearby_kptfiles() -> list[Path]:
     return [path for depth in range(_MAX_DEPTH) for path in Path().glob("*/" * depth + KPTFILE)]
 
 
-def _is_copy_of(kptfile: Kptfile, path: Path) -> bool:
+def _is_same_package(kptfile: Kptfile, path: Path) -> bool:
     with suppress(OSError, PkgUpdateError), open_file(path) as file:
         return _package_identity(read_kptfile(read_limited(file, str(path)))) == _package_identity(
             kptfile

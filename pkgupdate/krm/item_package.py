@@ -22,11 +22,11 @@ from pkgupdate.krm.annotations import (
     KUSTOMIZE_ID,
     PACKAGE_PATH,
     PATHS,
-    annotations_of,
+    remove_tracking_annotations,
+    scalar_annotations,
     tracking_annotations,
-    without_tracking,
 )
-from pkgupdate.krm.kustomize_layout import path_for
+from pkgupdate.krm.kustomize_layout import synthetic_file_name
 from pkgupdate.krm.resource_list import ListItem
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import Identity, identity_of
@@ -62,13 +62,13 @@ class ItemPackage:
     ) -> None:
         self._items = items
         numbers = range(len(items)) if chosen is None else chosen
-        annotated = {number: annotations_of(items[number].data) for number in numbers}
+        annotated = {number: scalar_annotations(items[number].data) for number in numbers}
         self._packages = _package_directories(annotated.values())
         self.is_flat = any(KUSTOMIZE_ID in found for found in annotated.values())
         places = {}
         for number, found in annotated.items():
             place = (
-                ItemLocation(path_for(items[number].data), 0)
+                ItemLocation(synthetic_file_name(items[number].data), 0)
                 if self.is_flat
                 else self._item_location(found)
             )
@@ -107,14 +107,14 @@ class ItemPackage:
     def document(self, number: int) -> str:
         """Return an item's text without tracking annotations."""
         if number not in self._stripped:
-            self._stripped[number] = without_tracking(self._items[number].text)
+            self._stripped[number] = remove_tracking_annotations(self._items[number].text)
         return self._stripped[number]
 
     def identity(self, number: int) -> Identity | None:
         """Return an item's identity, or None if it is not a resource."""
         return identity_of(self._items[number].data)
 
-    def path_of(self, number: int) -> str:
+    def item_path(self, number: int) -> str:
         """Return an item's path within the package."""
         return self._relative_path(self.places[number].path)
 
@@ -129,7 +129,7 @@ class ItemPackage:
             values[PACKAGE_PATH] = package_path
         return values
 
-    def kept_annotations(self, number: int, path: str, index: int) -> dict[str, str]:
+    def existing_item_annotations(self, number: int, path: str, index: int) -> dict[str, str]:
         """Return an existing item's tracking annotations, with its new path and index."""
         before = tracking_annotations(self._items[number].data)
         after = self.annotations(path, index)

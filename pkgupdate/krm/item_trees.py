@@ -19,7 +19,7 @@ from pkgupdate.krm.item_package import ItemPackage
 from pkgupdate.krm.kpt_layout import (
     FetchedText,
     Restored,
-    counts_as_fetched,
+    differs_only_in_layout,
     restore_comments,
 )
 from pkgupdate.krm.kustomize_layout import is_build_input, one_resource_per_file
@@ -70,7 +70,8 @@ class ItemTrees:
             for path in changed
             if path not in local.entries
             and (
-                ignore.covers(path) or not all(_can_be_items(t, path) for t in (original, upstream))
+                ignore.covers(path)
+                or not all(_kpt_can_pass_file(t, path) for t in (original, upstream))
             )
         }
         self.left_out += (prefix + path for path in sorted(hidden))
@@ -116,7 +117,7 @@ class ItemTrees:
             if found is not None:
                 texts[i], restored[number] = found
         before = file.documents
-        if len(before) == len(texts) and all(map(counts_as_fetched, before, texts)):
+        if len(before) == len(texts) and all(map(differs_only_in_layout, before, texts)):
             for number, *texts_of in zip(numbers, before, own, strict=True):
                 self.restored[number] = FetchedText(*texts_of)
             return file.content
@@ -168,11 +169,11 @@ def _build_inputs(tree: Tree) -> list[str]:
         path
         for path, entry in sorted(tree.entries.items())
         if entry.kind.is_file and is_build_input(path) and not ignore.covers(path)
-        if _can_be_items(tree, path)
+        if _kpt_can_pass_file(tree, path)
     ]
 
 
-def _can_be_items(tree: Tree, path: str) -> bool:
+def _kpt_can_pass_file(tree: Tree, path: str) -> bool:
     """Return whether kpt can pass a file as items. Missing files and submodules qualify."""
     entry = tree.entries.get(path)
     if entry is None or entry.kind is FileKind.SUBMODULE or route_of(path) is Route.KPTFILE:
@@ -182,12 +183,12 @@ def _can_be_items(tree: Tree, path: str) -> bool:
     text = decode(tree.read(path))
     try:
         parts = [part for part in Stream(text or "").parts if not part.is_empty]
-        return bool(parts) and all(_can_be_item(part.document.data) for part in parts)
+        return bool(parts) and all(_is_valid_list_item(part.document.data) for part in parts)
     except DocumentError:
         return False
 
 
-def _can_be_item(data: Value) -> bool:
+def _is_valid_list_item(data: Value) -> bool:
     identity = identity_of(data)
     return identity is not None and (identity.is_named or identity.group == _NAMELESS_GROUP)
 

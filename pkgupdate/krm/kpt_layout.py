@@ -14,7 +14,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.merge_comment import read_merge_comment
 from pkgupdate.document.stream import Part, has_directives, without_marker
 from pkgupdate.errors import DocumentError
-from pkgupdate.krm.annotations import annotations_of
+from pkgupdate.krm.annotations import scalar_annotations
 from pkgupdate.lines import bare_lines
 from pkgupdate.package.load.normalize import is_unchanged
 
@@ -56,13 +56,13 @@ class OuterComments:
         return text
 
 
-def counts_as_fetched(fetched: str, item: str) -> bool:
+def differs_only_in_layout(fetched: str, item: str) -> bool:
     """Return whether an item differs from the fetched document only in layout."""
     if read_merge_comment(fetched) != read_merge_comment(item):
         return False
     original, local = Part(fetched, "", 1), Part(item, "", 1)
     return is_unchanged(original, local) and (
-        annotations_of(original.document.data) == annotations_of(local.document.data)
+        scalar_annotations(original.document.data) == scalar_annotations(local.document.data)
     )
 
 

@@ -15,7 +15,7 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.krm.resource_list import data_text
+from pkgupdate.krm.resource_list import serialize_document
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import identity_of
 from pkgupdate.package.tree import MemoryTree, Tree
@@ -26,7 +26,7 @@ _MAX_NAME = 200
 """Keeps a file name within the limit that path validation enforces."""
 
 
-def path_for(resource: Value) -> str:
+def synthetic_file_name(resource: Value) -> str:
     """Return the made-up file name of a resource."""
     identity = identity_of(resource)
     name = quote(str(identity).lower().replace("/", "_"), safe="")[:_MAX_NAME]
@@ -44,7 +44,7 @@ def one_resource_per_file(tree: Tree, paths: Iterable[str]) -> Tree:
     for path in paths:
         parts = Stream(lenient_text(tree.read(path)), name=path).parts
         for data in (part.document.data for part in parts if not part.is_empty):
-            documents, name = files[path_for(data)], str(identity_of(data))
+            documents, name = files[synthetic_file_name(data)], str(identity_of(data))
             if name in documents:
                 raise PackageError(
                     "several-packages",
@@ -53,5 +53,5 @@ def one_resource_per_file(tree: Tree, paths: Iterable[str]) -> Tree:
                     why="kustomize passes no file names, so they cannot be distinguished",
                     hint="run `pkgupdate update` instead",
                 )
-            documents[name] = data_text(data)
+            documents[name] = serialize_document(data)
     return MemoryTree({p: "---\n".join(texts.values()).encode() for p, texts in files.items()})

@@ -64,12 +64,14 @@ def read_resource_list(text: str) -> ResourceList:
     root = document.root
     data = document.data
     if not isinstance(root, MapNode) or not isinstance(data, dict):
-        raise _not_a_list("it is not a map")
+        raise _not_a_resource_list_error("it is not a map")
     api_version, kind = data.get("apiVersion"), data.get("kind")
     if kind != KIND:
-        raise _not_a_list(f"its kind is {kind!r}" if isinstance(kind, str) else "it has no kind")
+        raise _not_a_resource_list_error(
+            f"its kind is {kind!r}" if isinstance(kind, str) else "it has no kind"
+        )
     if not isinstance(api_version, str) or not api_version.startswith(_GROUP):
-        raise _not_a_list(f"its apiVersion does not begin with {_GROUP}")
+        raise _not_a_resource_list_error(f"its apiVersion does not begin with {_GROUP}")
     found = ResourceList(api_version)
     for name, value in data.items():
         node = root.get(name)
@@ -108,7 +110,7 @@ def as_list_item(text: str) -> str:
     return "-" + lines[0][1:] + "".join("\n" + line for line in lines[1:]) + "\n"
 
 
-def data_text(value: Value) -> str:
+def serialize_document(value: Value) -> str:
     """Serialize a value as a document, without comments."""
     if isinstance(value, dict | list) and value:
         return "".join(line + "\n" for line in block_lines(value))
@@ -128,21 +130,23 @@ def _plain_document_text(part: Part) -> str:
     text = part.text.removeprefix(BOM).replace("\r\n", "\n")
     text = _END.sub("", _MARKER.sub("", text, count=1)).removesuffix("\n") + "\n"
     data = part.document.data
-    return text if reads_as(text, data) else data_text(data)
+    return text if parses_to_value(text, data) else serialize_document(data)
 
 
 def _list_items(document: Document, node: Node) -> Iterator[ListItem]:
     if not isinstance(node, Sequence):
         if isinstance(node.data, Typed) and node.data.value is None:
             return
-        raise _not_a_list("`items` is not a list", document.line_of(node.start))
+        raise _not_a_resource_list_error("`items` is not a list", document.line_of(node.start))
     texts = _flow_item_texts(document, node) if node.flow else _block_item_texts(document, node)
     for index, (entry, (text, listed)) in enumerate(zip(node.entries, texts, strict=True)):
         value = entry.value
         if not isinstance(value.data, dict):
-            raise _not_a_list(f"item {index} is not a map", document.line_of(value.start))
-        if not text or not (listed or reads_as(text, value.data)):
-            text = data_text(value.data)  # for example, an alias to another item
+            raise _not_a_resource_list_error(
+                f"item {index} is not a map", document.line_of(value.start)
+            )
+        if not text or not (listed or parses_to_value(text, value.data)):
+            text = serialize_document(value.data)  # for example, an alias to another item
         yield ListItem(text, value.data, listed or as_list_item(text))
 
 
@@ -176,15 +180,15 @@ def _dedented_text(document: Document, node: Node) -> str:
         try:
             start, end = geometry.head(node, 0), geometry.entry_end(node, len(node.entries) - 1)
         except SpliceError:
-            return data_text(node.data)
+            return serialize_document(node.data)
         lines = geometry.text[start:end].removesuffix("\n").split("\n")
         text = "\n".join(dedented(lines, geometry.column(node.start))) + "\n"
     else:
         text = geometry.text[node.start : node.end] + "\n"
-    return text if reads_as(text, node.data) else data_text(node.data)
+    return text if parses_to_value(text, node.data) else serialize_document(node.data)
 
 
-def reads_as(text: str, data: Value) -> bool:
+def parses_to_value(text: str, data: Value) -> bool:
     """Return whether the text is YAML with this value."""
     try:
         return Document(text).data == data
@@ -192,7 +196,7 @@ def reads_as(text: str, data: Value) -> bool:
         return False
 
 
-def _not_a_list(why: str, line: int = 0) -> DocumentError:
+def _not_a_resource_list_error(why: str, line: int = 0) -> DocumentError:
     return DocumentError(
         "not-a-resource-list",
         "the input is not a ResourceList",

@@ -13,15 +13,15 @@ from dataclasses import dataclass
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.document.stream import Part
-from pkgupdate.krm.annotations import with_tracking
+from pkgupdate.krm.annotations import add_tracking_annotations
 from pkgupdate.krm.item_package import ItemPackage
 from pkgupdate.krm.kpt_layout import Restored
 from pkgupdate.krm.resource_list import (
     ListItem,
     as_list_item,
-    data_text,
+    parses_to_value,
     plain_documents,
-    reads_as,
+    serialize_document,
 )
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.identity import identity_of_part
@@ -37,7 +37,7 @@ class _Output:
     number: int | None
 
 
-def write_back(
+def apply_changes_to_items(
     items: list[ListItem],
     package: ItemPackage,
     changes: Iterable[FileChange],
@@ -66,13 +66,15 @@ def write_back(
         if output.number is None:
             tracking = package.annotations(output.path, output.index)
             place = last.get(output.path, _insertion_index(package, output.path, len(items)))
-            following[place].append(_format_list_entry(with_tracking(output.text, tracking)))
+            following[place].append(
+                _format_list_entry(add_tracking_annotations(output.text, tracking))
+            )
             continue
         last[output.path] = output.number
-        tracking = package.kept_annotations(output.number, output.path, output.index)
+        tracking = package.existing_item_annotations(output.number, output.path, output.index)
         before = items[output.number]
         is_same = output.text == package.document(output.number)
-        text = with_tracking(before.text if is_same else output.text, tracking)
+        text = add_tracking_annotations(before.text if is_same else output.text, tracking)
         texts[output.number] = before.listed if text == before.text else _format_list_entry(text)
     return [
         text
@@ -95,7 +97,7 @@ def _match_documents_to_items(
     """Find the item of each document: by its identity in the same file, then in another one."""
     free: dict[Hashable, list[int]] = defaultdict(list)
     for number in touched:
-        for key in _lookup_keys(package.path_of(number), package.document(number)):
+        for key in _lookup_keys(package.item_path(number), package.document(number)):
             free[key].append(number)
     taken: dict[int, int] = {}
     used: set[int] = set()
@@ -125,4 +127,4 @@ def _lookup_keys(path: str, text: str) -> list[Hashable]:
 def _format_list_entry(text: str) -> str:
     """Format a document as a list entry, from its data if indenting would change its meaning."""
     data, listed = Document(text).data, as_list_item(text)
-    return listed if reads_as(listed, [data]) else as_list_item(data_text(data))
+    return listed if parses_to_value(listed, [data]) else as_list_item(serialize_document(data))

@@ -54,10 +54,10 @@ class Matcher(Generic[T]):
         """Run the passes in order, until every old item is matched."""
         for step in passes:
             if len(self.pairs) < len(self.old):
-                self.accept(step, step.propose(self))
+                self.accept_pairs(step, step.propose(self))
         return self
 
-    def accept(self, step: Pass[Self, T], proposed: Pairs[T]) -> None:
+    def accept_pairs(self, step: Pass[Self, T], proposed: Pairs[T]) -> None:
         """Record the proposed pairs that are unambiguous and still unmatched."""
         for old, new in unambiguous_pairs(proposed).items():
             if old not in self.pairs and new not in self.taken:
@@ -71,28 +71,30 @@ class Matcher(Generic[T]):
         self.taken.remove(self.pairs.pop(old))
         del self.evidence[old]
 
-    def guessed(self) -> list[T]:
+    def heuristic_matches(self) -> list[T]:
         """Return the old items whose match is heuristic."""
         return [old for old, found in self.evidence.items() if found.basis == "heuristic"]
 
     def result(self, *, guesses: bool) -> dict[T, T]:
         """Return the matches, with or without the heuristic ones."""
-        omitted = set(() if guesses else self.guessed())
+        omitted = set(() if guesses else self.heuristic_matches())
         return {old: new for old, new in self.pairs.items() if old not in omitted}
 
-    def removed(self) -> list[T]:
+    def removed_items(self) -> list[T]:
         """Return the unmatched old items."""
         return [old for old in self.old if old not in self.pairs]
 
-    def added(self) -> list[T]:
+    def added_items(self) -> list[T]:
         """Return the unmatched new items."""
         return [new for new in self.new if new not in self.taken]
 
-    def groups(self, key: Key[T], new_key: Key[T] | None = None) -> list[tuple[list[T], list[T]]]:
+    def group_unmatched_items(
+        self, key: Key[T], new_key: Key[T] | None = None
+    ) -> list[tuple[list[T], list[T]]]:
         """Group the unmatched items by key, and return the groups that span both versions."""
         groups: dict[Hashable, tuple[list[T], list[T]]] = {}
-        added = self.added()
-        for old in self.removed() if added else ():
+        added = self.added_items()
+        for old in self.removed_items() if added else ():
             if (value := key(old)) is not None:
                 groups.setdefault(value, ([], []))[0].append(old)
         for new in added if groups else ():
@@ -100,14 +102,14 @@ class Matcher(Generic[T]):
                 groups[value][1].append(new)
         return [group for group in groups.values() if group[1]]
 
-    def by_key(
+    def propose_pairs_by_key(
         self,
         key: Key[T],
         new_key: Key[T] | None = None,
         when: Callable[[T, T], bool] = lambda old, new: True,
     ) -> Pairs[T]:
         """Propose the items that share a key with no third one, if `when` confirms them."""
-        for old, new in self.groups(key, new_key):
+        for old, new in self.group_unmatched_items(key, new_key):
             if len(old) == len(new) == 1 and when(old[0], new[0]):
                 yield old[0], new[0]
 

@@ -17,7 +17,7 @@ from pkgupdate.kptfile.kptfile import (
     GIT_FILES,
     GIT_JOINED,
     GIT_TYPES,
-    address_of,
+    format_upstream,
     read_kptfile,
 )
 from pkgupdate.operations.adopt_copy import Adoption, LocalCopy, require_good_match
@@ -53,7 +53,7 @@ def adopt_package(
         if isinstance(address, str):
             address = parse_source(address) or address
         if copy.kptfile.lock:
-            _extends_tracked_package(copy, address, replaces_base=options.original is not None)
+            _adds_to_tracked_package(copy, address, replaces_base=options.original is not None)
         if isinstance(address, SourceAddress):
             adoption = _adopt_snapshot(copy, address, repositories, options)
         else:
@@ -70,7 +70,7 @@ def adopt_package(
     return adoption
 
 
-def _extends_tracked_package(
+def _adds_to_tracked_package(
     copy: LocalCopy, address: str | SourceAddress | None, *, replaces_base: bool
 ) -> None:
     """Decide whether files are added to a tracked package. Raises `already-tracked`."""
@@ -94,7 +94,7 @@ def _extends_tracked_package(
         )
         raise PackageError(
             "already-tracked",
-            f"{copy.root} already follows {address_of(lock)}",
+            f"{copy.root} already follows {format_upstream(lock)}",
             hint=f"{how} base; a second upstream needs its own folder",
         )
     elif kptfile.source_type == GIT_JOINED:  # a new base must not turn it into a whole folder
@@ -128,7 +128,7 @@ def _adopt_snapshot(
     local = {path: reader.read(content) for path, content in copy.contents.items()}
     version = {path: reader.read(tree.read(path)) for path in tree.entries}
     files = copied_files(local, [version]) if "file" in snapshot.tracking else []
-    explained = Scorer({path: local[path] for path in files or local}).explained(version)
+    explained = Scorer({path: local[path] for path in files or local}).matched_line_share(version)
     new = snapshot.new
     if files:
         new = new._replace(files=dict(zip(files, new.files.values(), strict=False)))

@@ -97,7 +97,7 @@ class LocalCopy:
         name = policy_among(self.tree.entries) or self.kptfile.tracking.get("policy-file", default)
         return found | ({"policy-file": name} if name == UNDEPLOYED_POLICY else {})
 
-    def last_changed(self) -> float:
+    def last_commit_time(self) -> float:
         """Return the time of the copy's last commit; infinity if it has uncommitted changes."""
         if not find_repository(self.root) or self.checkout.states.keys() & self.contents.keys():
             return math.inf

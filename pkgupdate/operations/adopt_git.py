@@ -83,7 +83,7 @@ def adopt_from_git(
     if address.directory == "/" and coverage is not Coverage.WHOLE:
         address = _locate_upstream_path(copy, upstream, address, original, options, notes)
     finder = BaseFinder(upstream, address, copy.contents, original, options.progress)
-    found = finder.find(copy.last_changed(), coverage)
+    found = finder.find(copy.last_commit_time(), coverage)
     base, source = found.candidates[0], address._replace(ref="").redacted()
     if original is None:
         notes += _reasons_to_review(copy, upstream, source, found)
@@ -119,12 +119,12 @@ def _locate_upstream_path(
 ) -> Address:
     """Complete the address of a whole repository. Raises `base-not-found` if paths tie."""
     search = PathSearch(upstream, copy.contents, options.progress)
-    commits = search.samples(copy.last_changed(), address.ref)
+    commits = search.sample_commits(copy.last_commit_time(), address.ref)
     if original:
         upstream.ensure_past_trees(commits := [original.commit])
     if any(upstream.content_id(commit, f"/{KPTFILE}") for commit in commits):
         return address
-    best, *others = search.best_paths(commits, is_file=copy.is_file) or [PathMatch("/", 0)]
+    best, *others = search.best_matching_paths(commits, is_file=copy.is_file) or [PathMatch("/", 0)]
     if best.path == "/":
         size = max((len(upstream.tree(commit, "/")) for commit in commits), default=0)
         if size <= max(MAX_ROOT_FILES, 2 * len(copy.contents)):
@@ -158,7 +158,9 @@ def _reasons_to_review(
         require_good_match(copy, source, found.candidates)
     else:
         own = {name: copy.contents[name] for name in found.files}
-        if own and (sibling := PathSearch(upstream, own).better_sibling(base.commit, base.path)):
+        if own and (
+            sibling := PathSearch(upstream, own).better_matching_sibling(base.commit, base.path)
+        ):
             require_good_match(copy, source, found.candidates, f"{sibling} fits better")
         yield (
             f"the base explains only {int(100 * base.explained)}% of the copy; it was accepted "

@@ -22,7 +22,7 @@ from pkgupdate.sources.previous_values import resources_in
 _CRD: Final = "CustomResourceDefinition"
 
 
-def apply_command(folder: str, files: Mapping[str, FileState]) -> str:
+def kubectl_apply_command(folder: str, files: Mapping[str, FileState]) -> str:
     """Return the command, or an empty string if the package has other YAML than resources."""
     found = resources_in({p: s for p, s in files.items() if p.endswith((".yaml", ".yml", ".json"))})
     apply = ["kubectl", "apply"]

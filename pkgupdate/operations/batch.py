@@ -35,32 +35,32 @@ def for_each_package(
     if not targets.are_many:
         return [work(targets.packages[0], None, None, {})]
     done: list[PackageReport] = []
-    options = ui.options(ui.config(None))
+    options = ui.options(ui.load_config(None))
     if options.source and (options.source.paths or options.source.helm):
         raise UsageError("usage", "--from and Helm options apply to one package", hint="name it")
     with Repositories(options) as repositories:
         number = count(len(targets.packages), "package")
-        ui.task(f"fetching the upstreams of {number}")
+        ui.show_task(f"fetching the upstreams of {number}")
         repositories.fetch_in_advance(targets.packages)
-        ui.task(f"merging {number}")
+        ui.show_task(f"merging {number}")
         plans = _plan_in_parallel(ui, targets.packages, settings)
         try:
             for target in targets.packages:
-                ready, planned = _after_earlier_packages(plans.pop(target, None), done)
+                ready, planned = _reuse_plan_if_valid(plans.pop(target, None), done)
                 if not ready:
-                    ui.task(_progress_message(target, targets.packages))
+                    ui.show_task(_progress_message(target, targets.packages))
                 try:
                     done.append(work(target, repositories, ready, planned))
                 except PkgUpdateError as error:
                     done.append(PackageReport(str(target.root), error=error))
         except BaseException:  # report the packages that were already written
             if done:
-                ui.interrupted(done)
+                ui.show_partial_results(done)
             raise
     return done
 
 
-def _after_earlier_packages(
+def _reuse_plan_if_valid(
     ready: Plan | None, done: Sequence[PackageReport]
 ) -> tuple[Plan | None, Planned]:
     """Return a precomputed plan if it is still valid, and the changes that are not yet written.
@@ -92,11 +92,11 @@ def _plan_in_parallel(
         if options is None or options.render or (options.range and not options.ref):
             raise OnlyInParent
         quiet = options._replace(offline=True, log=None, progress=None, note=defer_to_parent)
-        ui.task(_progress_message(target, targets))
+        ui.show_task(_progress_message(target, targets))
         try:
             return plan_update(target.root, quiet)
         finally:  # other workers may still be running, and report no progress
-            ui.task(f"merging {count(len(targets), 'package')}")
+            ui.show_task(f"merging {count(len(targets), 'package')}")
 
     roots = {target.root.resolve() for target in targets}
     is_nested = any(not roots.isdisjoint(root.parents) for root in roots)

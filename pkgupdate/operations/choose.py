@@ -30,7 +30,7 @@ def amend_last_update(
     return changes
 
 
-def commit_steps(root: Path, last: LastUpdate) -> tuple[str, ...]:
+def suggest_commit_commands(root: Path, last: LastUpdate) -> tuple[str, ...]:
     """Suggest how to inspect and commit the correction of a committed update."""
     git, places = git_prefix_and_paths([root])
     place, message = quote(places[root]), quote(f"Revise the collisions of {last.commit[:12]}")

@@ -8,9 +8,9 @@ from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.functions.invocation import EVAL_TRAILER, Invocation, parse_invocation
 from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.git.commit import check_commit, commit_updates
-from pkgupdate.git.host_markup import has_skip_marker, inert_prose
+from pkgupdate.git.host_markup import has_skip_marker, neutralize_prose
 from pkgupdate.journal.journal import apply_changes
-from pkgupdate.journal.state import check_not_pending, locked
+from pkgupdate.journal.state import lock_package, require_no_unfinished_change
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.planning.checkout import Checkout
@@ -20,14 +20,14 @@ from pkgupdate.report.report import Report, make_report
 from pkgupdate.repository import place_in_repository
 
 
-def evaluate(
+def evaluate_function(
     root: Path, invocation: Invocation, settings: RenderSettings, *, commit: bool, dry_run: bool
 ) -> Report:
     """Run the function on the files that Git does not ignore, and write the result atomically."""
     if not root.is_dir():
         raise PackageError("package-missing", f"there is no folder {root}")
-    with locked(root):  # many upstreams have no Kptfile, so none is required
-        check_not_pending(root)
+    with lock_package(root):  # many upstreams have no Kptfile, so none is required
+        require_no_unfinished_change(root)
         checkout, message = Checkout(root), ""
         if commit:
             check_commit(root)
@@ -66,4 +66,4 @@ def _commit_message(invocation: Invocation) -> str:
         )
     parse_invocation(value)
     subject = f"Run {invocation.name} on {invocation.directory or 'the package'}"
-    return f"{inert_prose(subject)}\n\n{EVAL_TRAILER}: {value}\n"
+    return f"{neutralize_prose(subject)}\n\n{EVAL_TRAILER}: {value}\n"

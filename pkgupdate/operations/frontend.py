@@ -24,7 +24,7 @@ class Frontend(Protocol):
     only_counts: bool
     """Whether the output shows no single decision of a report."""
 
-    def config(self, root: Path | None, flags: Mapping[str, Any] | None = None) -> Config:
+    def load_config(self, root: Path | None, flags: Mapping[str, Any] | None = None) -> Config:
         """Load the settings of a package, optionally with different flags."""
 
     def options(
@@ -32,17 +32,19 @@ class Frontend(Protocol):
     ) -> UpdateOptions:
         """Convert settings to planner options."""
 
-    def ask(self, config: Config, root: Path, merge: Merge, protected: list[Target]) -> Plan:
+    def merge_with_prompts(
+        self, config: Config, root: Path, merge: Merge, protected: list[Target]
+    ) -> Plan:
         """Merge, prompting for collisions if the settings say so."""
 
-    def enrich(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
+    def add_upstream_data(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
         """Add the upstream data that the output format shows."""
 
-    def task(self, text: str) -> None:
+    def show_task(self, text: str) -> None:
         """Show the work in progress."""
 
-    def note(self, text: str) -> None:
+    def show_note(self, text: str) -> None:
         """Show a message that is not part of the result."""
 
-    def interrupted(self, done: Sequence[PackageReport]) -> None:
+    def show_partial_results(self, done: Sequence[PackageReport]) -> None:
         """Show the packages that were finished before an interruption."""

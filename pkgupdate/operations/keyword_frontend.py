@@ -10,7 +10,7 @@ from typing import Any, Final
 from pkgupdate.errors import Location
 from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.policy import Policy, Target
-from pkgupdate.operations.source_input import SOURCE_OPTIONS, source_input_of
+from pkgupdate.operations.source_input import SOURCE_OPTIONS, source_input_from_options
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.update import Merge
 from pkgupdate.planning.update_options import UpdateOptions
@@ -53,19 +53,19 @@ class KeywordFrontend:
         self._filters = {name: given[name] for name in _FILTERS if name in given}
         self._overrides = {name: value for name, value in overrides.items() if value}
         self._overrides["moved"] = parse_moves(given.get("moved", ()))
-        self._overrides["source"] = self.source = source_input_of(given)
+        self._overrides["source"] = self.source = source_input_from_options(given)
         if policy:
             if self._filters:
                 raise TypeError(f"{min(self._filters)!r} cannot be combined with 'policy'")
             self._overrides["policy"] = policy
             self.flags.setdefault("on_conflict", "rules")  # instead of the file's `fail`
 
-    def config(self, root: Path | None, flags: Mapping[str, Any] | None = None) -> Config:
+    def load_config(self, root: Path | None, flags: Mapping[str, Any] | None = None) -> Config:
         """Load the settings of a package. Without a prompt, `ask` means `fail`."""
         flags = self.flags if flags is None else flags
         config = load_config(root, flags, **self._filters)
         if config["on_conflict"] == "ask":
-            return self.config(root, {**flags, "on_conflict": "fail"})
+            return self.load_config(root, {**flags, "on_conflict": "fail"})
         return config
 
     def options(
@@ -75,21 +75,23 @@ class KeywordFrontend:
         options = UpdateOptions.of(config, ref, choices)
         return options._replace(range=config["range"], **self._overrides)
 
-    def ask(self, config: Config, root: Path, merge: Merge, protected: list[Target]) -> Plan:
+    def merge_with_prompts(
+        self, config: Config, root: Path, merge: Merge, protected: list[Target]
+    ) -> Plan:
         """Merge without prompting."""
         return merge({})
 
-    def enrich(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
+    def add_upstream_data(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
         """Return the report as it is, since the caller receives the plan."""
         return report
 
-    def task(self, text: str) -> None:
+    def show_task(self, text: str) -> None:
         """Show no progress."""
 
-    def note(self, text: str) -> None:
+    def show_note(self, text: str) -> None:
         """Show no messages. The plan has its own notes."""
 
-    def interrupted(self, done: Sequence[PackageReport]) -> None:
+    def show_partial_results(self, done: Sequence[PackageReport]) -> None:
         """Show nothing, since a call updates only one package."""
 
 

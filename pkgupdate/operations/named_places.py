@@ -14,8 +14,8 @@ from pkgupdate.document.config_files.parse import parse_config
 from pkgupdate.document.values import NULL, Value, key_text
 from pkgupdate.errors import DocumentError, UsageError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.kptfile.function_identity import choose_key
-from pkgupdate.kptfile.function_identity import short_name as function_name
+from pkgupdate.kptfile.function_identity import choose_function_merge_key
+from pkgupdate.kptfile.function_identity import function_short_name as function_name
 from pkgupdate.kptfile.functions import FUNCTION_LISTS
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Case, note_decision
@@ -114,7 +114,7 @@ class NamedPlaces:
                         if not resource.part.is_empty
                     )
 
-    def unknown(self, target: Target) -> str:
+    def explain_no_match(self, target: Target) -> str:
         """Explain why the target matches nothing; return an empty string if it matches."""
         found = [entry for entry in self._entries if target.names(entry.policy_name, entry.file)]
         if not found:
@@ -150,7 +150,7 @@ class NamedPlaces:
         targets: list[Target] = []
         try:
             targets = _parse_targets(words)
-            problems = [self.unknown(target) * (target not in known) for target in targets]
+            problems = [self.explain_no_match(target) * (target not in known) for target in targets]
             if "" in problems:
                 return targets[problems.index("")], False
             what = problems[-1] if is_path else what
@@ -170,7 +170,7 @@ class NamedPlaces:
         near = "" if _NEAR in what else self._suggest_report_name(text)
         raise UsageError("unknown-place", what + near)
 
-    def without_indexes(self, target: Target) -> Target:
+    def replace_indexes_with_keys(self, target: Target) -> Target:
         """Replace list indexes in the target with identifying fields."""
         for entry in self._entries if positions_in(target.path) else ():
             if target.names(entry.policy_name, entry.file):
@@ -181,17 +181,17 @@ class NamedPlaces:
 
     def as_target_text(self, text: str) -> str:
         """Convert a location's name to ``RESOURCE:PATH``."""
-        target = self.without_indexes(self.resolve_target([text])[0])
+        target = self.replace_indexes_with_keys(self.resolve_target([text])[0])
         return f"{target.resource}:{format_path(target.path)}" if target.path else target.resource
 
-    def command_for(self, words: Sequence[str]) -> str:
+    def protect_command_for_words(self, words: Sequence[str]) -> str:
         """Return the command that protects a future location, if the words can name one."""
         with suppress(UsageError):
             target, _ = self.resolve_target(words, anyway=True)
-            return self.command(target, "--anyway")
+            return self.protect_command(target, "--anyway")
         return ""
 
-    def command(self, target: Target, *options: str) -> str:
+    def protect_command(self, target: Target, *options: str) -> str:
         """Return the command that protects the target."""
         package = [] if self._package == Path() else ["--package", str(self._package)]
         path = [format_path(target.path)] if target.path else []
@@ -277,13 +277,15 @@ class NamedPlaces:
                     yield from _config_keys(root, self._text(file) or "", format)
                 return
             state = [key_text(data.get(key, "")) for key in ("apiVersion", "kind")]
-            functions = choose_key(Sides(data, data, data)) if is_kptfile(file) else None
+            functions = (
+                choose_function_merge_key(Sides(data, data, data)) if is_kptfile(file) else None
+            )
             yield from _descendants(
                 root, self._schemas.for_resource(*state).for_resource(*state), functions
             )
 
 
-def unknown_protections(policy: SettingsFile) -> Iterator[str]:
+def unmatched_protection_notes(policy: SettingsFile) -> Iterator[str]:
     """Yield a message for each protection that matches nothing in any package."""
     folder = policy.path.parent
     packages = [folder] if (folder / KPTFILE).is_file() else packages_in(folder)
@@ -293,7 +295,7 @@ def unknown_protections(policy: SettingsFile) -> Iterator[str]:
         for package in packages:
             below = package.relative_to(folder).as_posix()
             if here := target if package == folder else target.inside(below):
-                hints.append(places[package].unknown(here))
+                hints.append(places[package].explain_no_match(here))
             if hints and not hints[-1]:
                 break
         else:

@@ -98,7 +98,7 @@ def add_real_run_command(
     return done
 
 
-def steps_after_get(plan: Plan) -> Iterator[str]:
+def next_steps_after_get(plan: Plan) -> Iterator[str]:
     """Suggest how to commit a new package, deploy it and check it for updates."""
     here, root = Path.cwd(), plan.root
     folder = shlex.quote(str(root.relative_to(here) if root.is_relative_to(here) else root))
@@ -108,10 +108,10 @@ def steps_after_get(plan: Plan) -> Iterator[str]:
         add, why = ("add --force", "   # Git ignores some of its files") if hidden else ("add", "")
         yield f"git {add} -- {folder} && git commit --message {message}{why}"
     if is_source(plan.packages[0].repo):
-        from pkgupdate.operations.apply_command import apply_command
+        from pkgupdate.operations.apply_command import kubectl_apply_command
 
         files = {change.path: change.after for change in plan.changes if change.after}
-        if command := apply_command(shlex.split(folder)[0], files):
+        if command := kubectl_apply_command(shlex.split(folder)[0], files):
             yield f"{command}   # deploys it"
     if plan.packages[0].repo.startswith("generator::"):
         yield f"pkgupdate update {folder}@LABEL --from -   # merges the next output"

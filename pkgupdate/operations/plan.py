@@ -13,8 +13,8 @@ from pkgupdate.merge import policy
 from pkgupdate.merge.decisions import Choices, DecisionKey
 from pkgupdate.operations.batch import Planned, for_each_package
 from pkgupdate.operations.frontend import Frontend
-from pkgupdate.operations.plan_file import plan_data, store_plans
-from pkgupdate.operations.target import PackageTarget, Targets, command_for
+from pkgupdate.operations.plan_file import serialize_plan, store_plans
+from pkgupdate.operations.target import PackageTarget, Targets, apply_plan_command
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.plan import Plan, is_single_resource_merge, normalized_plan, plan_update
@@ -41,7 +41,7 @@ def plan_packages(
         target: PackageTarget, opened: Repositories | None, ready: Plan | None, planned: Planned
     ) -> PackageReport:
         root, ref = target
-        config = ui.config(root)
+        config = ui.load_config(root)
 
         def update_options(choices: Choices | None = None) -> UpdateOptions:
             return ui.options(config, ref, choices)._replace(planned=planned)
@@ -55,7 +55,7 @@ def plan_packages(
 
         def prompt_for_plan(merge: Merge, protected: list[policy.Target]) -> Plan:
             if edit is None:
-                return ui.ask(config, root, merge, protected)
+                return ui.merge_with_prompts(config, root, merge, protected)
             permanent: dict[DecisionKey, policy.Target] = {}
             first = merge({})
             answers = edit(
@@ -70,22 +70,25 @@ def plan_packages(
             root, config, plan_with_choices, ask=prompt_for_plan, dry_run=True
         )
         plan.notes += (f"the plan protects {place}" for place in protected)
-        steps = [command_for(output)] if plan.changes and not targets.are_many else []
-        report = ui.enrich(
+        steps = [apply_plan_command(output)] if plan.changes and not targets.are_many else []
+        report = ui.add_upstream_data(
             report_plan("plan", plan, dry_run=True, next_steps=steps), plan, update_options()
         )
         if not error:
-            stored.append(plan_data(root, report, output))
+            stored.append(serialize_plan(root, report, output))
         return PackageReport(str(root), report, error, config.policy())
 
     done = for_each_package(
-        ui, targets, plan_package, lambda t: None if edit else ui.options(ui.config(t.root), t.ref)
+        ui,
+        targets,
+        plan_package,
+        lambda t: None if edit else ui.options(ui.load_config(t.root), t.ref),
     )
     if stored:
         store_plans(output, stored, are_many=targets.are_many)
-    steps = [command_for(output)] if any(plan["files"] for plan in stored) else []
+    steps = [apply_plan_command(output)] if any(plan["files"] for plan in stored) else []
     if stored and not steps:
-        ui.note(f"note: {output} holds a plan that changes nothing")
+        ui.show_note(f"note: {output} holds a plan that changes nothing")
     return done, steps
 
 
@@ -110,10 +113,12 @@ def _incremental_merger(
         (lambda sides, choices: merge_with_options(sides, options(choices)._replace(root=root)))
         if is_single_resource_merge(first)
         else None,
-    ).decide
+    ).adopt_answers
 
 
-def apply_stored(folder: Path, report: Report, commits: UpdateOptions | None) -> tuple[str, ...]:
+def apply_stored_plan(
+    folder: Path, report: Report, commits: UpdateOptions | None
+) -> tuple[str, ...]:
     """Write a stored plan and return notes. With `commits`, also commit it."""
     if commits:
         from pkgupdate.git.commit import (
@@ -143,7 +148,7 @@ def apply_stored(folder: Path, report: Report, commits: UpdateOptions | None) ->
 
 def _adds_markers(change: FileChange) -> bool:
     """Return whether a change introduces conflict markers."""
-    from pkgupdate.git.markers import has_markers
+    from pkgupdate.git.markers import has_conflict_markers
 
-    had, has = (has_markers(decode(s.content) or "") if s else False for s in change[1:])
+    had, has = (has_conflict_markers(decode(s.content) or "") if s else False for s in change[1:])
     return has and not had

@@ -93,7 +93,7 @@ def _overrules_policy(folder: Path, changes: Sequence[FileChange]) -> bool:
     return any(place.rule is Rule.PROTECTED for d in merge.decisions for place in d.places)
 
 
-def plan_data(root: Path, report: Report, plan: Path) -> dict[str, Any]:
+def serialize_plan(root: Path, report: Report, plan: Path) -> dict[str, Any]:
     """Serialize an update for storage at `plan`."""
     data = report_data(report)
     del data["command"], data["dryRun"]
@@ -108,8 +108,8 @@ def plan_data(root: Path, report: Report, plan: Path) -> dict[str, Any]:
         "files": [
             {
                 "path": change.path,
-                "before": _before_state_data(change),
-                "after": _after_state_data(change),
+                "before": _before_state_json(change),
+                "after": _after_state_json(change),
             }
             for change in report.changes
         ],
@@ -212,12 +212,12 @@ def _describe_outdated_plan(
     return what, "a file that the plan does not touch changed since"
 
 
-def _before_state_data(change: FileChange) -> dict[str, str] | None:
+def _before_state_json(change: FileChange) -> dict[str, str] | None:
     state = change.before
     return {"kind": state.kind.value, "blob": blob_id(state.content)} if state else None
 
 
-def _after_state_data(change: FileChange) -> dict[str, str] | None:
+def _after_state_json(change: FileChange) -> dict[str, str] | None:
     state = change.after
     check_write(change.path, state)
     if state is None:

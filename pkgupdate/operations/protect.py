@@ -66,10 +66,10 @@ def add_protection(
         target, is_wider = places.resolve_target(words, protected, anyway=anyway)
     except UsageError as error:
         if error.code == "unknown-place" and not error.hint:
-            command = places.command_for(words)
+            command = places.protect_command_for_words(words)
             error.hint = f"to protect it in advance: {command}" if command else _SYNTAX_HINT
         raise
-    target = places.without_indexes(target)
+    target = places.replace_indexes_with_keys(target)
     if undeployed:
         use_undeployed_policy(package, note)
     if target in protected:
@@ -80,7 +80,7 @@ def add_protection(
             "unknown-place",
             f"cannot protect {target}: upstream may reorder the list",
             why="no field uniquely identifies this list item",
-            hint=f"protect the list: {places.command(whole)}",
+            hint=f"protect the list: {places.protect_command(whole)}",
         )
     if policy is None:
         store_schema(package)
@@ -96,9 +96,9 @@ def add_protection(
         )
     if is_wider:
         note("note: the entire string is protected; its lines cannot be protected separately")
-    if anyway and (unknown := places.unknown(target)):
+    if anyway and (unknown := places.explain_no_match(target)):
         note(f"note: {unknown}")
-    note_commit(package, "Add a protection", note, is_moved=undeployed)
+    suggest_policy_commit(package, "Add a protection", note, is_moved=undeployed)
 
 
 def use_undeployed_policy(package: Path, note: Note) -> None:
@@ -136,7 +136,7 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
         places = NamedPlaces(package)
         target, _ = places.resolve_target(words, {*protected, *around})
         if target not in protected:
-            target = places.without_indexes(target)
+            target = places.replace_indexes_with_keys(target)
     except UsageError as error:
         if error.code == "unknown-place" and not error.hint:
             error.hint = f"list the protections: {listing}"
@@ -154,10 +154,10 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
     if not text:
         _remove_schema(package)
     note(f"no longer protected: {target}")
-    note_commit(package, "Remove a protection", note)
+    suggest_policy_commit(package, "Remove a protection", note)
 
 
-def note_commit(package: Path, title: str, note: Note, *, is_moved: bool = False) -> None:
+def suggest_policy_commit(package: Path, title: str, note: Note, *, is_moved: bool = False) -> None:
     """Suggest a command that commits the policy file and its schema, if they changed.
 
     is_moved: also commit the Kptfile's declaration and the removal of the former file.

@@ -20,11 +20,11 @@ from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.plan_file import (
     StoredPlan,
     package_hash,
-    plan_data,
     read_plans,
+    serialize_plan,
     store_plans,
 )
-from pkgupdate.operations.target import command_for
+from pkgupdate.operations.target import apply_plan_command
 from pkgupdate.package.assemble.manual_values import written_at
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree
 from pkgupdate.planning.last_update import LastUpdate
@@ -65,7 +65,7 @@ def review_update(  # noqa: C901
     shows_secrets: bool,
 ) -> Report | None:
     """Plan an update and let the user apply or store it. Return a report if it was applied."""
-    config = ui.config(root)
+    config = ui.load_config(root)
     needs_answers = config["on_conflict"] in ("fail", "ask")
     recorded = changed_tree(DiskTree(root), stored.changes) if stored else None
 
@@ -83,7 +83,7 @@ def review_update(  # noqa: C901
             nonlocal made
             state = package_hash(root, output)
             if made is None or made[:2] != (state, choices):
-                ui.task(f"planning the update of {root}")
+                ui.show_task(f"planning the update of {root}")
                 made = state, choices, plan_update(root, update_options(choices), repositories)
             return made[2]
 
@@ -92,8 +92,8 @@ def review_update(  # noqa: C901
         if stored or settings.render:
             first = plan_with_choices(start)
         else:
-            ui.task(f"planning the update of {root}")
-            first = plan_update(root, settings, repositories, few.narrow)
+            ui.show_task(f"planning the update of {root}")
+            first = plan_update(root, settings, repositories, few.narrow_trees)
         protected = _stored_protections(first, stored) if stored else ()
         is_alone = is_single_resource_merge(first)
         if few.left_out and not is_alone:  # a partial plan may miss a refusal
@@ -129,14 +129,16 @@ def review_update(  # noqa: C901
             first = plan_with_choices(start)
             report = preview_report()
             versions = upstream_versions(first, repositories)
-            return lambda: decided.extend(first, versions)
+            return lambda: decided.replace_partial_merge(first, versions)
 
         def plan_with_answers(merge: Merge, protected: list[Target]) -> Plan:
-            if needs_answers and decided.open:
-                raise PkgUpdateError("collisions", f"{decided.open} collisions are still open")
+            if needs_answers and decided.unanswered_count:
+                raise PkgUpdateError(
+                    "collisions", f"{decided.unanswered_count} collisions are still open"
+                )
             plan = merge(decided.choices)
-            decided.check(plan)
-            protected += decided.protected
+            decided.verify_outcome_unchanged(plan)
+            protected += decided.protected_targets
             brief = normalized_plan(plan, update_options(decided.choices), repositories)
             return replace(brief, changes=plan.changes)  # exactly the files that the page showed
 
@@ -161,9 +163,9 @@ def review_update(  # noqa: C901
 
         def save_plan() -> str:
             plan = finish_plan(dry_run=True)
-            data = plan_data(root, report_plan("plan", plan, dry_run=True), output)
+            data = serialize_plan(root, report_plan("plan", plan, dry_run=True), output)
             store_plans(output, [data], are_many=False)
-            return f"The plan is stored: {command_for(output)}"
+            return f"The plan is stored: {apply_plan_command(output)}"
 
         rest = Rest(few.left_out, plan_remaining) if few.left_out else None
         fate = "required" if needs_answers else "defaults apply"
@@ -182,7 +184,9 @@ def review_update(  # noqa: C901
     return report._replace(next_steps=tuple(steps))
 
 
-def review_last(settings: UpdateOptions, root: Path, serve: Serve, *, shows_secrets: bool) -> str:
+def review_last_update(
+    settings: UpdateOptions, root: Path, serve: Serve, *, shows_secrets: bool
+) -> str:
     """Review the last update again and write the effects of changed answers."""
     last = LastUpdate(root, settings)
     standing = last.standing
@@ -205,7 +209,7 @@ def review_last(settings: UpdateOptions, root: Path, serve: Serve, *, shows_secr
         answers = {k: new for k, new in decided.choices.items() if standing.get(k) != new}
         with exclusive(root):
             changes = amend_last_update(
-                root, LastUpdate(root, settings), answers, decided.protected
+                root, LastUpdate(root, settings), answers, decided.protected_targets
             )
         return f"Revised: {count(len(changes), 'file')} changed."
 
@@ -272,13 +276,13 @@ def review_conflicts(
     broken: list[str] = []
 
     def apply_resolutions() -> str:
-        broken.extend(resolve_files(found, conflicts.answers(decided.choices), top))
-        left = count(decided.open, "conflict")
-        state = f"{left} left open" if decided.open else "all is resolved"
+        broken.extend(resolve_files(found, conflicts.answers_by_block(decided.choices), top))
+        left = count(decided.unanswered_count, "conflict")
+        state = f"{left} left open" if decided.unanswered_count else "all is resolved"
         return f"The files are written; {state}."
 
     options = {"can_protect": False, "previews": False, "fate": "conflict markers stay"}
     message = serve(
         decided, f"Conflicts: {describe_sides(found[0].names)}", apply_resolutions, None, **options
     )
-    return message, bool(message) and not broken and not decided.open
+    return message, bool(message) and not broken and not decided.unanswered_count

@@ -21,7 +21,7 @@ _HELM: Final = {
 SOURCE_OPTIONS: Final = ("paths", *_HELM, "rotate", "accept_digest")
 
 
-def source_input_of(options: Mapping[str, Any]) -> SourceInput:
+def source_input_from_options(options: Mapping[str, Any]) -> SourceInput:
     """Collect the `SOURCE_OPTIONS` that are set."""
     given = SourceInput()
     given.paths = options.get("paths", ())

@@ -85,7 +85,7 @@ def _all_with_packages_error() -> UsageError:
 
 def split_target(text: str) -> tuple[Path, str | None]:
     """Split ``PKG@REF`` into the package and the optional ref. Raises `bad-target`."""
-    folder, ref = split_at(text)
+    folder, ref = split_at_ref_separator(text)
     if ref == "":
         raise UsageError(
             "bad-target",
@@ -99,9 +99,9 @@ def split_target(text: str) -> tuple[Path, str | None]:
 def enclosing_package(folder: Path) -> Path:
     """Resolve ``.`` to the enclosing package in this repository, and an adopted file to its own."""
     if folder.is_file() and (folder.parent / KPTFILE).is_file():
-        from pkgupdate.kptfile.kptfile import kptfile_of
+        from pkgupdate.kptfile.kptfile import read_package_kptfile
 
-        tracking = kptfile_of(folder.parent).tracking
+        tracking = read_package_kptfile(folder.parent).tracking
         if folder.name in tracking.get("files", tracking.get("file", "")).split("\n"):
             return folder.parent
     here = Path.cwd()
@@ -113,7 +113,7 @@ def enclosing_package(folder: Path) -> Path:
     return folder
 
 
-def split_at(text: str) -> tuple[str, str | None]:
+def split_at_ref_separator(text: str) -> tuple[str, str | None]:
     """Split at the ``@`` after the longest existing folder, or else at the first one."""
     if "@" not in text or Path(text).is_dir():
         return text, None
@@ -143,7 +143,7 @@ def default_plan_path() -> Path | None:
     return Path(os.path.relpath(state_directory(package) / "plan.json", Path.cwd().resolve()))
 
 
-def command_for(path: Path) -> str:
+def apply_plan_command(path: Path) -> str:
     """Return the command that applies a stored plan."""
     return (
         "pkgupdate apply" if path == default_plan_path() else f"pkgupdate apply {quote(str(path))}"

@@ -9,11 +9,11 @@ from shlex import join, quote
 from pkgupdate.errors import ApplyError
 from pkgupdate.git.commit import undo_update
 from pkgupdate.git.process import Git
-from pkgupdate.journal.journal import last_changes, protected_since
-from pkgupdate.journal.stopped_walk import keep_walk, stopped_walk
+from pkgupdate.journal.journal import protections_from_last_update, undo_changes
+from pkgupdate.journal.stopped_walk import load_stopped_walk, save_walk_progress
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.next_steps import git_prefix_and_paths
-from pkgupdate.operations.protect import Note, note_commit
+from pkgupdate.operations.protect import Note, suggest_policy_commit
 from pkgupdate.planning.packages import packages_in
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.settings.policy_file import POLICY_FILES
@@ -24,7 +24,7 @@ def updated_packages(folder: Path) -> list[Path]:
     found = []
     for package in [] if (folder / KPTFILE).exists() else packages_in(folder):
         try:
-            last_changes(package)
+            undo_changes(package)
         except ApplyError as error:
             if error.code != "nothing-to-undo":
                 raise
@@ -38,13 +38,13 @@ def undo_package(
 ) -> None:
     """Revert the last update, pass the restored paths to `show`, and suggest next steps."""
     try:
-        protected = protected_since(package, whole_walk=whole_walk)
+        protected = protections_from_last_update(package, whole_walk=whole_walk)
         paths = undo_update(package, whole_walk=whole_walk)
     except ApplyError:
         check_package(package)
         raise
-    if walk := stopped_walk(package):
-        keep_walk(package, None if whole_walk else walk._replace(base=""))
+    if walk := load_stopped_walk(package):
+        save_walk_progress(package, None if whole_walk else walk._replace(base=""))
     show(paths)
     for target in protected:
         words = join(
@@ -52,7 +52,7 @@ def undo_package(
         )
         note(f"note: still protected: {target}; to remove it: {words}")
     if protected:
-        note_commit(package, "Add a protection", note)
+        suggest_policy_commit(package, "Add a protection", note)
     git = Git(package)
     command, places = git_prefix_and_paths([package])
     if not (paths and command):

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.journal.stopped_walk import keep_walk
+from pkgupdate.journal.stopped_walk import save_walk_progress
 from pkgupdate.merge.decisions import Choices, Rule
 from pkgupdate.merge.policy import Target
 from pkgupdate.operations.batch import Planned, for_each_package
@@ -78,7 +78,7 @@ class PackageUpdates:
         self, target: PackageTarget, config: Config | None = None
     ) -> UpdateOptions | None:
         """Return the planner options, or None if the package is walked."""
-        config = config or self.ui.config(target.root)
+        config = config or self.ui.load_config(target.root)
         options = self.ui.options(config, target.ref)
         walks = config["walk"] != "false" and not (options.accept_upstream or self.one_commit)
         return None if walks or self.resume else options
@@ -91,12 +91,12 @@ class PackageUpdates:
         planned: Planned,
     ) -> PackageReport:
         ui, (root, ref) = self.ui, target
-        config = ui.config(root)
+        config = ui.load_config(root)
         options = self._single_step_options(target, config)
         if options is None:
-            from pkgupdate.operations.walk import walk_package
+            from pkgupdate.operations.walk import update_stepwise
 
-            return walk_package(
+            return update_stepwise(
                 ui,
                 target,
                 opened,
@@ -111,7 +111,7 @@ class PackageUpdates:
         def plan_with_choices(choices: Choices) -> Plan:
             if ready and not choices:
                 return ready
-            ui.task(f"updating {root}")
+            ui.show_task(f"updating {root}")
             return plan_update(
                 root, ui.options(config, ref, choices)._replace(planned=planned), opened
             )
@@ -119,13 +119,13 @@ class PackageUpdates:
         def commit_result(result: UpdateResult) -> None:
             plan = result.plan
             plan.notes += (f"now protected: {place}" for place in result.protected)
-            keep_walk(root, None)
+            save_walk_progress(root, None)
             if self.commit and plan.changes and not (self.one_commit and self.targets.are_many):
-                plan.notes.append(f"committed as {_commit([(plan, options)])}")
+                plan.notes.append(f"committed as {_commit_written_updates([(plan, options)])}")
 
         if self.commit:
             _check_commit(root, options)
-        ask = partial(ui.ask, config, root)
+        ask = partial(ui.merge_with_prompts, config, root)
         plan, error, _ = run_update(
             root, config, plan_with_choices, ask=ask, commit=commit_result, dry_run=self.dry_run
         )
@@ -146,7 +146,9 @@ class PackageUpdates:
             next_steps=steps,
             only_counts=ui.only_counts,
         )
-        return PackageReport(str(root), ui.enrich(report, plan, options), error, config.policy())
+        return PackageReport(
+            str(root), ui.add_upstream_data(report, plan, options), error, config.policy()
+        )
 
 
 def _unused_protections(plan: Plan, given: Sequence[Target]) -> Iterator[str]:
@@ -157,7 +159,7 @@ def _unused_protections(plan: Plan, given: Sequence[Target]) -> Iterator[str]:
     policy = read_policy_file(plan.root) if plan.changes else None
     if not plan.changes or not (given or (policy and policy.protected)):
         return
-    from pkgupdate.operations.named_places import NamedPlaces, unknown_protections
+    from pkgupdate.operations.named_places import NamedPlaces, unmatched_protection_notes
 
     kept_out = [d for d in plan.decisions if d.rule is Rule.PROTECTED]
 
@@ -168,10 +170,10 @@ def _unused_protections(plan: Plan, given: Sequence[Target]) -> Iterator[str]:
 
     if policy:
         unused = tuple(filter(is_unused, policy.protected))
-        for hint in unknown_protections(policy._replace(protected=unused)):
+        for hint in unmatched_protection_notes(policy._replace(protected=unused)):
             yield f"a protection in {policy.path} has no effect: {hint}"
     if unused := tuple(filter(is_unused, given)):
-        hints = filter(None, map(NamedPlaces(plan.root).unknown, unused))
+        hints = filter(None, map(NamedPlaces(plan.root).explain_no_match, unused))
         yield from (f"--protect has no effect: {hint}" for hint in hints)
 
 
@@ -189,7 +191,7 @@ def _check_commit(root: Path, settings: UpdateOptions) -> None:
         )
 
 
-def _commit(updates: Sequence[tuple[Plan, UpdateOptions]]) -> str:
+def _commit_written_updates(updates: Sequence[tuple[Plan, UpdateOptions]]) -> str:
     """Commit the updates together and return the short commit id."""
     from pkgupdate.git.commit import commit_message, commit_updates, read_changelog
 
@@ -204,7 +206,7 @@ def _commit_together(
 ) -> Sequence[PackageReport]:
     """Commit all written updates. On failure they are reverted, and the reports say so."""
     try:
-        ui.note(f"committed as {_commit(list(written.values()))}")
+        ui.show_note(f"committed as {_commit_written_updates(list(written.values()))}")
         return done
     except PkgUpdateError as error:
         undone = {

@@ -18,13 +18,13 @@ from pkgupdate.history.stepwise import (
     Walk,
     abort_walk,
     differences_from_squash,
-    new_walk,
+    new_walk_state,
     recover_walk,
-    require_stopped,
+    require_stopped_walk,
 )
-from pkgupdate.history.upstream_steps import Pace, find_route
-from pkgupdate.journal.stopped_walk import StoppedWalk, stopped_walk
-from pkgupdate.kptfile.kptfile import kptfile_of
+from pkgupdate.history.upstream_steps import Pace, find_upstream_steps
+from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk
+from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.merge.decisions import Choices, Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import warning_refusal
@@ -42,13 +42,13 @@ from pkgupdate.settings.config import Config
 from pkgupdate.upstream.refs import ResolvedRef
 
 
-def with_stopped_walks(targets: Targets) -> Targets:
+def targets_with_stopped_walk(targets: Targets) -> Targets:
     """Narrow several packages to those with a stopped walk. Raises ApplyError `no-walk`."""
     if not targets.are_many:
         return targets
-    stopped = tuple(target for target in targets.packages if stopped_walk(target.root))
+    stopped = tuple(target for target in targets.packages if load_stopped_walk(target.root))
     if not stopped:
-        require_stopped(targets.packages[0].root)
+        require_stopped_walk(targets.packages[0].root)
     return targets._replace(packages=stopped)
 
 
@@ -72,7 +72,7 @@ def _abort_summary(root: Path, back: AbortResult) -> Iterator[str]:
 
 def _refuse_if_walk_stopped(root: Path) -> None:
     """Raise ApplyError `walk-unfinished` if a walk of the package has stopped."""
-    if walk := stopped_walk(root):
+    if walk := load_stopped_walk(root):
         again = f"pkgupdate update {quote(str(root))}"
         raise ApplyError(
             "walk-unfinished",
@@ -95,9 +95,9 @@ def _start_or_resume_walk(
     """Start a walk, or resume one with its flags; `--on-conflict` then decides only one step."""
     root, ref = target
     if not resume:
-        state, config = new_walk(root, ref, ui.flags), ui.config(root)
+        state, config = new_walk_state(root, ref, ui.flags), ui.load_config(root)
         return _Settings(config, config), state._replace(base=ui.options(config).original or "")
-    state = require_stopped(root)
+    state = require_stopped_walk(root)
     if ref is not None:
         raise UsageError(
             "usage",
@@ -105,11 +105,13 @@ def _start_or_resume_walk(
             hint=f"omit @{printable(ref)}, or use --abort and start a new walk",
         )
     later = {**{k: value for k, value in ui.flags.items() if k != "on_conflict"}, **state.flags}
-    settings = _Settings(ui.config(root, {**state.flags, **ui.flags}), ui.config(root, later))
+    settings = _Settings(
+        ui.load_config(root, {**state.flags, **ui.flags}), ui.load_config(root, later)
+    )
     return settings, state._replace(flags=later)
 
 
-def walk_package(
+def update_stepwise(
     ui: Frontend,
     target: PackageTarget,
     repositories: Repositories | None,
@@ -151,25 +153,25 @@ def walk_package(
                 hint=f"pkgupdate update {quote(str(root))} --continue",
             )
         check_clean(Checkout(root), allow_dirty=options.allow_dirty)
-        ui.task(f"fetching the upstream history of {root}")
+        ui.show_task(f"fetching the upstream history of {root}")
         pace = Pace.CHANGES if config["walk"] == "false" else Pace(config["walk"])
-        kptfile = kptfile_of(root)
+        kptfile = read_package_kptfile(root)
         if not (state.target or resume):
             state = state._replace(target=ref_in_range(kptfile, options, opened))
         # With merged branches, the lock alone does not determine the remaining steps.
         since = (state.since if pace is Pace.ALL else "") or state.base or None
         resolved = ResolvedRef(*state.resolved) if state.resolved else None
         options = options._replace(ref=state.target, range=None, resolved=resolved)
-        history = find_route(kptfile, since, state.target, pace, opened, options)
+        history = find_upstream_steps(kptfile, since, state.target, pace, opened, options)
         options = options._replace(resolved=history.target)
         if state.since:
-            history = history.after(state.base or kptfile.require_lock().commit)
+            history = history.remaining_after_commit(state.base or kptfile.require_lock().commit)
         state = state._replace(since=state.since or history.start, resolved=history.target)
         walk = Walk(root, history, options, opened, _make_step_decider(ui, settings, root), state)
         walk.most, walk.skips, walk.dry_run = most, skips, dry_run
         try:
             is_finished = walk.run()
-            if is_finished and walk.is_changed and not dry_run:
+            if is_finished and walk.has_commits and not dry_run:
                 notes += _squash_notes(walk)
         except PkgUpdateError as failure:
             if not walk.reports:
@@ -233,7 +235,9 @@ def _make_step_decider(
         if config["on_conflict"] == "ask" and not ui.is_interactive:
             return plan_and_ask(root, config, plan_with_choices, on_collisions=collisions_error)
         try:
-            return plan_and_ask(root, config, plan_with_choices, partial(ui.ask, config, root))
+            return plan_and_ask(
+                root, config, plan_with_choices, partial(ui.merge_with_prompts, config, root)
+            )
         except PkgUpdateError as error:
             if error.code != "stopped":
                 raise

@@ -6,32 +6,34 @@ from collections.abc import Iterable
 
 from pkgupdate.patch import directives
 from pkgupdate.patch.element_order import item_type
-from pkgupdate.patch.field_rules import Field, list_field, map_field
-from pkgupdate.patch.json_values import Data, Map, same, text
+from pkgupdate.patch.field_rules import Field, list_field_strategy, map_field_strategy
+from pkgupdate.patch.json_values import Data, Map, json_equal, text
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
 
 _SKIPPED = (directives.PATCH, directives.RETAIN_KEYS)
 
 
-def merge_conflict(left: Data, right: Data, path: Path = ()) -> Path | None:
+def find_merge_patch_conflict(left: Data, right: Data, path: Path = ()) -> Path | None:
     """Compare two JSON merge patches: maps by key, lists by position."""
     if isinstance(left, dict) and isinstance(right, dict):
         return _first_conflict(
-            merge_conflict(value, right[key], (*path, key))
+            find_merge_patch_conflict(value, right[key], (*path, key))
             for key, value in left.items()
             if key in right
         )
     if isinstance(left, list) and isinstance(right, list) and len(left) == len(right):
         return _first_conflict(
-            merge_conflict(item, right[i], (*path, i)) for i, item in enumerate(left)
+            find_merge_patch_conflict(item, right[i], (*path, i)) for i, item in enumerate(left)
         )
-    return None if same(left, right) else path
+    return None if json_equal(left, right) else path
 
 
-def strategic_conflict(left: Map, right: Map, schema: Schema, path: Path = ()) -> Path | None:
+def find_strategic_patch_conflict(
+    left: Map, right: Map, schema: Schema, path: Path = ()
+) -> Path | None:
     """Compare two strategic merge patches. A `$patch` on one side conflicts with the entire map."""
-    if not same(left.get(directives.PATCH), right.get(directives.PATCH)):
+    if not json_equal(left.get(directives.PATCH), right.get(directives.PATCH)):
         return path
     return _first_conflict(
         _value_conflict(key, value, right[key], schema, (*path, key))
@@ -42,13 +44,17 @@ def strategic_conflict(left: Map, right: Map, schema: Schema, path: Path = ()) -
 
 def _value_conflict(key: str, left: Data, right: Data, schema: Schema, path: Path) -> Path | None:
     if isinstance(left, dict) and isinstance(right, dict):
-        field = map_field(schema, key, path)
-        return None if field.replace else strategic_conflict(left, right, field.schema, path)
+        field = map_field_strategy(schema, key, path)
+        return (
+            None
+            if field.replace
+            else find_strategic_patch_conflict(left, right, field.schema, path)
+        )
     if isinstance(left, list) and isinstance(right, list):
         if key.startswith((directives.SET_ORDER, directives.DELETE_FROM_LIST)):
-            return None if same(left, right) else path
-        return _list_conflict(left, right, list_field(schema, key, path), path)
-    return None if same(left, right) else path
+            return None if json_equal(left, right) else path
+        return _list_conflict(left, right, list_field_strategy(schema, key, path), path)
+    return None if json_equal(left, right) else path
 
 
 def _list_conflict(left: list[Data], right: list[Data], field: Field, path: Path) -> Path | None:
@@ -61,7 +67,7 @@ def _list_conflict(left: list[Data], right: list[Data], field: Field, path: Path
         others = {text(item.get(field.merge_key)): item for item in right}
         pairs = ((text(item.get(field.merge_key)), item) for item in left)
         return _first_conflict(
-            strategic_conflict(
+            find_strategic_patch_conflict(
                 item, others[name], field.schema, (*path, Keyed(((field.merge_key, name),)))
             )
             for name, item in pairs
@@ -72,7 +78,8 @@ def _list_conflict(left: list[Data], right: list[Data], field: Field, path: Path
     if not is_maps:
         return None if sorted(map(text, left)) == sorted(map(text, right)) else path
     return _first_conflict(
-        strategic_conflict(item, right[i], field.schema, (*path, i)) for i, item in enumerate(left)
+        find_strategic_patch_conflict(item, right[i], field.schema, (*path, i))
+        for i, item in enumerate(left)
     )
 
 

@@ -23,7 +23,7 @@ DELETE_FROM_LIST: Final = "$deleteFromPrimitiveList"
 SET_ORDER: Final = "$setElementOrder"
 
 
-def list_name(key: str, directive: str, path: Path) -> str:
+def directive_field_name(key: str, directive: str, path: Path) -> str:
     """Return the field of a ``directive/field`` key. Raises PatchError `patch-format`."""
     word, slash, name = key.partition("/")
     if word != directive or not slash:
@@ -36,12 +36,12 @@ def list_name(key: str, directive: str, path: Path) -> str:
     return name
 
 
-def order_of(name: str) -> str:
+def order_directive_key(name: str) -> str:
     """Return the key of a list's order directive."""
     return f"{SET_ORDER}/{name}"
 
 
-def deletions_from(name: str) -> str:
+def deletion_directive_key(name: str) -> str:
     """Return the key of a scalar list's deletion directive."""
     return f"{DELETE_FROM_LIST}/{name}"
 
@@ -55,7 +55,7 @@ def without_nulls(value: Data) -> Data:
     return value
 
 
-def without_marked(value: Data) -> Data:
+def drop_maps_with_directive(value: Data) -> Data:
     """Remove maps that contain `$patch`; return MISSING if the value itself does.
 
     Kubernetes does this when the original has no value to merge the patch into.
@@ -63,8 +63,8 @@ def without_marked(value: Data) -> Data:
     if isinstance(value, dict):
         if PATCH in value:
             return MISSING
-        kept = ((key, without_marked(item)) for key, item in value.items())
+        kept = ((key, drop_maps_with_directive(item)) for key, item in value.items())
         return {key: item for key, item in kept if item is not MISSING}
     if isinstance(value, list):
-        return [item for item in map(without_marked, value) if item is not MISSING]
+        return [item for item in map(drop_maps_with_directive, value) if item is not MISSING]
     return value

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, TypeAlias
 
 from pkgupdate.patch.directives import DELETE, PATCH
-from pkgupdate.patch.json_values import Data, kind_of, patch_error, text, typed_key
+from pkgupdate.patch.json_values import Data, json_type, patch_error, text, typed_key
 from pkgupdate.paths import Path
 
 Token: TypeAlias = "tuple[type, Any]"
@@ -19,13 +19,13 @@ KeyOf: TypeAlias = Callable[[Data], Token]
 Places: TypeAlias = Mapping[Token, int]
 
 
-def key_of(merge_key: str, path: Path) -> KeyOf:
+def item_key_function(merge_key: str, path: Path) -> KeyOf:
     """Return a function that identifies an item by its merge key, or by its value without one.
 
     The function raises PatchError: `patch-merge-key` for an item without the key.
     """
 
-    def by_merge_key(item: Data) -> Token:
+    def merge_key_of_item(item: Data) -> Token:
         if not isinstance(item, dict) or merge_key not in item:
             raise patch_error(
                 "patch-merge-key",
@@ -36,7 +36,7 @@ def key_of(merge_key: str, path: Path) -> KeyOf:
             )
         return typed_key(item[merge_key], path)
 
-    return by_merge_key if merge_key else lambda item: typed_key(item, path)
+    return merge_key_of_item if merge_key else lambda item: typed_key(item, path)
 
 
 def item_type(path: Path, *lists: Sequence[Data]) -> type:
@@ -44,7 +44,7 @@ def item_type(path: Path, *lists: Sequence[Data]) -> type:
 
     Raises PatchError: `patch-list-of-lists`, `patch-mixed-list`, `patch-empty-list` (no items).
     """
-    types = {kind_of(item) for items in lists for item in items}
+    types = {json_type(item) for items in lists for item in items}
     if list in types:
         raise patch_error("patch-list-of-lists", "lists of lists cannot be merged", path)
     if len(types) > 1:
@@ -60,7 +60,7 @@ def item_type(path: Path, *lists: Sequence[Data]) -> type:
     return types.pop()
 
 
-def places(items: Iterable[Data], key: KeyOf) -> dict[Token, int]:
+def first_index_by_key(items: Iterable[Data], key: KeyOf) -> dict[Token, int]:
     """Map each key to its first index."""
     found: dict[Token, int] = {}
     for place, item in enumerate(items):
@@ -68,7 +68,9 @@ def places(items: Iterable[Data], key: KeyOf) -> dict[Token, int]:
     return found
 
 
-def arrange(merged: Sequence[Data], mentioned: Places, live: Places, key: KeyOf) -> list[Data]:
+def order_merged_items(
+    merged: Sequence[Data], mentioned: Places, live: Places, key: KeyOf
+) -> list[Data]:
     """Order the merged items.
 
     mentioned: the indexes in the directive or the patch. live: the indexes in the live list.
@@ -107,7 +109,7 @@ def check_order(patch: Sequence[Data], directive: Sequence[Data], key: KeyOf, pa
         )
 
 
-def sort_by(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
+def sort_by_order(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
     """Sort items by `order`, which must include all of them."""
     return sorted(items, key=lambda item: order[key(item)])
 
@@ -118,7 +120,7 @@ def _sort_items(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
     if to_delete:
         items = [item for item in items if not _is_deletion(item)]
     if all(key(item) in order for item in items):
-        return [*sort_by(items, order, key), *to_delete]
+        return [*sort_by_order(items, order, key), *to_delete]
     return [*_sort_with_unlisted(items, order, key), *to_delete]
 
 

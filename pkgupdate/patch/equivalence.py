@@ -10,7 +10,7 @@ import base64
 from dataclasses import dataclass, replace
 
 from pkgupdate.patch.ignore_options import Operands, Option
-from pkgupdate.patch.json_values import Data, Map, same, text
+from pkgupdate.patch.json_values import Data, Map, json_equal, text
 from pkgupdate.patch.server import NEVER_FILLED, QUANTITIES, ZERO_IS_ABSENT, is_zero
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.quantity import parse_quantity
@@ -28,8 +28,8 @@ def ignore_server_changes() -> Option:
 
 
 def _normalize_like_server(operands: Operands) -> Map:
-    desired = _with_data_only(operands.modified)
-    original = _with_data_only(operands.original)
+    desired = _fold_string_data(operands.modified)
+    original = _fold_string_data(operands.original)
     return _Normalizer(atomic=False).map(desired, operands.current, original, operands.schema)
 
 
@@ -45,7 +45,7 @@ class _Normalizer:
         for key, value in desired.items():
             if key in live:
                 stored[key] = self._normalize_field(key, value, live[key], applied.get(key), schema)
-            elif not _equals_absent(key, value, schema):
+            elif not _is_omitted_zero_value(key, value, schema):
                 stored[key] = value
         if self.atomic and schema.type_name not in NEVER_FILLED:
             stored |= {key: live[key] for key in live.keys() - desired.keys() - applied.keys()}
@@ -72,7 +72,7 @@ class _Normalizer:
         """Keep the server's defaults in a union, which `$retainKeys` would otherwise clear."""
         if "retainKeys" not in field.patch_strategies:
             return stored
-        if not all(key in live and same(value, live[key]) for key, value in stored.items()):
+        if not all(key in live and json_equal(value, live[key]) for key, value in stored.items()):
             return stored
         applied = original if isinstance(original, dict) else {}
         return stored | {key: live[key] for key in live.keys() - stored.keys() - applied.keys()}
@@ -113,11 +113,11 @@ class _Normalizer:
                 stored.append(item)
                 continue
             written = inside.map(item, live_item, before, field.items())
-            stored.append(live_item if same(written, live_item) else item)
+            stored.append(live_item if json_equal(written, live_item) else item)
         return stored
 
 
-def _equals_absent(key: str, value: Data, schema: Schema) -> bool:
+def _is_omitted_zero_value(key: str, value: Data, schema: Schema) -> bool:
     if value == [] or (value == {} and schema.field(key).shape == "map"):
         return True
     return (schema.type_name, key) in ZERO_IS_ABSENT and is_zero(value)
@@ -140,7 +140,7 @@ def _merge_key_values(item: Data, rule: ListRule) -> tuple[str, ...]:
     return tuple(text(item.get(key, rule.defaults.get(key))) for key in rule.keys)
 
 
-def _with_data_only(resource: Map) -> Map:
+def _fold_string_data(resource: Map) -> Map:
     """Encode a Secret's `stringData` into `data`."""
     given = resource.get("stringData")
     if (resource.get("apiVersion"), resource.get("kind")) != ("v1", "Secret"):

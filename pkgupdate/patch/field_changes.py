@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from pkgupdate.document.values import MISSING
-from pkgupdate.patch.json_values import Data, same, text
+from pkgupdate.patch.json_values import Data, json_equal, text
 from pkgupdate.patch.server import NEVER_FILLED
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
@@ -22,7 +22,9 @@ class FieldChange:
     order: bool = False
 
 
-def changes(before: Data, after: Data, schema: Schema, path: Path = ()) -> Iterator[FieldChange]:
+def field_changes(
+    before: Data, after: Data, schema: Schema, path: Path = ()
+) -> Iterator[FieldChange]:
     """Yield the deepest paths at which the objects differ.
 
     List items are matched by merge key, or by position in lists of equal length. Other lists are
@@ -30,12 +32,12 @@ def changes(before: Data, after: Data, schema: Schema, path: Path = ()) -> Itera
     """
     if isinstance(before, dict) and isinstance(after, dict):
         for key in dict.fromkeys((*before, *after)):
-            yield from changes(
+            yield from field_changes(
                 before.get(key, MISSING), after.get(key, MISSING), schema.field(key), (*path, key)
             )
     elif isinstance(before, list) and isinstance(after, list):
         yield from _list_changes(before, after, schema, path)
-    elif not same(before, after):
+    elif not json_equal(before, after):
         yield FieldChange(path, before, after)
 
 
@@ -64,9 +66,9 @@ def missing_from_live(
                 )
         elif "merge" in schema.patch_strategies and not schema.patch_merge_key:
             yield from (FieldChange(path, live, desired) for item in desired if item not in live)
-        elif not same(desired, live):
+        elif not json_equal(desired, live):
             yield FieldChange(path, live, desired)
-    elif not same(desired, live):
+    elif not json_equal(desired, live):
         yield FieldChange(path, live, desired)
 
 
@@ -76,15 +78,15 @@ def _list_changes(
     old, new = _index_by_merge_key(before, schema), _index_by_merge_key(after, schema)
     if old is not None and new is not None:
         for key in dict.fromkeys((*old, *new)):
-            yield from changes(
+            yield from field_changes(
                 old.get(key, MISSING), new.get(key, MISSING), schema.items(), (*path, key)
             )
         if [key for key in old if key in new] != [key for key in new if key in old]:
             yield FieldChange(path, before, after, order=True)
     elif len(before) == len(after) and {type(item) for item in (*before, *after)} == {dict}:
         for i, item in enumerate(before):
-            yield from changes(item, after[i], schema.items(), (*path, i))
-    elif not same(before, after):
+            yield from field_changes(item, after[i], schema.items(), (*path, i))
+    elif not json_equal(before, after):
         yield FieldChange(path, before, after)
 
 

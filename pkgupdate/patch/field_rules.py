@@ -27,7 +27,7 @@ class Field(NamedTuple):
     retain_keys: bool
 
 
-def map_field(schema: Schema, key: str, path: Path) -> Field:
+def map_field_strategy(schema: Schema, key: str, path: Path) -> Field:
     """Return the strategy of a map field. Without a schema, maps merge and lists are replaced.
 
     Raises PatchError `patch-unknown-field` if the type has no such field.
@@ -36,7 +36,7 @@ def map_field(schema: Schema, key: str, path: Path) -> Field:
     return _field_from_schema(schema.field(key), items=False)
 
 
-def list_field(schema: Schema, key: str, path: Path) -> Field:
+def list_field_strategy(schema: Schema, key: str, path: Path) -> Field:
     """Return a list field's strategy. Raises PatchError `patch-unknown-field`, `patch-type`."""
     _check_against_schema(schema, key, path)
     found = schema.field(key)

@@ -7,8 +7,8 @@ in lists.) A patch cannot set a field to null.
 from __future__ import annotations
 
 from pkgupdate.errors import PatchConflict
-from pkgupdate.patch.conflicts import merge_conflict
-from pkgupdate.patch.json_values import Data, Map, same
+from pkgupdate.patch.conflicts import find_merge_patch_conflict
+from pkgupdate.patch.json_values import Data, Map, json_equal
 from pkgupdate.paths import format_path
 
 
@@ -36,7 +36,7 @@ def create(original: Map, modified: Map, *, as_written: bool = False) -> Map:
         if isinstance(before, dict) and isinstance(value, dict):
             if changes := create(before, value, as_written=as_written):
                 patch[key] = changes
-        elif key not in original or not same(before, value, as_written=as_written):
+        elif key not in original or not json_equal(before, value, as_written=as_written):
             patch[key] = value
     return patch
 
@@ -48,7 +48,7 @@ def create_three_way(original: Map, modified: Map, current: Map) -> Map:
     """
     changes = _without_deletions(create(current, modified))
     deletions = _only_deletions(create(original, modified))
-    conflict = merge_conflict(changes, deletions)
+    conflict = find_merge_patch_conflict(changes, deletions)
     if conflict is not None:
         raise PatchConflict(
             "patch-conflict",

@@ -16,21 +16,21 @@ Data: TypeAlias = Any
 Map: TypeAlias = "dict[str, Data]"
 
 
-def same(left: Data, right: Data, *, as_written: bool = False) -> bool:
+def json_equal(left: Data, right: Data, *, as_written: bool = False) -> bool:
     """Compare types and values recursively.
 
     as_written: also compare number formatting, since 1.1 and 1.10 may be versions.
     """
-    if type(left) is not type(right) and kind_of(left) is not kind_of(right):
+    if type(left) is not type(right) and json_type(left) is not json_type(right):
         return False
     if isinstance(left, dict):
         return len(left) == len(right) and all(
-            key in right and same(value, right[key], as_written=as_written)
+            key in right and json_equal(value, right[key], as_written=as_written)
             for key, value in left.items()
         )
     if isinstance(left, list):
         return len(left) == len(right) and all(
-            same(a, b, as_written=as_written) for a, b in zip(left, right, strict=True)
+            json_equal(a, b, as_written=as_written) for a, b in zip(left, right, strict=True)
         )
     if left != left:  # `.nan` equals nothing, not even itself
         return bool(right != right)
@@ -45,7 +45,7 @@ def to_json(data: Data) -> str:
     return "\n".join(spread_lines(value, json_style=True, indent=2))
 
 
-def kind_of(value: Data) -> type:
+def json_type(value: Data) -> type:
     """Return a value's JSON type, ignoring number formatting."""
     return next((kind for kind in (bool, int, float) if isinstance(value, kind)), type(value))
 
@@ -67,7 +67,7 @@ def typed_key(value: Data, path: Path) -> tuple[type, Data]:
             path,
             hint="only lists of scalars, and lists of maps with a merge key, can be merged",
         )
-    return kind_of(value), value
+    return json_type(value), value
 
 
 def text(value: Data) -> str:

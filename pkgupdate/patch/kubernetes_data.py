@@ -24,7 +24,7 @@ def resource_data(value: Value, path: str) -> Any:
     return kubernetes_data(value)
 
 
-def resources_of(text: str, *, name: str = "") -> Iterator[Map]:
+def parse_resources(text: str, *, name: str = "") -> Iterator[Map]:
     """Yield a file's resources, expanding each `List`.
 
     Documents without apiVersion and kind are skipped. Raises DocumentError `yaml-syntax`.

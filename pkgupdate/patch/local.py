@@ -11,7 +11,7 @@ from pkgupdate.document.values import from_plain
 from pkgupdate.errors import PatchError
 from pkgupdate.patch import json_merge, json_patch, strategic
 from pkgupdate.patch.directives import DELETE, PATCH, REPLACE
-from pkgupdate.patch.json_values import Data, Map, same
+from pkgupdate.patch.json_values import Data, Map, json_equal
 from pkgupdate.patch.kubernetes_data import ByIdentity, resource_identity
 from pkgupdate.schema import Schema, SchemaSet
 
@@ -37,14 +37,14 @@ def local_patches(original: Map, local: Map, schemas: SchemaSet) -> LocalPatch |
     """
     api_version, kind = str(local.get("apiVersion")), str(local.get("kind"))
     is_builtin = schemas.is_builtin(api_version, kind)
-    if same(original, local, as_written=not is_builtin):
+    if json_equal(original, local, as_written=not is_builtin):
         return None
     if identity_fields(original) == identity_fields(local):
         if is_builtin:
             patch = _strategic_patch(original, local, schemas.for_resource(api_version, kind))
             return LocalPatch("strategic", patch)
         patch = _with_identity(json_merge.create(original, local, as_written=True), local)
-        if same(json_merge.apply(original, patch), local, as_written=True):
+        if json_equal(json_merge.apply(original, patch), local, as_written=True):
             return LocalPatch("merge", patch)
     operations = json_patch.create(original, local)
     return LocalPatch("json", {"target": identity_fields(original), "patch": operations})
@@ -118,7 +118,7 @@ def identity_fields(resource: Map) -> dict[str, Any]:
 def _strategic_patch(original: Map, local: Map, schema: Schema) -> Map:
     try:
         patch = _with_identity(strategic.create_two_way(original, local, schema), local)
-        if same(strategic.apply(original, patch, schema), local):
+        if json_equal(strategic.apply(original, patch, schema), local):
             return patch
     except PatchError:
         pass

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from pkgupdate.document.values import MISSING
 from pkgupdate.patch import json_merge, strategic
-from pkgupdate.patch.field_changes import FieldChange, changes
+from pkgupdate.patch.field_changes import FieldChange, field_changes
 from pkgupdate.patch.ignore_options import Operands, Option
 from pkgupdate.patch.json_values import Data, Map
 from pkgupdate.patch.last_applied import Annotator
@@ -45,7 +45,7 @@ class PatchResult:
 
     def changes(self) -> Iterator[FieldChange]:
         """Yield the fields that the patch changes."""
-        return changes(self.current, self.result, self.schema)
+        return field_changes(self.current, self.result, self.schema)
 
     def __repr__(self) -> str:
         kind = str(self.modified.get("kind", ""))
@@ -105,9 +105,9 @@ def _clean_operands(operands: Operands) -> Operands:
     current, modified, original = operands.current, operands.modified, operands.original
     return replace(
         operands,
-        current=clean(current, modified, operands.schema),
-        modified=clean(modified, current, operands.schema),
-        original=clean(original, modified, operands.schema),
+        current=drop_empty_values(current, modified, operands.schema),
+        modified=drop_empty_values(modified, current, operands.schema),
+        original=drop_empty_values(original, modified, operands.schema),
     )
 
 
@@ -131,7 +131,7 @@ def _json_merge_patch(operands: Operands) -> tuple[Map, Map]:
     return json_merge.create(current, result), result
 
 
-def clean(data: Data, other: Data, schema: Schema) -> Data:
+def drop_empty_values(data: Data, other: Data, schema: Schema) -> Data:
     """Remove nulls, empty strings and unset ports; keep `0`, `false` and `{}`.
 
     An empty string is kept if it clears a value in `other`, and under user-defined keys such as
@@ -140,24 +140,24 @@ def clean(data: Data, other: Data, schema: Schema) -> Data:
     if isinstance(data, dict):
         counterpart = other if isinstance(other, dict) else {}
         pairs = (
-            (key, _clean_field(key, value, counterpart.get(key), schema))
+            (key, _drop_empty_in_field(key, value, counterpart.get(key), schema))
             for key, value in data.items()
         )
         return {key: value for key, value in pairs if value is not MISSING}
     if isinstance(data, list):
         items = other if isinstance(other, list) and len(other) == len(data) else [None] * len(data)
         return [
-            clean(item, counterpart, schema.items())
+            drop_empty_values(item, counterpart, schema.items())
             for item, counterpart in zip(data, items, strict=True)
         ]
     return data
 
 
-def _clean_field(key: str, value: Data, other: Data, schema: Schema) -> Data:
+def _drop_empty_in_field(key: str, value: Data, other: Data, schema: Schema) -> Data:
     if value is None:
         return MISSING
     if value == "" and schema.shape != "map" and other in (None, ""):
         return MISSING
     if (schema.type_name, key) in UNSET_PORTS and value in (0, "0", ""):
         return MISSING
-    return clean(value, other, schema.field(key))
+    return drop_empty_values(value, other, schema.field(key))

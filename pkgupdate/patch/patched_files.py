@@ -20,7 +20,7 @@ from pkgupdate.patch.directives import DELETE, PATCH, REPLACE
 from pkgupdate.patch.json_values import Data, Map, to_json
 from pkgupdate.patch.kubernetes_data import ByIdentity, resource_data, resource_identity
 from pkgupdate.patch.local import to_yaml
-from pkgupdate.patch.writeback import write_back
+from pkgupdate.patch.writeback import update_document_text
 from pkgupdate.schema import SchemaSet
 from pkgupdate.secrets import HIDDEN
 from pkgupdate.settings.policy_file import KIND, POLICY_FILE, policy_among
@@ -228,7 +228,7 @@ def _new_text(stream: Stream, place: _Resource, schemas: SchemaSet) -> str | Non
     if place.data is None:
         return None
     schema = schemas.for_resource(str(place.data.get("apiVersion")), str(place.data.get("kind")))
-    return write_back(stream.parts[place.part].document, place.data, schema)
+    return update_document_text(stream.parts[place.part].document, place.data, schema)
 
 
 def _write_added_resources(

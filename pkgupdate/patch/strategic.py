@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from pkgupdate.errors import PatchConflict, PatchError
-from pkgupdate.patch.conflicts import strategic_conflict
+from pkgupdate.patch.conflicts import find_strategic_patch_conflict
 from pkgupdate.patch.field_changes import missing_from_live
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.preconditions import Precondition, check_preconditions
@@ -55,7 +55,7 @@ def create_three_way(
     check_preconditions(patch, preconditions)
     if not overwrite:
         theirs = diff_maps(original, current, schema, Scope(order=False))
-        conflict = strategic_conflict(patch, theirs, schema)
+        conflict = find_strategic_patch_conflict(patch, theirs, schema)
         if conflict is not None:
             raise PatchConflict(
                 "patch-conflict",

@@ -7,9 +7,14 @@ from dataclasses import dataclass
 
 from pkgupdate.errors import PatchError
 from pkgupdate.patch import directives
-from pkgupdate.patch.element_order import item_type, key_of, places, sort_by
-from pkgupdate.patch.field_rules import Field, list_field, map_field
-from pkgupdate.patch.json_values import Data, Map, same, text
+from pkgupdate.patch.element_order import (
+    first_index_by_key,
+    item_key_function,
+    item_type,
+    sort_by_order,
+)
+from pkgupdate.patch.field_rules import Field, list_field_strategy, map_field_strategy
+from pkgupdate.patch.json_values import Data, Map, json_equal, text
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
 
@@ -48,7 +53,7 @@ def diff_maps(
             patch |= _map_patch(key, before, value, schema, scope, here)
         elif isinstance(before, list) and isinstance(value, list):
             patch |= _list_patch(key, before, value, schema, scope, here)
-        elif scope.changes and not same(before, value):
+        elif scope.changes and not json_equal(before, value):
             patch[key] = value
     if scope.deletions:
         patch |= dict.fromkeys(key for key in original if key not in modified)
@@ -63,13 +68,13 @@ def diff_maps(
 
 def _map_patch(key: str, before: Map, after: Map, schema: Schema, scope: Scope, path: Path) -> Map:
     try:
-        field = map_field(schema, key, path)
+        field = map_field_strategy(schema, key, path)
     except PatchError:
-        if same(before, after):
+        if json_equal(before, after):
             return {}
         raise
     if field.replace:
-        return {key: after} if scope.changes and not same(before, after) else {}
+        return {key: after} if scope.changes and not json_equal(before, after) else {}
     patch = diff_maps(before, after, field.schema, scope, retain_keys=field.retain_keys, path=path)
     return {key: patch} if patch else {}
 
@@ -79,13 +84,13 @@ def _list_patch(
 ) -> Map:
     """Return the patch entries for one list: its items, deletions and order."""
     try:
-        field = list_field(schema, key, path)
+        field = list_field_strategy(schema, key, path)
     except PatchError:
-        if same(before, after):
+        if json_equal(before, after):
             return {}
         raise
     if not field.merge:
-        return {key: after} if scope.changes and not same(before, after) else {}
+        return {key: after} if scope.changes and not json_equal(before, after) else {}
     if not before:
         return {key: after} if after and scope.changes else {}
     if item_type(path, before, after) is dict:
@@ -98,14 +103,18 @@ def _map_list_patch(
 ) -> Map:
     items = _changed_items(before, after, field, scope, path)
     merge_key = field.merge_key
-    moved = not same([item[merge_key] for item in before], [item[merge_key] for item in after])
+    moved = not json_equal(
+        [item[merge_key] for item in before], [item[merge_key] for item in after]
+    )
     patch: Map = {key: items} if items else {}
     if (
         after
         and scope.order
         and ((scope.changes and (items or moved)) or (scope.deletions and items))
     ):
-        patch[directives.order_of(key)] = [{merge_key: item[merge_key]} for item in after]
+        patch[directives.order_directive_key(key)] = [
+            {merge_key: item[merge_key]} for item in after
+        ]
     return patch
 
 
@@ -117,9 +126,9 @@ def _changed_items(
     As in Kubernetes, keys are compared as strings, and duplicates are matched in order.
     """
     merge_key = field.merge_key
-    key = key_of(merge_key, path)
-    places(before, key)
-    order = places(after, key)
+    key = item_key_function(merge_key, path)
+    first_index_by_key(before, key)
+    order = first_index_by_key(after, key)
     old = _group_by_key_text(before, merge_key)
     changed: list[Map] = []
     deleted: list[Map] = []
@@ -142,7 +151,7 @@ def _changed_items(
             for _, items in sorted(old.items())
             for item in items
         ]
-    return sort_by(changed, order, key) + deleted
+    return sort_by_order(changed, order, key) + deleted
 
 
 def _group_by_key_text(items: Sequence[Map], merge_key: str) -> dict[str, list[Map]]:
@@ -155,8 +164,8 @@ def _group_by_key_text(items: Sequence[Map], merge_key: str) -> dict[str, list[M
 def _scalar_list_patch(
     key: str, before: list[Data], after: list[Data], scope: Scope, path: Path
 ) -> Map:
-    token = key_of("", path)
-    had, has = places(before, token), places(after, token)
+    token = item_key_function("", path)
+    had, has = first_index_by_key(before, token), first_index_by_key(after, token)
     added = [item for item in after if token(item) not in had] if scope.changes else []
     removed = [item for item in before if token(item) not in has] if scope.deletions else []
     patch: Map = {}
@@ -164,7 +173,7 @@ def _scalar_list_patch(
         patch[key] = added
     if removed:
         unique = {token(item): item for item in removed}.values()
-        patch[directives.deletions_from(key)] = sorted(unique, key=text)
-    if after and scope.order and (removed or (scope.changes and not same(before, after))):
-        patch[directives.order_of(key)] = after
+        patch[directives.deletion_directive_key(key)] = sorted(unique, key=text)
+    if after and scope.order and (removed or (scope.changes and not json_equal(before, after))):
+        patch[directives.order_directive_key(key)] = after
     return patch

@@ -15,14 +15,14 @@ from pkgupdate.patch.element_order import (
     KeyOf,
     Places,
     Token,
-    arrange,
     check_order,
+    first_index_by_key,
+    item_key_function,
     item_type,
-    key_of,
-    places,
+    order_merged_items,
 )
-from pkgupdate.patch.field_rules import Field, list_field, map_field
-from pkgupdate.patch.json_values import Data, Map, patch_error, same, text
+from pkgupdate.patch.field_rules import Field, list_field_strategy, map_field_strategy
+from pkgupdate.patch.json_values import Data, Map, json_equal, patch_error, text
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
 
@@ -43,7 +43,11 @@ def merge_map(
         if deletions and joining:
             merged[key] = value
             continue
-        name = directives.list_name(key, directives.DELETE_FROM_LIST, path) if deletions else key
+        name = (
+            directives.directive_field_name(key, directives.DELETE_FROM_LIST, path)
+            if deletions
+            else key
+        )
         present = merged.get(name, MISSING)
         here = (*path, name)
         if value is None:
@@ -51,14 +55,14 @@ def merge_map(
             if joining:
                 merged[name] = None
         elif isinstance(present, dict) and isinstance(value, dict):
-            field = map_field(schema, name, here)
+            field = map_field_strategy(schema, name, here)
             merged[name] = (
                 value
                 if field.replace
                 else merge_map(present, value, field.schema, joining=joining, path=here)
             )
         elif isinstance(present, list) and isinstance(value, list):
-            field = list_field(schema, name, here)
+            field = list_field_strategy(schema, name, here)
             merged[name] = (
                 _merge_list(present, value, field, deletions=deletions, joining=joining, path=here)
                 if field.merge or deletions
@@ -80,7 +84,9 @@ def _apply_map_directive(patch: Map, path: Path) -> Map:
 
 def _set_field(merged: Map, name: str, value: Data, *, joining: bool) -> None:
     """Set a field that the patch's value cannot be merged with."""
-    value = directives.without_marked(value if joining else directives.without_nulls(value))
+    value = directives.drop_maps_with_directive(
+        value if joining else directives.without_nulls(value)
+    )
     merged.pop(name, None)
     if value is not MISSING:
         merged[name] = value
@@ -92,16 +98,16 @@ def _retain_keys(merged: Map, patch: Map, *, joining: bool, path: Path) -> None:
     if keys is MISSING:
         return
     if joining:
-        if not same(merged.setdefault(directives.RETAIN_KEYS, keys), keys):
-            raise _bad_retain_keys(path, "the two patches to be joined retain different keys")
+        if not json_equal(merged.setdefault(directives.RETAIN_KEYS, keys), keys):
+            raise _retain_keys_error(path, "the two patches to be joined retain different keys")
         return
     if not isinstance(keys, list):
-        raise _bad_retain_keys(path, "$retainKeys must be a list of keys")
+        raise _retain_keys_error(path, "$retainKeys must be a list of keys")
     retained = {key for key in keys if isinstance(key, str)}
     for key, value in patch.items():
         is_directive = key.startswith((directives.DELETE_FROM_LIST, directives.SET_ORDER))
         if value is not None and not is_directive and key not in retained:
-            raise _bad_retain_keys(path, f"the patch sets {key!r} but $retainKeys leaves it out")
+            raise _retain_keys_error(path, f"the patch sets {key!r} but $retainKeys leaves it out")
     for key in merged.keys() - retained:
         del merged[key]
 
@@ -112,33 +118,37 @@ def _merge_ordered_lists(
     """Merge and order the lists that have a `$setElementOrder`, and take them out of the patch."""
     for directive in [key for key in patch if key.startswith(directives.SET_ORDER)]:
         order = patch.pop(directive)
-        if joining and not same(merged.setdefault(directive, order), order):
+        if joining and not json_equal(merged.setdefault(directive, order), order):
             raise patch_error(
                 "patch-format", f"the two patches to be joined disagree on {directive}", path
             )
-        name = directives.list_name(directive, directives.SET_ORDER, path)
+        name = directives.directive_field_name(directive, directives.SET_ORDER, path)
         here = (*path, name)
         present, value = merged.get(name, MISSING), patch.pop(name, MISSING)
         for items in (order, present, value):
             if items is not MISSING and not isinstance(items, list):
                 raise patch_error("patch-format", f"{directive} applies only to lists", path)
-        field = list_field(schema, name, here)
-        key = key_of(field.merge_key, here)
+        field = list_field_strategy(schema, name, here)
+        key = item_key_function(field.merge_key, here)
         check_order(value or (), order, key, here)
         if present is MISSING and value is MISSING:
             continue
         if value is MISSING:
             items = present
         elif present is MISSING:
-            items = directives.without_marked(value)
+            items = directives.drop_maps_with_directive(value)
         elif field.merge:
             items = _merge_list(present, value, field, joining=joining, path=here)
         else:
             items = value
         present, value = present or [], value or []
         item_type(here, present, value)
-        live = _live_indexes(present, value, key) if field.merge_key else places(present, key)
-        merged[name] = arrange(items, places(order, key), live, key)
+        live = (
+            _live_indexes(present, value, key)
+            if field.merge_key
+            else first_index_by_key(present, key)
+        )
+        merged[name] = order_merged_items(items, first_index_by_key(order, key), live, key)
 
 
 def _merge_list(
@@ -156,13 +166,15 @@ def _merge_list(
     is_maps = item_type(path, present, patch) is dict
     if is_maps and not field.merge_key:
         raise patch_error("patch-merge-key", "the schema declares no merge key for this list", path)
-    key = key_of(field.merge_key, path)
+    key = item_key_function(field.merge_key, path)
     if not is_maps and deletions:
-        unwanted = places(patch, key)
+        unwanted = first_index_by_key(patch, key)
         return [item for item in present if key(item) not in unwanted]
     if not is_maps:
         merged = list({key(item): item for item in (*present, *patch)}.values())
-        return arrange(merged, places(patch, key), places(present, key), key)
+        return order_merged_items(
+            merged, first_index_by_key(patch, key), first_index_by_key(present, key), key
+        )
 
     for item in patch:
         if item.get(directives.PATCH, directives.DELETE) not in _LIST_DIRECTIVES:
@@ -170,10 +182,10 @@ def _merge_list(
     added = [item for item in patch if directives.PATCH not in item]
     deleted = _deleted_keys(patch, key)
     if _has_replace_directive(patch):
-        return arrange(added, {}, places(added, key), key)
+        return order_merged_items(added, {}, first_index_by_key(added, key), key)
     kept = [item for item in present if key(item) not in deleted]
     merged = list(kept)
-    at = places(merged, key)
+    at = first_index_by_key(merged, key)
     for item in added:
         place = at.setdefault(key(item), len(merged))
         if place < len(merged):
@@ -186,7 +198,9 @@ def _merge_list(
             )
         else:
             merged.append(item)
-    return arrange(merged, places(added, key), places(kept, key), key)
+    return order_merged_items(
+        merged, first_index_by_key(added, key), first_index_by_key(kept, key), key
+    )
 
 
 def _live_indexes(present: list[Data], patch: list[Data], key: KeyOf) -> Places:
@@ -243,7 +257,7 @@ def _unknown_directive_error(item: Map, path: Path) -> PatchError:
     )
 
 
-def _bad_retain_keys(path: Path, why: str) -> PatchError:
+def _retain_keys_error(path: Path, why: str) -> PatchError:
     return patch_error(
         "patch-format",
         "$retainKeys is not valid",

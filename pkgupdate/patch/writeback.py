@@ -26,17 +26,17 @@ from pkgupdate.document.write.edits import (
     SetValue,
 )
 from pkgupdate.errors import DocumentError, Location
-from pkgupdate.patch.json_values import Data, Map, same, text
+from pkgupdate.patch.json_values import Data, Map, json_equal, text
 from pkgupdate.schema import Schema
 
 
-def write_back(document: Document, data: Map, schema: Schema) -> str:
+def update_document_text(document: Document, data: Map, schema: Schema) -> str:
     """Return the document's text with `data` as its value, keeping comments and layout.
 
     `schema` provides the merge keys of lists. Raises DocumentError `edit-failed`.
     """
-    written = apply_edits(document, list(edits_for(document, data, schema)))
-    if not same(kubernetes_data(Document(written).data), data):
+    written = apply_edits(document, list(edits_for_data(document, data, schema)))
+    if not json_equal(kubernetes_data(Document(written).data), data):
         raise DocumentError(
             "edit-failed",
             "the new values cannot be written into this document",
@@ -47,12 +47,12 @@ def write_back(document: Document, data: Map, schema: Schema) -> str:
     return written
 
 
-def edits_for(document: Document, data: Map, schema: Schema) -> Iterator[Edit]:
+def edits_for_data(document: Document, data: Map, schema: Schema) -> Iterator[Edit]:
     """Yield the edits that give the document this plain data."""
     root = document.root
     if isinstance(root, Mapping):
         yield from _map_edits(root, data, schema)
-    elif root is None or not same(kubernetes_data(root.data), data):
+    elif root is None or not json_equal(kubernetes_data(root.data), data):
         yield SetRoot(FromData(from_plain(data)))
 
 
@@ -70,14 +70,14 @@ def _map_edits(node: Mapping, data: Map, schema: Schema) -> Iterator[Edit]:
             yield from _value_edits(node, i, entry.value, data[key], schema.field(key))
     after = len(node.entries) - 1
     for key, value in data.items():
-        if key not in indexes and not (key in inherited and same(inherited[key], value)):
+        if key not in indexes and not (key in inherited and json_equal(inherited[key], value)):
             yield InsertEntry(node, after, from_plain(key), FromData(from_plain(value)))
 
 
 def _value_edits(
     parent: Mapping | Sequence, index: int, node: Node, data: Data, schema: Schema
 ) -> Iterator[Edit]:
-    if same(kubernetes_data(node.data), data, as_written=True):
+    if json_equal(kubernetes_data(node.data), data, as_written=True):
         return
     if isinstance(node, Mapping) and isinstance(data, dict) and data:
         yield from _map_edits(node, data, schema)

@@ -6,7 +6,12 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.builds.usage import disk_reader, parse_ls_files, possible_users, reader_with_tree
+from pkgupdate.builds.usage import (
+    disk_reader,
+    kustomizations_using_package,
+    parse_ls_files,
+    reader_with_tree,
+)
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, under_policy
 from pkgupdate.package.model.file_types import is_kustomization
@@ -52,7 +57,7 @@ def check_deployment(
             disk = reader_with_tree(disk, place_in_repository(other), tree)
     before = reader_with_tree(disk, package, planned.before)
     after = reader_with_tree(disk, package, changed_tree(planned.before, planned.changes))
-    if not (folders := possible_users(package, paths, (before, after))):
+    if not (folders := kustomizations_using_package(package, paths, (before, after))):
         return None
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
 

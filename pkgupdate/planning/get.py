@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.errors import ApplyError, PackageError, UpstreamError
 from pkgupdate.journal import system_calls
 from pkgupdate.journal.folder import Folder, Found, open_directory
-from pkgupdate.journal.state import locked
+from pkgupdate.journal.state import lock_package
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import NEW_KPTFILE, LockSection, UpstreamSection, read_kptfile
 from pkgupdate.kptfile.rewrite import set_name
@@ -66,7 +66,7 @@ def get_package(
     options = options or UpdateOptions()
     root = _resolve_destination(address, dest)
     workspace = Workspace(EMPTY_TREE)
-    with _create_parent_folders(root), locked(root):
+    with _create_parent_folders(root), lock_package(root):
         _check_checkout(root)
         with Repositories(options) as repositories:
             plan = _plan_new_package(address, root, workspace, repositories, options, where)
@@ -101,7 +101,7 @@ def get_snapshot(
     )
     ref = start_tracking(workspace, address, {"policy-file": UNDEPLOYED_POLICY, "where": where})
     options = options._replace(root=root, accept_upstream=True)
-    with _create_parent_folders(root), locked(root), Repositories(options) as repositories:
+    with _create_parent_folders(root), lock_package(root), Repositories(options) as repositories:
         _check_checkout(root)
         planner = Planner(workspace, repositories, options)
         plan = Plan(root, [planner.update("", ref=ref)], workspace.changes(), planner.notes)
@@ -290,7 +290,7 @@ def _write_new_package(root: Path, changes: list[FileChange]) -> None:
                     assert change.after is not None
                     check_write(at, change.after)
                     found = Found(change.after.kind, change.after.content)
-                    folder.stage(change.path, found, os.path.basename(change.path))  # noqa: PTH119
+                    folder.stage_file(change.path, found, os.path.basename(change.path))  # noqa: PTH119
                 folder.flush()
             at = str(root)
             system_calls.rename(draft.name, root.name, parent)

@@ -16,7 +16,7 @@ from pkgupdate.document.config_files.parse import parse_config
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
 from pkgupdate.errors import DocumentError, PackageError
-from pkgupdate.journal.journal import last_contents
+from pkgupdate.journal.journal import last_update_contents
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.lines import lines_of
@@ -40,7 +40,7 @@ from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.update_record import find_last_update
 from pkgupdate.provenance.lookup import trace_package
-from pkgupdate.provenance.marks import mark_at
+from pkgupdate.provenance.marks import origins_at_path
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -116,7 +116,7 @@ class LastUpdate:
         """The files written by the update and by each later change of answers, in order."""
         if self.commit:
             return [PackageVersion(self._now, Stats())]
-        contents = last_contents(self._root)
+        contents = last_update_contents(self._root)
         return [
             PackageVersion(
                 MemoryTree({p: held[n] for p, held in contents.items() if n < len(held)}), Stats()
@@ -133,7 +133,7 @@ class LastUpdate:
                 package.decisions = [
                     attach_origin(
                         decision,
-                        history.origin(
+                        history.field_origin(
                             path_in(package.directory, decision.file),
                             decision.resource,
                             decision.path,
@@ -306,11 +306,11 @@ def _current_value(files: PackageVersion, decision: Decision) -> MaybeValue | No
                 data: Value = document.part.document.data
                 path = decision.path
                 if decision.text is not None:
-                    around = mark_at(data, 0, decision.text)
+                    around = origins_at_path(data, 0, decision.text)
                     if around is None or not isinstance(around[1], str):
                         return None
                     data, path = Document(around[1]).data, path[len(decision.text) :]
-                found = mark_at(data, 0, path)
+                found = origins_at_path(data, 0, path)
                 return found[1] if found else None
     return None
 

@@ -49,7 +49,11 @@ def with_older_bases(sides: Sides[Tree], upstream: Upstream, lock: LockSection) 
 def _may_be_fast_forwarded(original: Tree, local: Tree) -> bool:
     """Return whether a kpt fast-forward may have skipped the root Kptfile."""
     before, now = kptfile_in(original), kptfile_in(local)
-    if before is None or now is None or now.shared_data == before.shared_data:
+    if (
+        before is None
+        or now is None
+        or now.data_without_own_fields == before.data_without_own_fields
+    ):
         return False
     return now.upstream is not None and now.upstream.strategy == "fast-forward"
 
@@ -85,7 +89,7 @@ def _is_same_kptfile(old: str, _: str, mine: str) -> bool:
         one, other = (read_kptfile(text.encode()) for text in (old, mine))
     except PackageError:
         return False
-    return one.shared_data == other.shared_data
+    return one.data_without_own_fields == other.data_without_own_fields
 
 
 def _derives_from_earlier_version(old: str, now: str, mine: str) -> bool:

@@ -24,7 +24,7 @@ from pkgupdate.planning.trees import fetched_trees
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import upstream_view
 from pkgupdate.provenance.lookup import Line, Provenance, trace_package
-from pkgupdate.provenance.steps import steps_of
+from pkgupdate.provenance.steps import package_history
 from pkgupdate.provenance.trace import Tracer
 from pkgupdate.provenance.trace_state import Trace
 from pkgupdate.upstream.address import normal_directory
@@ -62,7 +62,7 @@ class PackageOrigins:
 
     def of(self, place: Place, path: FieldPath) -> Origin | None:
         """Return the commit that set or removed a local value."""
-        return self.local.origin(place.file, place.resource, path)
+        return self.local.field_origin(place.file, place.resource, path)
 
     def in_upstream(self, line: Line) -> Origin | None:
         """Return the upstream commit that set a value, fetching upstream's history.
@@ -76,23 +76,23 @@ class PackageOrigins:
             self._upstream[fetched] = self._trace_upstream(lock) if lock else None
         provenance = self._upstream[fetched]
         file = self._tracking.get("path", "").rpartition("/")[2] or line[0]
-        return provenance.origin(file, *line[1:3]) if provenance else None
+        return provenance.field_origin(file, *line[1:3]) if provenance else None
 
     def function(self, line: Line, upstream: Origin | None) -> str:
         """Name the functions that wrote a value. upstream: the result of `in_upstream`."""
         if upstream and (provenance := self._upstream[line.origin.upstream_commit]):
-            return provenance.function(upstream)
-        return self.local.function(line.origin)
+            return provenance.writing_functions(upstream)
+        return self.local.writing_functions(line.origin)
 
     def _trace_upstream(self, lock: LockSection) -> Provenance:
         assert self._repositories
         upstream, directory = self._repositories.open(lock.repo), normal_directory(lock.directory)
         upstream.ensure_history([lock.commit])
-        steps = steps_of(upstream.git, directory.strip("/"), lock.commit)
+        steps = package_history(upstream.git, directory.strip("/"), lock.commit)
         upstream.ensure_all((step.commit.commit, directory) for step in steps)
         read = lambda oids: (blob for _, blob in upstream.read(oids))  # noqa: E731
         tracer = Tracer(Trace(), read, lambda locks: {})
-        tracer.follow(steps)
+        tracer.apply_commits(steps)
         return Provenance(tracer, steps)
 
 
@@ -147,7 +147,7 @@ def try_origins(
         origins = PackageOrigins(root, repositories, files)
     except PackageError:
         return None
-    origins.local.load()
+    origins.local.load_documents()
     return origins.of
 
 

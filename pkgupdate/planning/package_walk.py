@@ -21,9 +21,9 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
     LockSection,
     UpstreamSection,
-    address_of,
+    format_upstream,
+    normalized_source,
     read_kptfile,
-    source_of,
 )
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.sources import ancestors, path_in
@@ -59,7 +59,7 @@ class _Parent(NamedTuple):
 
     def is_same_package(self, sub: UpstreamSection) -> bool:
         """Return whether `sub` references this package itself."""
-        return source_of(self.follows) == source_of(sub)
+        return normalized_source(self.follows) == normalized_source(sub)
 
 
 def retargets_subpackage(
@@ -125,9 +125,9 @@ class NestedPackages:
         on_disk = self._planner.workspace.on_disk(path_in(directory, KPTFILE))
         try:
             kptfile = self._planner.kptfile(directory)
-            kptfile.check()
+            kptfile.validate()
             follows = kptfile.require_upstream()
-            source_of(follows)
+            normalized_source(follows)
         except PkgUpdateError as e:
             if on_disk is not None:
                 raise
@@ -174,10 +174,10 @@ class NestedPackages:
             if sub in changed and here and here[0]:
                 end = "which no longer has it"
                 if there:
-                    other = address_of(there[0]) if there[0] else "a dependent subpackage"
+                    other = format_upstream(there[0]) if there[0] else "a dependent subpackage"
                     end = f"which has {other} there"
                 self._planner.notes.append(
-                    f"{printable(path_in(directory, sub))} follows {address_of(here[0])}; "
+                    f"{printable(path_in(directory, sub))} follows {format_upstream(here[0])}; "
                     f"it was not merged with its parent package, {end}"
                 )
         return found
@@ -210,7 +210,7 @@ def _joins_parent_merge(directory: str, around: UpstreamSection, sides: Sides[Tr
         return _was_moved(local, sides)
     part = f"{normal_directory(around.directory).rstrip('/')}/{directory}"
     arriving = upstream[0] or around._replace(directory=part)
-    return source_of(arriving) != source_of(local[0])
+    return normalized_source(arriving) != normalized_source(local[0])
 
 
 def _has_original_source(original: _Sections, local: _Sections) -> bool:
@@ -244,7 +244,7 @@ def _upstream_and_lock(tree: Tree, directory: str) -> _Sections | None:
     try:
         kptfile = read_kptfile(tree.read(path), path)
         if kptfile.upstream is not None:
-            source_of(kptfile.upstream)
+            normalized_source(kptfile.upstream)
     except PkgUpdateError:
         return None, None
     return kptfile.upstream, kptfile.lock

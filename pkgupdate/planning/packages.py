@@ -9,7 +9,13 @@ from typing import NamedTuple
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import Kptfile, LockSection, created_like, kptfile_of, read_kptfile
+from pkgupdate.kptfile.kptfile import (
+    Kptfile,
+    LockSection,
+    initial_kptfile_content,
+    read_kptfile,
+    read_package_kptfile,
+)
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.package.model.subpackages import package_dirs, without
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
@@ -43,8 +49,8 @@ def open_package(root: Path) -> LocalPackage:
     """
     check_package(root)
     with convert_read_errors(root):
-        read = kptfile_of(root)
-    read.check()
+        read = read_package_kptfile(root)
+    read.validate()
     return LocalPackage(root, read)
 
 
@@ -101,7 +107,7 @@ def fetched_files(tree: Tree, left_out: Iterable[str], kptfile: Kptfile) -> Tree
     tree = upstream_view(without(tree, left_out), kptfile.tracking)
     if KPTFILE in tree.entries:
         return tree
-    made = created_like(kptfile)
+    made = initial_kptfile_content(kptfile)
     if kptfile.tracking:
         made = set_tracking(read_kptfile(made), kptfile.tracking)
     return Overlay(tree, MemoryTree({KPTFILE: made}))

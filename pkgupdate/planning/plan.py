@@ -9,7 +9,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import Location, PackageError
-from pkgupdate.journal.state import check_not_pending, locked, pending
+from pkgupdate.journal.state import (
+    has_unfinished_change,
+    lock_package,
+    require_no_unfinished_change,
+)
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, warning_refusal
 from pkgupdate.package.model.file_types import is_lfs_pointer
@@ -98,7 +102,7 @@ def plan_update(
     """
     options = (options or UpdateOptions())._replace(root=root)
     check_package(root)
-    check_not_pending(root)
+    require_no_unfinished_change(root)
     preload("ask upstream")
     checkout = Checkout(root, lists_all=options.build is not None)
     check_clean(checkout, allow_dirty=options.allow_dirty)
@@ -322,9 +326,9 @@ def exclusive(root: Path) -> Iterator[list[str]]:
     Raises ApplyError `package-locked`, and what `journal.recover` raises.
     """
     check_package(root)
-    with locked(root):
+    with lock_package(root):
         recovered = None
-        if pending(root):
+        if has_unfinished_change(root):
             from pkgupdate.journal.journal import recover
 
             recovered = recover(root)

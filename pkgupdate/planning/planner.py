@@ -9,7 +9,13 @@ from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import Kptfile, LockSection, UpstreamSection, read_kptfile, source_of
+from pkgupdate.kptfile.kptfile import (
+    Kptfile,
+    LockSection,
+    UpstreamSection,
+    normalized_source,
+    read_kptfile,
+)
 from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
 from pkgupdate.merge.decisions import Rule, Subject, Then
 from pkgupdate.merge.sides import Sides
@@ -503,7 +509,7 @@ def _is_target_already_locked(
     return (
         len(lock.commit) >= _SHORTEST_COMMIT
         and resolved.commit.startswith(lock.commit)
-        and source_of(follows) == source_of(lock)
+        and normalized_source(follows) == normalized_source(lock)
     )
 
 

@@ -20,7 +20,7 @@ from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.tree import FileState
 from pkgupdate.paths import Pattern, Wildcard, format_path, positions_in
-from pkgupdate.provenance.marks import mark_at
+from pkgupdate.provenance.marks import origins_at_path
 
 
 def displaced_protection_notes(
@@ -50,7 +50,7 @@ def _keyed_path(pattern: Pattern, before: Value, after: Value) -> str:
     position = path[place]
     if len(path) < len(pattern) or not isinstance(position, int):
         return ""
-    found = [mark_at(side, 0, path[:place]) for side in (before, after)]
+    found = [origins_at_path(side, 0, path[:place]) for side in (before, after)]
     old, new = (item_keys(at[1]) if at and isinstance(at[1], list) else [] for at in found)
     key = old[position] if position < len(old) else None
     now = new[position] if position < len(new) else None

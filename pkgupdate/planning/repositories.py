@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
-from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection, kptfile_of
+from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection, read_package_kptfile
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.remote import is_source, parse_remote, same_repo
@@ -69,7 +69,7 @@ class Repositories:
         groups: dict[Upstream, list[tuple[str, UpstreamSection, LockSection | None]]] = {}
         for root, ref in packages:
             with suppress(PkgUpdateError, OSError):
-                kptfile = kptfile_of(root)
+                kptfile = read_package_kptfile(root)
                 if kptfile.stores_base:
                     continue
                 follows = kptfile.require_upstream()

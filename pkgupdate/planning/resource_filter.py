@@ -29,7 +29,7 @@ from pkgupdate.package.model.subpackages import kptfile_in, package_dirs, withou
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.patch.kubernetes_data import is_local_config
 from pkgupdate.printable import printable
-from pkgupdate.references.files import entries_in
+from pkgupdate.references.files import find_file_references
 from pkgupdate.settings.conditions import resource_condition
 from pkgupdate.settings.policy_file import is_policy_file
 
@@ -131,7 +131,10 @@ def _files_to_filter(tree: Tree) -> Iterator[str]:
 
 def _config_paths(tree: Tree, directory: str) -> Iterator[str]:
     if kptfile := kptfile_in(tree, directory):
-        for function in (*kptfile.functions("mutators"), *kptfile.functions("validators")):
+        for function in (
+            *kptfile.pipeline_function_nodes("mutators"),
+            *kptfile.pipeline_function_nodes("validators"),
+        ):
             path = function.data.get("configPath") if isinstance(function.data, dict) else None
             if isinstance(path, str):
                 yield posixpath.normpath(posixpath.join(directory, path))
@@ -145,8 +148,8 @@ def _unlist_dropped_files(path: str, kustomization: Document, dropped: Set[str])
     deletions = []
     for field in root.entries:
         if isinstance(items := field.value, nodes.Sequence):
-            for entry in entries_in(items, (str(nodes.key_data(field)),)):
-                if entry.target(path) in dropped:
+            for entry in find_file_references(items, (str(nodes.key_data(field)),)):
+                if entry.package_relative_path(path) in dropped:
                     owners = (i for i, e in enumerate(items.entries) if e.value is entry.collection)
                     index = next(owners, None)  # an item like `- path: patch.yaml`
                     place = (entry.collection, entry.position) if index is None else (items, index)

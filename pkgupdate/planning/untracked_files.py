@@ -8,7 +8,13 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
-from pkgupdate.adoption.features import Key, is_manifest, key_of, resource_keys, split_documents
+from pkgupdate.adoption.features import (
+    Key,
+    is_manifest,
+    kind_and_name,
+    resource_keys,
+    split_documents,
+)
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
@@ -16,7 +22,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.checks.context import split
 from pkgupdate.package.tree import Tree
 from pkgupdate.printable import printable
-from pkgupdate.references.index import references_in
+from pkgupdate.references.index import find_references
 
 MAX_LISTED: Final = 20
 _CRD = "CustomResourceDefinition"
@@ -127,9 +133,9 @@ def _new_references(tree: Tree, other: Tree, deleted: Collection[Key]) -> Iterat
         unchanged = lenient_text(other.read(file)) if file in other.entries else ""
         for owner in split(file, lenient_text(tree.read(file))):
             is_deployed = owner.kind and (owner.kind, owner.name) not in deleted
-            if is_deployed and owner.text not in unchanged and not owner.is_opaque:
+            if is_deployed and owner.text not in unchanged and not owner.holds_arbitrary_data:
                 yield _Need((_CRD, owner.kind), file, owner.id, f"needs the CRD for {owner.kind}")
-                for ref in (ref for row in rows for ref in references_in(owner, row)):
+                for ref in (ref for row in rows for ref in find_references(owner, row)):
                     problem = f"references {ref.kind} `{ref.name}`"
                     yield _Need((ref.kind, ref.name), file, owner.id, problem)
 
@@ -138,7 +144,7 @@ def _defined_resources(tree: Tree, files: Iterable[str]) -> set[Key]:
     """Return the resources of some files. A CRD is also listed under the kind that it defines."""
     found = set()
     for text in (text for file in files for text in split_documents(tree.read(file))):
-        found.add(key := key_of(text))
+        found.add(key := kind_and_name(text))
         if key[0] == _CRD and (kind := _CRD_KIND.search(text)):
             found.add((_CRD, kind[1]))
     return found - {("", "")}

@@ -150,4 +150,4 @@ def _render_settings(config: Config) -> RenderSettings | None:
         return None
     from pkgupdate.functions.kpt_render import RenderSettings
 
-    return RenderSettings.of(config, best_effort=config["render"] == "best-effort")
+    return RenderSettings.from_config(config, best_effort=config["render"] == "best-effort")

@@ -9,7 +9,7 @@ from shlex import quote
 from typing import NamedTuple, TypeAlias
 
 from pkgupdate.errors import ApplyError, PkgUpdateError
-from pkgupdate.journal.journal import last_changes
+from pkgupdate.journal.journal import undo_changes
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import LockSection, read_kptfile
 from pkgupdate.package.changes import FileChange
@@ -33,7 +33,7 @@ def find_last_update(root: Path, now: Tree) -> UpdateRecord:
     """
     locks = {path: _parse_lock(now.read(path)) for path in now.entries if is_kptfile(path)}
     try:
-        changes = last_changes(root)
+        changes = undo_changes(root)
     except ApplyError as error:
         if error.code != "nothing-to-undo":
             raise

@@ -11,7 +11,7 @@ from typing import Final
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import STATUS, created_like, read_kptfile
+from pkgupdate.kptfile.kptfile import STATUS, initial_kptfile_content, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, Restriction, judge, restriction_at
@@ -232,6 +232,6 @@ def _is_kptfile_unchanged(sides: Sides[Tree]) -> bool:
     local = kptfile_in(sides.local)
     if local is None:
         return False
-    created = set_tracking(read_kptfile(created_like(local)), local.tracking)
+    created = set_tracking(read_kptfile(initial_kptfile_content(local)), local.tracking)
     fetched = kptfile_in(sides.original) or read_kptfile(created)
-    return local.shared_data == fetched.shared_data
+    return local.data_without_own_fields == fetched.data_without_own_fields

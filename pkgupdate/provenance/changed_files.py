@@ -23,10 +23,17 @@ from pkgupdate.provenance.steps import (
     CommitStep,
     last_commit,
     open_history,
-    steps_of,
+    package_history,
     uncommitted_step,
 )
-from pkgupdate.provenance.updates import Fetched, Locks, Read, advance_locks, owner_of, read_locks
+from pkgupdate.provenance.updates import (
+    Fetched,
+    Locks,
+    Read,
+    advance_locks,
+    owning_package_directory,
+    read_locks,
+)
 from pkgupdate.upstream.commits import Commit
 from pkgupdate.upstream.objects import ObjectReader
 
@@ -69,9 +76,9 @@ def find_changed_files(
     with open_history(root) as (gateway, directory):
         cache = HistoryCache(root, _KIND)
         key = "" if uncommitted else last_commit(gateway, directory)
-        for data in cache.newest_first([key]):
+        for data in cache.entries_newest_first([key]):
             with suppress(ValueError, KeyError, TypeError):
-                return _read(data)
+                return _parse_cached_changes(data)
         reader = ObjectReader(gateway)
         pending, contents = uncommitted_step(uncommitted)
 
@@ -79,13 +86,13 @@ def find_changed_files(
             stored = iter(list(reader.read([oid for oid in oids if oid not in contents])))
             return [contents[oid] if oid in contents else next(stored).data for oid in oids]
 
-        found = _compare_steps([*steps_of(gateway, directory), pending], read_blobs, fetched)
+        found = _compare_steps([*package_history(gateway, directory), pending], read_blobs, fetched)
         if key and not found.oldest and not found.unknown:
             cache.store(key, found)
         return found
 
 
-def _read(data: Any) -> ChangedFiles:
+def _parse_cached_changes(data: Any) -> ChangedFiles:
     files, commits, *_ = data
     return ChangedFiles(
         [ChangedFile(*file) for file in files],
@@ -101,7 +108,7 @@ def _compare_steps(steps: Sequence[CommitStep], read: Read, fetched: Fetched) ->
     for step in steps:
         updated = {moved.directory for moved in advance_locks(step, known, locks) if moved.after}
         for path, blob in step.files.items():
-            is_update = bool(updated) and owner_of(path, locks) in updated
+            is_update = bool(updated) and owning_package_directory(path, locks) in updated
             changes[path].append((step.commit.commit, is_update))
             if blob:
                 files[path] = blob
@@ -113,14 +120,14 @@ def _compare_steps(steps: Sequence[CommitStep], read: Read, fetched: Fetched) ->
         for directory, lock in locks.items()
         if (tree := trees.get(lock))
         for path in tree.entries
-        if owner_of(path_in(directory, path), locks) == directory
+        if owning_package_directory(path_in(directory, path), locks) == directory
     }
     unknown = {directory for directory, lock in locks.items() if lock not in trees}
     found = []
     for path, change in _differing_files(files, upstream, read):
         by = changes[path][::-1]
         own = [commit for commit, is_update in by if not is_update]
-        needs_local_commit = owner_of(path, locks) in unknown or is_kptfile(path)
+        needs_local_commit = owning_package_directory(path, locks) in unknown or is_kptfile(path)
         if own or not needs_local_commit:
             responsible = own or [commit for commit, _ in by[:1]]
             found.append(ChangedFile(path, change, list(filter(None, responsible))))

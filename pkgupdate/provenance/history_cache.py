@@ -29,7 +29,7 @@ class HistoryCache:
         self._kind = kind
         self._prefix = f"{kind}-{_FORMAT_VERSION}-"
 
-    def newest_first(self, commits: Sequence[str]) -> Iterator[Any]:
+    def entries_newest_first(self, commits: Sequence[str]) -> Iterator[Any]:
         """Yield the cached data for these commits, last commit first."""
         found = {path.name.removeprefix(self._prefix): path for path in self._cache_files()}
         for commit in reversed(commits) if found else ():
@@ -73,7 +73,7 @@ def cached_output(
     for path, content in sorted(uncommitted.items()):
         digest.update(repr((path, content)).encode())
     kept, key = HistoryCache(root, "answer"), digest.hexdigest()
-    for text in kept.newest_first([key]):
+    for text in kept.entries_newest_first([key]):
         if isinstance(text, str):
             return text
     text, is_cacheable = answer()

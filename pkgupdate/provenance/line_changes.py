@@ -15,7 +15,7 @@ from pkgupdate.document.merge_comment import strip_merge_comment
 from pkgupdate.document.values import key_text, resolve_plain
 from pkgupdate.merge.match.item_names import segments_of
 from pkgupdate.paths import Keyed
-from pkgupdate.provenance.marks import Marks, part_of
+from pkgupdate.provenance.marks import Marks, child_origins
 from pkgupdate.regex import regex
 from pkgupdate.schema import Schema
 
@@ -77,7 +77,7 @@ def apply_line_changes(
     return (
         marks
         if document.root is None
-        else _Lines(document, origins).updated_marks(document.root, marks, schema)
+        else _Lines(document, origins).updated_origins(document.root, marks, schema)
     )
 
 
@@ -86,27 +86,29 @@ class _Lines:
         self._document = document
         self._origins = origins
 
-    def updated_marks(self, node: nodes.Node, marks: Marks, schema: Schema) -> Marks:
+    def updated_origins(self, node: nodes.Node, marks: Marks, schema: Schema) -> Marks:
         """Return the updated marks of a value."""
         changed = list(self._changed_lines_in(node))
         if not changed:
             return marks
         if isinstance(node, nodes.Mapping) and isinstance(node.data, dict):
-            return self._updated_field_marks(node, marks, schema)
+            return self._updated_field_origins(node, marks, schema)
         if isinstance(node, nodes.Sequence) and isinstance(node.data, list):
-            return self._update_item_marks(node, marks, schema, changed)
+            return self._update_item_origins(node, marks, schema, changed)
         if isinstance(node, nodes.Scalar):
             return max(self._origins[line] for line in changed)
         raise AmbiguousLines
 
-    def _updated_field_marks(self, node: nodes.Mapping, marks: Marks, schema: Schema) -> Marks:
+    def _updated_field_origins(self, node: nodes.Mapping, marks: Marks, schema: Schema) -> Marks:
         found = dict(marks) if isinstance(marks, dict) else {}
         for entry in node.entries:
             name = key_text(nodes.key_data(entry))
-            found[name] = self.updated_marks(entry.value, part_of(marks, name), schema.field(name))
+            found[name] = self.updated_origins(
+                entry.value, child_origins(marks, name), schema.field(name)
+            )
         return found
 
-    def _update_item_marks(
+    def _update_item_origins(
         self, node: nodes.Sequence, marks: Marks, schema: Schema, changed: Collection[int]
     ) -> Marks:
         assert isinstance(node.data, list)
@@ -115,7 +117,7 @@ class _Lines:
         if not keys or self._has_new_keys(node, keys, changed):
             raise AmbiguousLines
         found: list[Marks] = [
-            self.updated_marks(entry.value, part_of(marks, index), schema.items())
+            self.updated_origins(entry.value, child_origins(marks, index), schema.items())
             for index, entry in enumerate(node.entries)
         ]
         deleted = marks[-1] if isinstance(marks, list) and isinstance(marks[-1], dict) else {}

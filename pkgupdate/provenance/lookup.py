@@ -10,15 +10,20 @@ from pkgupdate.document.values import MaybeValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.functions.invocation import function_names
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.kptfile.function_identity import choose_key
+from pkgupdate.kptfile.function_identity import choose_function_merge_key
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.paths import Path as FieldPath
-from pkgupdate.provenance.marks import leaves, mark_at, newest_origin, part_of
-from pkgupdate.provenance.steps import CommitStep, open_history, steps_affecting, steps_of
-from pkgupdate.provenance.trace import Tracer, schema_of
+from pkgupdate.provenance.marks import child_origins, leaf_origins, newest_origin, origins_at_path
+from pkgupdate.provenance.steps import (
+    CommitStep,
+    open_history,
+    package_history,
+    steps_affecting_files,
+)
+from pkgupdate.provenance.trace import Tracer, document_schema
 from pkgupdate.provenance.trace_state import Trace, cache_trace, newest_trace
 from pkgupdate.provenance.updates import Fetched
 from pkgupdate.secrets import is_hidden, may_have_places, secret_places
@@ -45,7 +50,7 @@ class Provenance:
         self._trace = tracer.trace
 
     @property
-    def oldest(self) -> str:
+    def shallow_boundary_commit(self) -> str:
         """The boundary commit of a shallow clone, or empty."""
         return next((origin.commit for origin in self._trace.origins if origin.is_oldest), "")
 
@@ -55,11 +60,11 @@ class Provenance:
         return self._trace.versions
 
     @property
-    def unknown(self) -> Sequence[str]:
+    def unavailable_versions(self) -> Sequence[str]:
         """Upstream versions that can no longer be fetched. Their values count as local."""
         return self._trace.unknown
 
-    def origin(
+    def field_origin(
         self, file: str, resource: str, path: FieldPath, value: MaybeValue | None = None
     ) -> Origin | None:
         """Return the change that set or deleted a field; None if it never existed.
@@ -78,22 +83,24 @@ class Provenance:
             place = next((d.index for d in documents if _resource_name(d) == resource), None)
             if place is None:
                 return None if gone is None else self._trace.origins[gone]
-            at = mark_at(_document_data(documents[place]), part_of(marks, place), path)
+            at = origins_at_path(
+                _document_data(documents[place]), child_origins(marks, place), path
+            )
             if at is None or (value is not None and at[1] != value):
                 return None
             marks = at[0]
         return self._trace.origins[newest_origin(marks)]
 
-    def function(self, origin: Origin) -> str:
+    def writing_functions(self, origin: Origin) -> str:
         """Return the recorded functions that wrote a derived value; empty if there are none."""
         body = self._bodies.get(origin.commit, "") if origin.source is ValueSource.DERIVED else ""
         return function_names(body)
 
-    def load(self) -> None:
+    def load_documents(self) -> None:
         """Read all documents now, so that forked workers do not need Git."""
-        self._tracer.load(self._trace.files, self._trace.files)
+        self._tracer.load_documents(self._trace.files, self._trace.files)
 
-    def lines(
+    def blame_lines(
         self, is_selected: Callable[[str, str], bool] = lambda _name, _file: True
     ) -> Iterator[Line]:
         """Yield the values of the selected resources, in file order.
@@ -107,22 +114,26 @@ class Provenance:
             path: [d for d in file.documents or () if is_selected(str(d.identity or ""), path)]
             for path, file in sorted(files.items())
         }
-        self._tracer.load([path for path, documents in selected.items() if documents], files)
+        self._tracer.load_documents(
+            [path for path, documents in selected.items() if documents], files
+        )
         for path, documents in selected.items():
             file = files[path]
             for document in documents:
-                mark = part_of(file.marks, document.index)
+                mark = child_origins(file.marks, document.index)
                 resource = str(document.identity or "")
                 try:
-                    schema, data = schema_of(document), document.part.document.data
+                    schema, data = document_schema(document), document.part.document.data
                 except DocumentError:
                     yield Line(path, resource, (), "", origins[newest_origin(mark)])
                     continue
                 is_pipeline = is_kptfile(path) and isinstance(data, dict)
-                key = choose_key(Sides(data, data, data)) if is_pipeline else None
+                key = choose_function_merge_key(Sides(data, data, data)) if is_pipeline else None
                 secrets = secret_places([data]) if may_have_places(document.part.text) else None
                 for place, value, origin in (
-                    () if document.part.is_empty else leaves(data, mark, schema, function_key=key)
+                    ()
+                    if document.part.is_empty
+                    else leaf_origins(data, mark, schema, function_key=key)
                 ):
                     is_secret = secrets is not None and is_hidden(place, secrets, [value])
                     yield Line(path, resource, place, value, origins[origin], is_secret)
@@ -131,7 +142,7 @@ class Provenance:
                 yield Line(path, "", (), "", origins[newest_origin(file.marks)])
 
     def _file_documents(self, file: str) -> list[Resource]:
-        self._tracer.load([file], self._trace.files)
+        self._tracer.load_documents([file], self._trace.files)
         return self._trace.files[file].documents or []
 
 
@@ -149,18 +160,18 @@ def trace_package(
     Raises the errors of `open_history`.
     """
     with open_history(root) as (gateway, directory):
-        steps, reader = steps_of(gateway, directory), ObjectReader(gateway)
+        steps, reader = package_history(gateway, directory), ObjectReader(gateway)
         commits = [step.commit.commit for step in steps]
         known = newest_trace(root, commits) if files is None else Trace()
         tracer = Tracer(known, lambda oids: (blob.data for blob in reader.read(oids)), fetched)
         if files is None:
             done = commits.index(known.commit) + 1 if known.commit else 0
-            tracer.follow(steps[done:])
+            tracer.apply_commits(steps[done:])
             if done < len(steps):
                 cache_trace(root, tracer.trace)
         else:
-            tracer.follow(steps_affecting(steps, files))
-        tracer.take_uncommitted(uncommitted)
+            tracer.apply_commits(steps_affecting_files(steps, files))
+        tracer.apply_uncommitted_changes(uncommitted)
     return Provenance(tracer, steps)
 
 

@@ -40,7 +40,7 @@ OriginOf: TypeAlias = Callable[[ValueVersions], int]
 """Returns the origin index of a value that a commit set or deleted."""
 
 
-def updated_marks(
+def updated_origins(
     versions: ValueVersions, marks: Marks, schema: Schema, origin: OriginOf, *, has_one_origin: bool
 ) -> Marks:
     """Update a value's marks for a commit. has_one_origin: all of its changes share an origin."""
@@ -50,17 +50,17 @@ def updated_marks(
         return marks
     has_parts = not has_one_origin and data_of(after) not in ({}, [])
     if is_map(after) and (is_map(before) or has_parts):
-        return _update_field_marks(versions, marks, schema, origin, has_one_origin=has_one_origin)
+        return _update_field_origins(versions, marks, schema, origin, has_one_origin=has_one_origin)
     if is_list(after) and (is_list(before) or has_parts):
         matches = [_match_items(slot, after, schema) for slot in versions]
         if any(found is not None for found in (matches[0], *matches[2:])):
-            return _update_item_marks(
+            return _update_item_origins(
                 versions, marks, schema, origin, matches, has_one_origin=has_one_origin
             )
     return origin(versions)
 
 
-def _update_field_marks(
+def _update_field_origins(
     versions: ValueVersions, marks: Marks, schema: Schema, origin: OriginOf, *, has_one_origin: bool
 ) -> Marks:
     sides = [_fields_by_name(slot) for slot in versions]
@@ -70,8 +70,8 @@ def _update_field_marks(
     for name in {**before, **after}:
         parts = ValueVersions(*(side.get(name, MISSING) for side in sides))
         if name in after:
-            mark = part_of(marks, name) if name in before else 0
-            found[name] = updated_marks(
+            mark = child_origins(marks, name) if name in before else 0
+            found[name] = updated_origins(
                 parts, mark, schema.field(name), origin, has_one_origin=has_one_origin
             )
         else:
@@ -79,7 +79,7 @@ def _update_field_marks(
     return found
 
 
-def _update_item_marks(
+def _update_item_origins(
     versions: ValueVersions,
     marks: Marks,
     schema: Schema,
@@ -97,9 +97,9 @@ def _update_item_marks(
                 for slot, at in zip(versions, indexes, strict=True)
             )
         )
-        mark = 0 if indexes[0] is None else part_of(marks, indexes[0])
+        mark = 0 if indexes[0] is None else child_origins(marks, indexes[0])
         found.append(
-            updated_marks(parts, mark, schema.items(), origin, has_one_origin=has_one_origin)
+            updated_origins(parts, mark, schema.items(), origin, has_one_origin=has_one_origin)
         )
     deleted = dict(marks[-1]) if isinstance(marks, list) and isinstance(marks[-1], dict) else {}
     sides = [_items_by_key(slot, schema) for slot in versions]
@@ -113,7 +113,7 @@ def _update_item_marks(
     return found
 
 
-def leaves(
+def leaf_origins(
     value: Value,
     marks: Marks,
     schema: Schema,
@@ -128,20 +128,20 @@ def leaves(
     if isinstance(value, dict) and value:
         for key, item in value.items():
             name = key_text(key)
-            inner = part_of(marks, name), schema.field(name), (*path, name)
-            yield from leaves(item, *inner, function_key=function_key)
+            inner = child_origins(marks, name), schema.field(name), (*path, name)
+            yield from leaf_origins(item, *inner, function_key=function_key)
     elif isinstance(value, list) and value:
         functions = (
             keys_of(value, function_key) if function_key and path in FUNCTION_LISTS else None
         )
         for index, segment in enumerate(functions or segments_of(value, schema)):
-            mark = part_of(marks, index)
-            yield from leaves(value[index], mark, schema.items(), (*path, segment))
+            mark = child_origins(marks, index)
+            yield from leaf_origins(value[index], mark, schema.items(), (*path, segment))
     else:
         yield path, value, newest_origin(marks)
 
 
-def mark_at(value: MaybeValue, marks: Marks, path: Path) -> tuple[Marks, MaybeValue] | None:
+def origins_at_path(value: MaybeValue, marks: Marks, path: Path) -> tuple[Marks, MaybeValue] | None:
     """Return the marks and value at a path, including deleted ones; None if it never existed."""
     for segment in path:
         if isinstance(value, list):
@@ -154,14 +154,14 @@ def mark_at(value: MaybeValue, marks: Marks, path: Path) -> tuple[Marks, MaybeVa
                 (new_key,) = parse_pattern(next(iter(mark)))
                 assert isinstance(new_key, Keyed)
                 segment, index = new_key, place_of(value, new_key)
-            marks, value = part_of(marks, index), value[index]
+            marks, value = child_origins(marks, index), value[index]
             continue
         fields = value.items() if isinstance(value, dict) else ()
         found = next((item for key, item in fields if key_text(key) == segment), MISSING)
         if isinstance(found, Missing):
             deletion = marks.get(str(segment)) if isinstance(marks, dict) else None
             return None if deletion is None else (deletion, MISSING)
-        marks, value = part_of(marks, str(segment)), found
+        marks, value = child_origins(marks, str(segment)), found
     return marks, value
 
 
@@ -172,7 +172,7 @@ def newest_origin(marks: Marks) -> int:
     return max(map(newest_origin, marks.values() if isinstance(marks, dict) else marks), default=0)
 
 
-def part_of(marks: Marks, part: str | int) -> Marks:
+def child_origins(marks: Marks, part: str | int) -> Marks:
     """Return the marks of an existing field or item."""
     if isinstance(marks, dict) and isinstance(part, str):
         return marks[part]

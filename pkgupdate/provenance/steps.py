@@ -94,7 +94,7 @@ def last_commit(gateway: Gateway, directory: str) -> str:
         return ""
 
 
-def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[CommitStep]:
+def package_history(gateway: Gateway, directory: str, start: str = "HEAD") -> list[CommitStep]:
     """Return the history of a package directory, following renames. Raises GitFailure."""
     oldest = _shallow_boundary(gateway.git_dir)
     found: list[CommitStep] = []
@@ -111,7 +111,7 @@ def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[Comm
             is_oldest = commit.commit in oldest
             found.append(CommitStep(commit, files, is_oldest))
             if adds_kptfile and not is_oldest:
-                at = _renamed_from(gateway, commit.commit, directory)
+                at = _previous_directory(gateway, commit.commit, directory)
             if at is not None:
                 start = f"{commit.commit}^"
                 found[-1] = found[-1]._replace(
@@ -121,7 +121,7 @@ def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[Comm
     return found[::-1]
 
 
-def steps_affecting(steps: Sequence[CommitStep], files: Collection[str]) -> list[CommitStep]:
+def steps_affecting_files(steps: Sequence[CommitStep], files: Collection[str]) -> list[CommitStep]:
     """Narrow a history to the changes that affect these files.
 
     Heuristic: resources may have moved from other files of the same commit, so those are included
@@ -186,7 +186,7 @@ def _read_log(
         yield commit_of(head), files, adds_kptfile
 
 
-def _renamed_from(gateway: Gateway, commit: str, directory: str) -> str | None:
+def _previous_directory(gateway: Gateway, commit: str, directory: str) -> str | None:
     """Return the directory that a commit moved the package from, if any."""
     output = gateway.run(
         *("diff-tree", "-r", "-z", "--find-renames", "--diff-filter=R", "--no-relative"),

@@ -47,10 +47,16 @@ from pkgupdate.provenance.line_changes import (
     apply_line_changes,
     changed_values,
 )
-from pkgupdate.provenance.marks import Marks, ValueVersions, part_of, updated_marks
+from pkgupdate.provenance.marks import Marks, ValueVersions, child_origins, updated_origins
 from pkgupdate.provenance.steps import Blob, CommitStep, uncommitted_step
 from pkgupdate.provenance.trace_state import Trace, TracedFile
-from pkgupdate.provenance.updates import Fetched, Read, advance_locks, owner_of, read_locks
+from pkgupdate.provenance.updates import (
+    Fetched,
+    Read,
+    advance_locks,
+    owning_package_directory,
+    read_locks,
+)
 from pkgupdate.regex import regex
 from pkgupdate.schema import Schema, SchemaSet
 
@@ -69,32 +75,32 @@ class Tracer:
         self._uncommitted: dict[str, bytes] = {}
         self._lines: dict[str, tuple[str, list[str]]] = {}
 
-    def follow(self, steps: Sequence[CommitStep]) -> None:
+    def apply_commits(self, steps: Sequence[CommitStep]) -> None:
         """Apply these commits, oldest first."""
-        locks = read_locks(steps, self.contents)
+        locks = read_locks(steps, self.read_blobs)
         wanted = dict.fromkeys(filter(None, (*self.trace.locks.values(), *locks.values())))
         trees = dict(self._fetched(wanted)) if any(locks.values()) else {}
         for step in steps:
-            updates = list(self._updates(step, locks, trees))
+            updates = list(self._package_updates_in_commit(step, locks, trees))
             _CommitTracer(self, step.files, updates, partial(_make_origin, step)).run()
             self.trace.commit = step.commit.commit or self.trace.commit
 
-    def take_uncommitted(self, files: Mapping[str, bytes | None]) -> None:
+    def apply_uncommitted_changes(self, files: Mapping[str, bytes | None]) -> None:
         """Apply the working tree's changes, which may include an update. None is a deletion."""
         step, self._uncommitted = uncommitted_step(files)
-        self.follow([step])
+        self.apply_commits([step])
 
-    def contents(self, oids: Sequence[str]) -> list[bytes]:
+    def read_blobs(self, oids: Sequence[str]) -> list[bytes]:
         """Return the contents of blobs, in order."""
         committed = [oid for oid in oids if oid not in self._uncommitted]
         found = self._uncommitted | dict(zip(committed, self._read(committed), strict=True))
         return [found[oid] for oid in oids]
 
-    def lines(self, versions: Mapping[str, str]) -> dict[str, list[str]]:
+    def read_blob_lines(self, versions: Mapping[str, str]) -> dict[str, list[str]]:
         """Return the lines of each path's blob, caching one version per path."""
         nothing: tuple[str, list[str]] = "", []
         new = {p: oid for p, oid in versions.items() if self._lines.get(p, nothing)[0] != oid}
-        for (path, oid), content in zip(new.items(), self.contents([*new.values()]), strict=True):
+        for (path, oid), content in zip(new.items(), self.read_blobs([*new.values()]), strict=True):
             self._lines[path] = oid, _split_lines(content)
         return {path: self._lines[path][1] for path in versions}
 
@@ -105,29 +111,34 @@ class Tracer:
             self._lines[key] = oid, _split_lines(tree.read(place))
         return self._lines[key][1]
 
-    def load(self, paths: Collection[str], files: Mapping[str, TracedFile]) -> None:
+    def load_documents(self, paths: Collection[str], files: Mapping[str, TracedFile]) -> None:
         """Read the documents of these files, and bring their marks up to date."""
         self.split(paths, files)
         for path in paths:
             file = files[path]
             if file.later and file.documents is not None:
-                file.marks, file.later = self._apply_deferred(path, file, file.documents), []
+                file.marks, file.later = (
+                    self._apply_deferred_changes(path, file, file.documents),
+                    [],
+                )
 
     def split(self, paths: Iterable[str], files: Mapping[str, TracedFile]) -> None:
         """Split these files into documents without parsing them."""
         wanted = [p for p in paths if files[p].documents is None and _has_documents(p, files[p])]
-        contents = self.contents([files[path].blob.oid for path in wanted])
+        contents = self.read_blobs([files[path].blob.oid for path in wanted])
         source = Files(MemoryTree(dict(zip(wanted, contents, strict=True))), Stats())
         for path in wanted:
             files[path].documents = resources_of(source, path)
 
-    def _apply_deferred(self, path: str, file: TracedFile, documents: list[Resource]) -> Marks:
+    def _apply_deferred_changes(
+        self, path: str, file: TracedFile, documents: list[Resource]
+    ) -> Marks:
         """Apply a file's deferred line changes to its marks."""
         origins = {line: change.origin for change in file.later for line in change.lines}
         try:
             return [
                 apply_line_changes(
-                    d.part.document, part_of(file.marks, d.index), schema_of(d), origins
+                    d.part.document, child_origins(file.marks, d.index), document_schema(d), origins
                 )
                 for d in documents
             ] or file.later[-1].origin
@@ -135,16 +146,17 @@ class Tracer:
             pass
         marks = file.marks
         versions = [*(change.before for change in file.later), file.blob.oid]
-        contents = self.contents(versions)
+        contents = self.read_blobs(versions)
         texts = [resources_of(Files(MemoryTree({path: c}), Stats()), path) for c in contents]
         for change, before, after in zip(file.later, texts, texts[1:], strict=False):
             pairs = zip(before, after, strict=True)
             marks = [
-                _marks_with_origin(a, part_of(marks, a.index), b, change.origin) for a, b in pairs
+                _assign_single_origin(a, child_origins(marks, a.index), b, change.origin)
+                for a, b in pairs
             ]
         return marks
 
-    def _updates(
+    def _package_updates_in_commit(
         self,
         step: CommitStep,
         locks: Mapping[str, LockSection | None],
@@ -170,7 +182,7 @@ class _Update(NamedTuple):
     before: Tree
     after: Tree
 
-    def place(self, path: str) -> str:
+    def relative_path(self, path: str) -> str:
         """Return a file's path relative to this package."""
         return path.removeprefix(f"{self.directory}/") if self.directory else path
 
@@ -207,42 +219,42 @@ class _CommitTracer:
         """Put the new files into the trace, with their marks."""
         self._files.update(self._new)
         self._defer_scalar_changes()
-        self._tracer.load(self._old, self._old)
-        split = self._mark_whole_files()
-        self._tracer.load(split, self._new)
-        self._mark_documents(split)
+        self._tracer.load_documents(self._old, self._old)
+        split = self._record_file_origins()
+        self._tracer.load_documents(split, self._new)
+        self._record_document_origins(split)
 
     def _defer_scalar_changes(self) -> None:
         """Settle the files that need no parsing yet, because only scalars changed."""
         both = [path for path in self._new if path in self._old and self._can_defer_parsing(path)]
         old_lines, new_lines = (
-            self._tracer.lines({path: side[path].blob.oid for path in both})
+            self._tracer.read_blob_lines({path: side[path].blob.oid for path in both})
             for side in (self._old, self._new)
         )
         self._settled = {
             path for path in both if self._defer_parsing(path, old_lines[path], new_lines[path])
         }
 
-    def _mark_whole_files(self) -> list[str]:
+    def _record_file_origins(self) -> list[str]:
         """Mark the files that have one origin, and return those that need a mark per document."""
         split = []
         for path, file in self._new.items():
             if path in self._settled:
                 continue
-            update = self._update_owning_file(path)
+            update = self._update_of_owning_package(path)
             if update and self._is_new_from_upstream(path, file, update):
                 file.marks = self._origin_index(ValueSource.UPSTREAM, update)
                 self._settled.add(path)
             elif _has_documents(path, file):
                 split.append(path)
             else:
-                file.marks = self._file_mark(path, file, update)
+                file.marks = self._plain_file_origin(path, file, update)
         return split
 
-    def _mark_documents(self, split: list[str]) -> None:
+    def _record_document_origins(self, split: list[str]) -> None:
         """Match the documents of these files to the old ones, and carry their marks over."""
         before = {
-            id(document): (document, part_of(file.marks, place))
+            id(document): (document, child_origins(file.marks, place))
             for file in self._old.values()
             for place, document in enumerate(file.documents or ())
         }
@@ -257,11 +269,15 @@ class _CommitTracer:
         found: dict[int, Marks] = {}
         for document in documents:
             was, mark = before.get(id(former.get(id(document))), (None, 0))
-            found[id(document)] = self._compute_marks(was, mark, document, theirs.get(id(document)))
+            found[id(document)] = self._compute_origins(
+                was, mark, document, theirs.get(id(document))
+            )
         for path in split:
             file = self._new[path]
             marks = [found[id(document)] for document in file.documents or ()]
-            file.marks = marks or self._file_mark(path, file, self._update_owning_file(path))
+            file.marks = marks or self._plain_file_origin(
+                path, file, self._update_of_owning_package(path)
+            )
         self._record_deletions(old, {id(document) for document in former.values()})
 
     def _record_deletions(self, old: list[Resource], kept: set[int]) -> None:
@@ -282,7 +298,7 @@ class _CommitTracer:
         changed = changed_values(before, after)
         if not changed or any(MARK in line for line in changed.values()):
             return False
-        update = self._update_owning_file(path)
+        update = self._update_of_owning_package(path)
         source = self._common_source(path, after, changed, update) if update else ValueSource.LOCAL
         if source is None:
             return False
@@ -296,7 +312,7 @@ class _CommitTracer:
         self, path: str, lines: list[str], changed: Mapping[int, str], update: _Update
     ) -> ValueSource | None:
         """Return the common source of the changed lines; None if mixed or unknown."""
-        place = update.place(path)
+        place = update.relative_path(path)
         before, after = (tree.entries.get(place) for tree in (update.before, update.after))
         if before is None or after is None:
             return None
@@ -315,26 +331,26 @@ class _CommitTracer:
             return None
         return ValueSource.UPSTREAM if arrived[0] else ValueSource.LOCAL
 
-    def _update_owning_file(self, path: str) -> _Update | None:
+    def _update_of_owning_package(self, path: str) -> _Update | None:
         """Return this commit's update of the package that owns a file, if any."""
         if not self._updates:
             return None
-        return self._updates.get(owner_of(path, self._tracer.trace.locks))
+        return self._updates.get(owning_package_directory(path, self._tracer.trace.locks))
 
     def _is_new_from_upstream(self, path: str, file: TracedFile, update: _Update) -> bool:
         """Return whether the file is new and identical to upstream's."""
-        place = update.place(path)
+        place = update.relative_path(path)
         entry = update.after.entries.get(place)
         is_new = path not in self._old and place not in update.before.entries
         return is_new and entry is not None and entry.oid == file.blob.oid
 
-    def _file_mark(self, path: str, file: TracedFile, update: _Update | None) -> Marks:
+    def _plain_file_origin(self, path: str, file: TracedFile, update: _Update | None) -> Marks:
         """Return the mark of an unstructured file."""
         same = (old.marks for old in self._old.values() if old.blob.oid == file.blob.oid)
         if (marks := next(same, None)) is not None:
             return marks
         if update:
-            place = update.place(path)
+            place = update.relative_path(path)
             old, new = (tree.entries.get(place) for tree in (update.before, update.after))
             if new and new.oid == file.blob.oid and new != old:
                 return self._origin_index(ValueSource.UPSTREAM, update)
@@ -342,8 +358,11 @@ class _CommitTracer:
 
     def _deletion_origin(self, path: str) -> int:
         """Return the origin index of a resource's deletion."""
-        update = self._update_owning_file(path)
-        if update and update.place(path) in update.before.entries.keys() - update.after.entries:
+        update = self._update_of_owning_package(path)
+        if (
+            update
+            and update.relative_path(path) in update.before.entries.keys() - update.after.entries
+        ):
             return self._origin_index(ValueSource.UPSTREAM, update)
         return self._origin_index(ValueSource.LOCAL)
 
@@ -353,7 +372,9 @@ class _CommitTracer:
         for update in self._updates.values():
             old, new = update.before.entries, update.after.entries
             settled = {
-                update.place(p) for p in self._settled if self._update_owning_file(p) is update
+                update.relative_path(p)
+                for p in self._settled
+                if self._update_of_owning_package(p) is update
             }
             changed = sorted(
                 p for p in old.keys() | new.keys() if old.get(p) != new.get(p) and p not in settled
@@ -370,7 +391,7 @@ class _CommitTracer:
             former = {id(b): a for a, b in _match_documents(before, after)}
             names = {(one.path, one.identity): one for one in after}
             names |= {(a.path, a.identity): one for one in after if (a := former.get(id(one)))}
-            ours = [d for d in documents if self._update_owning_file(d.path) is update]
+            ours = [d for d in documents if self._update_of_owning_package(d.path) is update]
             placed = [self._with_upstream_name(d, update, names) for d in ours]
             own = {id(place): document for place, document in zip(placed, ours, strict=True)}
             for one, other in _match_documents(after, placed):
@@ -389,10 +410,10 @@ class _CommitTracer:
     ) -> Resource:
         """Return the document under its upstream path and identity, if known."""
         path, identity = self._names.get(resource_key(document), (document.path, document.identity))
-        own = names.get((update.place(document.path), document.identity))
-        if theirs := own or names.get((update.place(path), identity)):
+        own = names.get((update.relative_path(document.path), document.identity))
+        if theirs := own or names.get((update.relative_path(path), identity)):
             path, identity = path_in(update.directory, theirs.path), theirs.identity
-        placed = Resource(update.place(path), document.index, document.part)
+        placed = Resource(update.relative_path(path), document.index, document.part)
         placed.identity = identity
         return placed
 
@@ -409,7 +430,7 @@ class _CommitTracer:
         else:
             self._names.pop(resource_key(document), None)
 
-    def _compute_marks(
+    def _compute_origins(
         self, before: Resource | None, marks: Marks, after: Resource, theirs: _UpstreamChange | None
     ) -> Marks:
         """Compute the marks of a changed document."""
@@ -419,14 +440,14 @@ class _CommitTracer:
         if theirs and is_theirs and before is None and theirs.before is None:
             return self._origin_index(ValueSource.UPSTREAM, theirs.update)
         if theirs and is_theirs and before and theirs.before and theirs.before.core == before.core:
-            return _marks_with_origin(
+            return _assign_single_origin(
                 before, marks, after, self._origin_index(ValueSource.UPSTREAM, theirs.update)
             )
         has_setters = MARK in after.part.text
         has_one_origin = theirs is None and not has_setters
         if has_one_origin:
             number = self._origin_index(ValueSource.LOCAL)
-            return _marks_with_origin(before, marks, after, number) if before else number
+            return _assign_single_origin(before, marks, after, number) if before else number
         pairs = (before, after, theirs.before if theirs else None, theirs.after if theirs else None)
         try:
             roots = [root_slot(each.part.document) if each else MISSING for each in pairs]
@@ -438,13 +459,13 @@ class _CommitTracer:
         if has_setters:
             runs = PackageSetters(self._package_sides, Policy(), is_root=True).around(after.path)
         origin = partial(self._value_origin, theirs.update if theirs else None, runs)
-        found = updated_marks(
-            ValueVersions(*roots), marks, schema_of(after), origin, has_one_origin=False
+        found = updated_origins(
+            ValueVersions(*roots), marks, document_schema(after), origin, has_one_origin=False
         )
         if (
             is_kptfile(after.path)
             and isinstance(found, dict)
-            and self._update_owning_file(after.path)
+            and self._update_of_owning_package(after.path)
         ):
             found["upstreamLock"] = self._origin_index(ValueSource.DERIVED)
         return found
@@ -491,7 +512,7 @@ class _Snapshot:
 
     def read(self, path: str) -> bytes:
         """The content of a file."""
-        return self._tracer.contents([self._blobs[path].oid])[0]
+        return self._tracer.read_blobs([self._blobs[path].oid])[0]
 
 
 def resource_key(document: Resource) -> str:
@@ -499,14 +520,14 @@ def resource_key(document: Resource) -> str:
     return f"{document.path} {document.identity}"
 
 
-def schema_of(document: Resource) -> Schema:
+def document_schema(document: Resource) -> Schema:
     """Return the schema of a valid document."""
     data = document.part.document.data
     fields = data if isinstance(data, dict) else {}
     return _SCHEMAS.for_resource(*(key_text(fields.get(key, "")) for key in ("apiVersion", "kind")))
 
 
-def _marks_with_origin(before: Resource, marks: Marks, after: Resource, number: int) -> Marks:
+def _assign_single_origin(before: Resource, marks: Marks, after: Resource, number: int) -> Marks:
     """Update the marks of a document whose changes share one origin."""
     try:
         versions = ValueVersions(root_slot(before.part.document), root_slot(after.part.document))
@@ -514,7 +535,9 @@ def _marks_with_origin(before: Resource, marks: Marks, after: Resource, number: 
         return number
     if isinstance(versions.after, Missing):
         return number
-    return updated_marks(versions, marks, schema_of(after), lambda _: number, has_one_origin=True)
+    return updated_origins(
+        versions, marks, document_schema(after), lambda _: number, has_one_origin=True
+    )
 
 
 def _split_lines(content: bytes) -> list[str]:

@@ -58,7 +58,7 @@ class Trace:
 
 def newest_trace(root: Path, commits: Sequence[str]) -> Trace:
     """Return the cached trace of the latest of these commits, or an empty trace."""
-    for data in HistoryCache(root, _KIND).newest_first(commits):
+    for data in HistoryCache(root, _KIND).entries_newest_first(commits):
         with suppress(ValueError, KeyError, TypeError):
             return read_trace(data)
     return Trace()
@@ -67,10 +67,10 @@ def newest_trace(root: Path, commits: Sequence[str]) -> Trace:
 def cache_trace(root: Path, trace: Trace) -> None:
     """Cache a trace, unless part of the history was unavailable."""
     if not trace.unknown and not any(origin.is_oldest for origin in trace.origins):
-        HistoryCache(root, _KIND).store(trace.commit, trace_data(trace))
+        HistoryCache(root, _KIND).store(trace.commit, serialize_trace(trace))
 
 
-def trace_data(trace: Trace) -> dict[str, Any]:
+def serialize_trace(trace: Trace) -> dict[str, Any]:
     """Serialize a trace."""
     return {
         "commit": trace.commit,

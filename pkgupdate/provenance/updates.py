@@ -55,7 +55,7 @@ def advance_locks(
             yield LockChange(directory, before, after)
 
 
-def owner_of(path: str, locks: Locks) -> str:
+def owning_package_directory(path: str, locks: Locks) -> str:
     """Return the directory of the package that owns a file."""
     return next((directory for directory in ancestors(path) if directory in locks), "")
 

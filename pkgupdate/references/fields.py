@@ -26,14 +26,14 @@ def values(data: Any, *patterns: str) -> list[Any]:
     return [value for pattern in patterns for _, value in select(data, pattern)]
 
 
-def condition_holds(data: Any, condition: str) -> bool:
+def evaluate_condition(data: Any, condition: str) -> bool:
     """Evaluate a profile condition.
 
     `path` holds if a value there is not null, false, `""` or `[]`. `path=a|b` holds if a value is
     one of the alternatives; an empty alternative stands for an unset field. `!` negates.
     """
     if condition.startswith("!"):
-        return not condition_holds(data, condition[1:])
+        return not evaluate_condition(data, condition[1:])
     path, has_values, wanted = condition.partition("=")
     found = values(data, path)
     if not has_values:
@@ -42,7 +42,7 @@ def condition_holds(data: Any, condition: str) -> bool:
     return not texts.isdisjoint(wanted.split("|"))
 
 
-def paths_of(row: Row) -> list[str]:
+def rule_field_paths(row: Row) -> list[str]:
     """Return a row's `at`, which may be one path or several."""
     at = row.get("at", "")
     return [at] if isinstance(at, str) else list(at)

@@ -25,7 +25,7 @@ class NamedFile(NamedTuple):
     text: str
 
     @property
-    def home(self) -> Path:
+    def path_without_indexes(self) -> Path:
         """The field path without list positions."""
         return tuple(segment for segment in self.path if not isinstance(segment, int))
 
@@ -38,11 +38,11 @@ class NamedFile(NamedTuple):
     def _has_key(self) -> bool:
         return self.field in profiles.names("file_references", "keyed_field")
 
-    def target(self, kustomization: str) -> str:
+    def package_relative_path(self, kustomization: str) -> str:
         """Return the referenced path relative to the package root; empty for the root."""
         return join_path(posixpath.dirname(kustomization), self.name)
 
-    def renamed(self, name: str, *, keeps_key: bool = True) -> str:
+    def with_new_path(self, name: str, *, keeps_key: bool = True) -> str:
         """Return the entry with a different path. `keeps_key` preserves a generator's data key."""
         if not self._has_key:
             return name
@@ -52,11 +52,14 @@ class NamedFile(NamedTuple):
         return f"{key}{equals}{name}"
 
 
-def files_named_in(path: str, text: str) -> Iterator[str]:
+def referenced_files(path: str, text: str) -> Iterator[str]:
     """Yield the paths that a kustomization references; none if it is not valid YAML."""
     with suppress(DocumentError):
         for part in Stream(text, name=path).parts:
-            yield from (entry.target(path) for entry in entries_in(part.document.root))
+            yield from (
+                entry.package_relative_path(path)
+                for entry in find_file_references(part.document.root)
+            )
 
 
 def join_path(folder: str, name: str) -> str:
@@ -70,14 +73,14 @@ def relative_path(path: str, folder: str) -> str:
     return posixpath.relpath(f"/{path}", f"/{folder}")
 
 
-def entries_in(node: nodes.Node | None, path: Path = ()) -> Iterator[NamedFile]:
+def find_file_references(node: nodes.Node | None, path: Path = ()) -> Iterator[NamedFile]:
     """Yield the file references below the kustomization node at `path`."""
     if not isinstance(node, nodes.Mapping | nodes.Sequence):
         return
     for index, (entry, segment) in enumerate(zip(node.entries, _entry_segments(node), strict=True)):
         place = (*path, segment)
         if not isinstance(entry.value, nodes.Scalar):
-            yield from entries_in(entry.value, place)
+            yield from find_file_references(entry.value, place)
             continue
         field = next((name for name in reversed(place) if isinstance(name, str)), "")
         if field in profiles.names("file_references", "field") and isinstance(

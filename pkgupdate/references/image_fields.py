@@ -44,7 +44,7 @@ def field_pattern(key: str) -> re.Pattern[str]:
     return re.compile(rf"({key}[\"']?: *[\"']?)([^\s\"',}}]+)")
 
 
-def overrides_image(item: MaybeValue) -> TypeGuard[dict[Value, Value]]:
+def is_kustomize_images_entry(item: MaybeValue) -> TypeGuard[dict[Value, Value]]:
     """Return whether the value looks like an item of a kustomization's `images`."""
     return isinstance(item, dict) and (
         not item.keys().isdisjoint(profiles.names("images", "override"))
@@ -52,7 +52,7 @@ def overrides_image(item: MaybeValue) -> TypeGuard[dict[Value, Value]]:
     )
 
 
-def joined_name(fields: dict[Value, Value], keys: Iterable[str]) -> str:
+def image_name_with_registry(fields: dict[Value, Value], keys: Iterable[str]) -> str:
     """Join a map's `registry` and the first of `keys` that it has; empty if it has none."""
     name = next((fields[key] for key in keys if key in fields), "")
     registry = fields.get(REGISTRY, "")
@@ -103,7 +103,7 @@ def _helm_images(value: MaybeValue) -> Iterator[str]:
     """Yield split image names, except those whose empty `registry` defers to a global value."""
     siblings = profiles.names("images", "repository_sibling")
     if isinstance(value, dict) and REPOSITORY in value and not value.keys().isdisjoint(siblings):
-        image = parse_image(joined_name(value, (REPOSITORY,)))
+        image = parse_image(image_name_with_registry(value, (REPOSITORY,)))
         if image and (REGISTRY not in value or value[REGISTRY]):
             yield image.name
     if isinstance(value, dict | list):

@@ -70,6 +70,6 @@ def full_name(name: str) -> str:
     return f"docker.io/{path}" if "/" in path else f"docker.io/{OFFICIAL}{path}"
 
 
-def is_official(name: str) -> bool:
+def is_docker_official_image(name: str) -> bool:
     """Return whether a full name belongs to a Docker Official Image."""
     return name.startswith(f"docker.io/{OFFICIAL}")

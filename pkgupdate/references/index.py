@@ -19,8 +19,8 @@ from pkgupdate.document.values import NULL, Value, to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.paths import Path, parse_pattern
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import condition_holds, get, paths_of, select, values
-from pkgupdate.references.mentions import tokens
+from pkgupdate.references.fields import evaluate_condition, get, rule_field_paths, select, values
+from pkgupdate.references.mentions import scalar_tokens
 
 _YAML = (".yaml", ".yml", "Kustomization")
 Labels: TypeAlias = frozenset[tuple[str, str]]
@@ -52,19 +52,25 @@ class Manifest:
         """The value as plain Python data."""
         return to_plain(self.value)
 
-    def matches(self, row: Row) -> Iterator[tuple[Path, Any]]:
+    def values_matching_rule(self, row: Row) -> Iterator[tuple[Path, Any]]:
         """Yield the values at a row's path `at`, if the row applies to this kind."""
         if "kinds" in row:
             applies = self.kind in row["kinds"]
         else:
-            applies = bool(self.kind) and not self.is_opaque
-        if applies and row.get("group", self.group) == self.group and self.may_satisfy(row):
-            for at in filter(self._may_have_field, paths_of(row)):
+            applies = bool(self.kind) and not self.holds_arbitrary_data
+        if (
+            applies
+            and row.get("group", self.group) == self.group
+            and self.has_keys_required_by_rule(row)
+        ):
+            for at in filter(self._may_have_field, rule_field_paths(row)):
                 for path, found in select(self.data, at):
-                    if all(condition_holds(found, condition) for condition in row.get("when", ())):
+                    if all(
+                        evaluate_condition(found, condition) for condition in row.get("when", ())
+                    ):
                         yield path, found
 
-    def may_satisfy(self, row: Row) -> bool:
+    def has_keys_required_by_rule(self, row: Row) -> bool:
         """Return whether the text has the keys that a row's `when` requires."""
         return all(
             c[0] == "!" or self._may_have_field(c.partition("=")[0]) for c in row.get("when", ())
@@ -84,7 +90,7 @@ class Manifest:
         return "" if self.is_built_in else self.group, self.kind, self.namespace, self.name
 
     @property
-    def is_opaque(self) -> bool:
+    def holds_arbitrary_data(self) -> bool:
         """Whether the kind holds arbitrary data, in which field names have no meaning."""
         is_list = self.kind.endswith("List") and not self.name  # its items are indexed instead
         return is_list or self.kind in profiles.names("references", "opaque")
@@ -148,10 +154,12 @@ class ReferenceIndex:
         """Return the index of some of the files."""
         return ReferenceIndex({p for p in paths if p in self.paths}, self._read, self._split)
 
-    def mentioning(self, words: Set[str]) -> ReferenceIndex:
+    def restrict_to_files_with_words(self, words: Set[str]) -> ReferenceIndex:
         """Return the index of the manifest files that contain one of the words."""
         paths = (path for path in self.paths if words and self._has_documents(path))
-        return self.only(path for path in paths if not words.isdisjoint(tokens(self.text(path))))
+        return self.only(
+            path for path in paths if not words.isdisjoint(scalar_tokens(self.text(path)))
+        )
 
     @cached_property
     def manifests(self) -> Sequence[Manifest]:
@@ -168,7 +176,7 @@ class ReferenceIndex:
             ref: m
             for m in self.manifests
             for row in rows
-            for ref in references_in(m, row)
+            for ref in find_references(m, row)
             if ref.port or ref.labels
         }
 
@@ -179,22 +187,25 @@ class ReferenceIndex:
             PortTarget(
                 row["is"],
                 manifest,
-                labels_at(found, "metadata.labels"),
+                labels_at_path(found, "metadata.labels"),
                 frozenset(map(str, values(found, *row["ports"]))),
             )
             for manifest in self.manifests
             for row in profiles.rows("references", "target")
             if row["with"].rpartition(".")[2] in manifest.text
-            for _, found in manifest.matches(row)
+            for _, found in manifest.values_matching_rule(row)
             if get(found, row["with"])
         ]
 
     @cached_property
-    def generated(self) -> Set[tuple[str, str]]:
+    def generated_resources(self) -> Set[tuple[str, str]]:
         """The kinds and names of the resources that generators and controllers create."""
         rows = profiles.rows("references", "generated")
         return {
-            (r["is"], str(name)) for m in self.manifests for r in rows for _, name in m.matches(r)
+            (r["is"], str(name))
+            for m in self.manifests
+            for r in rows
+            for _, name in m.values_matching_rule(r)
         }
 
     @cached_property
@@ -204,19 +215,19 @@ class ReferenceIndex:
             found[manifest.kind, manifest.name].append(manifest)
         return found
 
-    def named(self, kind: str, name: str, namespace: str = "") -> list[Manifest]:
+    def find_by_name(self, kind: str, name: str, namespace: str = "") -> list[Manifest]:
         """Return the resources of a kind and name. An unset namespace matches any."""
         found = self._manifests_by_name.get((kind, name), ())
         return [m for m in found if not namespace or m.namespace in ("", namespace)]
 
-    def may_hide(self, kind: str, name: str) -> bool:
+    def template_may_define(self, kind: str, name: str) -> bool:
         """Return whether a template or broken document may define a resource."""
         return any(kind in words and name in words for words in self._unidentified_tokens)
 
     @cached_property
     def _unidentified_tokens(self) -> list[set[str]]:
         counted = ((m, f"\n{m.text}".count("\nkind:")) for m in self.manifests)
-        return [tokens(m.text) for m, kinds in counted if kinds > bool(m.kind)]
+        return [scalar_tokens(m.text) for m, kinds in counted if kinds > bool(m.kind)]
 
     def resolve(self, ref: Reference) -> list[PortTarget]:
         """Return the targets of a reference, whether or not they have its port."""
@@ -229,13 +240,13 @@ class ReferenceIndex:
         ]
 
 
-def references_in(manifest: Manifest, row: Row) -> Iterator[Reference]:
+def find_references(manifest: Manifest, row: Row) -> Iterator[Reference]:
     """Yield the references that one profile row finds in a document."""
     namespace = "" if row.get("any_namespace") else manifest.namespace
-    for path, found in manifest.matches(row):
+    for path, found in manifest.values_matching_rule(row):
         ref = Reference(manifest.id, path, str(row.get("to") or get(found, "kind")), namespace)
         if "selector" in row:
-            ref = ref._replace(labels=labels_at(found, row["selector"]))
+            ref = ref._replace(labels=labels_at_path(found, row["selector"]))
             if ref.labels:
                 yield ref._replace(path=(*path, row["selector"].partition(".")[0]))
             if ref.labels or row.get("empty_selects_all"):
@@ -260,7 +271,7 @@ def _port_references(ref: Reference, data: Any, row: Row) -> Iterator[Reference]
             yield ref._replace(path=(*path, key), port=str(port))
 
 
-def labels_at(data: Any, path: str) -> Labels:
+def labels_at_path(data: Any, path: str) -> Labels:
     """Return the map at a path as labels."""
     found = get(data, path)
     return frozenset((k, str(v)) for k, v in (found.items() if isinstance(found, dict) else ()))

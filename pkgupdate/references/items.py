@@ -29,7 +29,7 @@ def item_types() -> Sequence[profiles.Row]:
 
 
 @lru_cache(maxsize=4096)
-def types_with(column: str, field: str) -> Sequence[profiles.Row]:
+def item_types_for_field(column: str, field: str) -> Sequence[profiles.Row]:
     """Return the item types that are `defined_in` or `referenced_by` a field."""
     return [row for row in item_types() if field in row[column]]
 
@@ -39,7 +39,7 @@ def item_references(value: Value, path: Path = ()) -> Iterator[tuple[Path, Refer
     if isinstance(value, dict):
         for key, child in value.items():
             at = (*path, key_text(key))
-            for row in types_with("referenced_by", key_text(key)):
+            for row in item_types_for_field("referenced_by", key_text(key)):
                 for entry in child if isinstance(child, list) else [child]:
                     names = dict.fromkeys(_referenced_names(entry))
                     yield from ((at, ReferencedItem(row["kind"], name)) for name in names)
@@ -50,7 +50,9 @@ def item_references(value: Value, path: Path = ()) -> Iterator[tuple[Path, Refer
             yield from item_references(child, (*path, Keyed((named,)) if named else position))
     elif isinstance(value, str):
         for field, name in dict.fromkeys(_EXPRESSION.findall(value)):
-            rows = types_with("defined_in", field) or types_with("referenced_by", field)
+            rows = item_types_for_field("defined_in", field) or item_types_for_field(
+                "referenced_by", field
+            )
             yield from ((path, ReferencedItem(row["kind"], name)) for row in rows)
 
 
@@ -59,21 +61,21 @@ def defined_items(document: Value) -> Iterator[ReferencedItem]:
     for row in item_types():
         if row.get("top_level") and isinstance(document, dict):
             yield from (ReferencedItem(row["kind"], key_text(key)) for key in document)
-    for fields in maps_in(document):
+    for fields in nested_maps(document):
         for key, child in fields.items():
-            for row in types_with("defined_in", key_text(key)):
+            for row in item_types_for_field("defined_in", key_text(key)):
                 yield from (
                     ReferencedItem(row["kind"], name) for name in _defined_names(child, row)
                 )
 
 
-def maps_in(value: MaybeValue) -> Iterator[dict[Value, Value]]:
+def nested_maps(value: MaybeValue) -> Iterator[dict[Value, Value]]:
     """Yield every map in a value, at any depth."""
     if isinstance(value, dict):
         yield value
         value = list(value.values())
     for child in value if isinstance(value, list) else ():
-        yield from maps_in(child)
+        yield from nested_maps(child)
 
 
 def scalar_field(fields: Value, key: str) -> str | None:

@@ -13,7 +13,7 @@ T = TypeVar("T")
 _TOKEN: Final = regex(r"""[^\s"',\[\]{}]+""")
 
 
-def tokens(text: str) -> set[str]:
+def scalar_tokens(text: str) -> set[str]:
     """Return the words of a YAML text that may be whole scalars."""
     return set(_TOKEN.findall(text))
 
@@ -22,12 +22,12 @@ def index_by_token(documents: Iterable[T], text_of: Callable[[T], str]) -> Mappi
     """Map each token to the documents that contain it, without parsing them."""
     index: dict[str, list[T]] = defaultdict(list)
     for document in documents:
-        for token in tokens(text_of(document)):
+        for token in scalar_tokens(text_of(document)):
             index[token].append(document)
     return index
 
 
-def mentions(text: str, name: str) -> bool:
+def mentions_name(text: str, name: str) -> bool:
     """Return whether the text contains the name, other than as part of a longer name."""
     return name in text and bool(re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", text))
 

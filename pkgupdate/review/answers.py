@@ -73,7 +73,7 @@ def draft_of_result(decision: Decision) -> MaybeValue:
     return initial_draft(decision) if isinstance(decision.result, Missing) else decision.result
 
 
-def can_be_written(decision: Decision) -> bool:
+def allows_custom_value(decision: Decision) -> bool:
     """Return whether the user may enter a custom value."""
     return decision.subject is Subject.VALUE or decision.is_about_lines
 

@@ -19,7 +19,7 @@ from pkgupdate.report.report import NAMES, Item
 from pkgupdate.review.coloring import highlight_line
 from pkgupdate.review.line_table import TableRow, line_table
 from pkgupdate.review.package_texts import MOST_LINES, RESULT, PackageTexts
-from pkgupdate.review.places import rows_of
+from pkgupdate.review.places import table_rows_by_path
 from pkgupdate.review.sections import ReviewSection
 
 _COLUMNS: Final = ("original", "local", "upstream", RESULT)
@@ -54,15 +54,15 @@ class LineNote(NamedTuple):
     @property
     def id(self) -> str:
         """The decision's element id."""
-        return id_of(self.key)
+        return element_id(self.key)
 
     @property
-    def collides(self) -> bool:
+    def is_collision(self) -> bool:
         """Whether the decision is a collision."""
         return self.kind == NAMES[Kind.COLLISION]
 
 
-def id_of(key: DecisionKey) -> str:
+def element_id(key: DecisionKey) -> str:
     """Return the element id for a decision key."""
     return hashlib.sha256("\0".join(key).encode("utf-8", "surrogateescape")).hexdigest()[:16]
 
@@ -123,7 +123,7 @@ class SectionContent:
 
     def __init__(self, section: ReviewSection, texts: PackageTexts) -> None:
         paths = [path for path in (section.file, section.new_path) if path]
-        versions = texts.of(section.resource, paths)
+        versions = texts.texts_by_version(section.resource, paths)
         notes = [
             (_relative_to_list_item(item.decision), _make_line_note(item)) for item in section.items
         ]
@@ -146,14 +146,14 @@ class SectionContent:
         self._beside: dict[int, list[LineNote]] = {}
         self._rules: dict[int, list[str]] = {}
         about_all = self._attach_notes(notes)
-        self.notes = tuple(sorted(about_all, key=lambda note: not note.collides))
+        self.notes = tuple(sorted(about_all, key=lambda note: not note.is_collision))
         self.stretches = tuple(self._collapsible_ranges())
 
-    def rows(self, numbers: range) -> Iterator[LineRow]:
+    def build_rows(self, numbers: range) -> Iterator[LineRow]:
         """Build the given rows."""
         return map(self._make_row, numbers)
 
-    def unfolded(self, numbers: range, most: int = MOST_UNFOLDED) -> tuple[Stretch, ...]:
+    def expand_rows(self, numbers: range, most: int = MOST_UNFOLDED) -> tuple[Stretch, ...]:
         """Expand the first `most` rows of a range, leaving the rest collapsed."""
         numbers = range(len(self._table))[numbers.start : numbers.stop]
         first, rest = numbers[:most], numbers[most:]
@@ -169,16 +169,16 @@ class SectionContent:
         A collision goes below its last line, any other decision at its first changed line.
         """
         decisions = (decision for decision, _ in notes)
-        places = rows_of(decisions, self._lines, self._table, is_yaml=self._is_yaml)
+        places = table_rows_by_path(decisions, self._lines, self._table, is_yaml=self._is_yaml)
         collided: set[int] = set()
-        for decision, note in sorted(notes, key=lambda pair: not pair[1].collides):
+        for decision, note in sorted(notes, key=lambda pair: not pair[1].is_collision):
             rows = places.get(decision.path) if decision.path else None
             if not (decision.path or note.is_question):
                 rows = range(len(self._table))
             if not rows:
                 yield note
                 continue
-            if note.collides:
+            if note.is_collision:
                 collided.update(rows)
                 self._beside.setdefault(rows[-1], []).append(note)
                 continue
@@ -210,7 +210,7 @@ class SectionContent:
             in_a_row = in_a_row + 1 if is_changed else 0
             has_room = in_a_row <= _MAX_RUN and in_all < _MAX_CHANGED
             is_notable = (has_room and (is_changed or bool(notes))) or any(
-                n.collides for n in notes
+                n.is_collision for n in notes
             )
             in_all += is_notable
             yield is_notable
@@ -238,7 +238,7 @@ class SectionContent:
         ]
         cells.sort(key=lambda cell: (RESULT in cell.sides, cell.columns))
         rules = dict.fromkeys(f"rule: {rule}" for rule in self._rules.get(number, ()) if rule)
-        people = dict.fromkeys(note.who for note in notes if note.who and not note.collides)
+        people = dict.fromkeys(note.who for note in notes if note.who and not note.is_collision)
         for index, cell in enumerate(cells):
             is_last = index == len(cells) - 1
             is_local = "local" in cell.sides and "original" not in cell.sides

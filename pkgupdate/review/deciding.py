@@ -36,7 +36,7 @@ from pkgupdate.review.answers import (
     read_value,
 )
 from pkgupdate.review.content import SectionContent
-from pkgupdate.review.package_texts import PackageTexts, with_results
+from pkgupdate.review.package_texts import PackageTexts, add_local_and_result_trees
 from pkgupdate.review.sections import ReviewSection, sections_of
 
 if TYPE_CHECKING:
@@ -87,7 +87,7 @@ class Review:
     are_lines: values are raw lines of a file.
     begin_with: returns the initial value for editing an unanswered decision.
     is_done: the update is already applied; see `answer_to_choice`.
-    is_part: only the first files are merged until `extend` is called.
+    is_part: only the first files are merged until `replace_partial_merge` is called.
     touched: the sections that the last answer may have changed.
     """
 
@@ -126,7 +126,7 @@ class Review:
         first = merge(self.choices)
         self._replace_displayed_outcome(first)
 
-    def extend(self, outcome: ReviewOutcome, versions: Mapping[str, Tree]) -> None:
+    def replace_partial_merge(self, outcome: ReviewOutcome, versions: Mapping[str, Tree]) -> None:
         """Replace the partial merge with the full one, and reapply the answers given meanwhile."""
         given, earlier = self._answers, self._earlier
         self._versions, self._is_part, self._is_alone = versions, False, {}
@@ -142,15 +142,15 @@ class Review:
         return list(self._sections.values())
 
     @property
-    def open(self) -> int:
+    def unanswered_count(self) -> int:
         """The number of unanswered collisions."""
-        return sum(map(self.open_in, self.sections))
+        return sum(map(self.count_unanswered, self.sections))
 
     @property
-    def decided(self) -> int:
+    def answered_count(self) -> int:
         """The number of answered collisions."""
         found = (item.decision for section in self.sections for item in section.items)
-        return len({d.key for d in found if d.kind is Kind.COLLISION}) - self.open
+        return len({d.key for d in found if d.kind is Kind.COLLISION}) - self.unanswered_count
 
     @property
     def can_undo(self) -> bool:
@@ -168,16 +168,16 @@ class Review:
         return self._answers.choices
 
     @property
-    def protected(self) -> tuple[Target, ...]:
+    def protected_targets(self) -> tuple[Target, ...]:
         """The targets that the user chose to protect."""
         return self._answers.protected
 
-    def open_in(self, section: ReviewSection) -> int:
+    def count_unanswered(self, section: ReviewSection) -> int:
         """Count the unanswered collisions in a section."""
         keys = {i.decision.key for i in section.items if i.decision.kind is Kind.COLLISION}
         return len(keys - self._answers.choices.keys())
 
-    def choice_of(self, key: DecisionKey) -> Choice | None:
+    def answer_for_key(self, key: DecisionKey) -> Choice | None:
         """Return the answer to a decision, if any."""
         return self._answers.choices.get(key)
 
@@ -185,29 +185,29 @@ class Review:
         """Return whether the user protected the decision's field."""
         return place_to_protect(decision) in self._answers.protected
 
-    def decision(self, key: DecisionKey) -> Decision | None:
+    def unredacted_decision(self, key: DecisionKey) -> Decision | None:
         """Return the unredacted decision for a key; for a whole text, any decision within it."""
         found = _all_questions(self._decisions.get(key[0], ()))
         return next((d for d in found if key in (d.key, decision_to_protect(d).key)), None)
 
-    def draft(self, decision: Decision) -> MaybeValue:
+    def draft_value(self, decision: Decision) -> MaybeValue:
         """Return the initial value for editing."""
         is_answered = decision.key in self._answers.choices
         return draft_of_result(decision) if is_answered else self._begin_with(decision)
 
-    def written(self, decision: Decision) -> str:
-        """Return the source text of `draft` with its comments, or an empty string if not found."""
+    def draft_source_text(self, decision: Decision) -> str:
+        """Return the source text of `draft_value` with its comments; empty if not found."""
         if self.are_lines or decision.is_about_lines:
             return ""
         path = decision.new_path or decision.file
-        change, value = self._changes.get(path), self.draft(decision)
+        change, value = self._changes.get(path), self.draft_value(decision)
         contents = [change.after.content] if change and change.after else []
         if decision.file in self._local.entries:
             contents.append(self._local.read(decision.file))
         texts = (written_at(decode(each) or "", decision, value) for each in contents)
         return next(filter(None, texts), "")
 
-    def alike(self, decision: Decision) -> list[Decision]:
+    def similar_collisions(self, decision: Decision) -> list[Decision]:
         """Return the open collisions of the same kind, itself among them."""
         found = _all_questions(self.decisions)
         known = self._answers.choices
@@ -225,15 +225,15 @@ class Review:
 
     def has_file(self, section: ReviewSection) -> bool:
         """Return whether the section's file exists as text after the merge."""
-        return self._texts.will_be_text(section.new_path or section.file)
+        return self._texts.is_text_after_merge(section.new_path or section.file)
 
     def file(self, section: ReviewSection) -> str | None:
         """Return the file of a section as it will be written; None if it will not be there as
         text.
         """
-        return self._texts.result_of(section.new_path or section.file)
+        return self._texts.merged_text(section.new_path or section.file)
 
-    def answer(
+    def answer_decision(
         self, decision: Decision, answer: Answer, written: str = "", *, for_kind: bool = False
     ) -> str:
         """Answer one decision, or all open ones of its kind. Return an error message, if any.
@@ -246,12 +246,12 @@ class Review:
         if answer != "edit":
             choice = answer
         else:
-            known = self.written(decision)
+            known = self.draft_source_text(decision)
             value = read_value(written, decision, are_lines=self.are_lines, known=known)
             if isinstance(value, str):
                 return value
             choice = value
-        decided = [decision, *(self.alike(decision) if for_kind else ())]
+        decided = [decision, *(self.similar_collisions(decision) if for_kind else ())]
         places = [place_to_protect(d) for d in decided]
         protected = [place for place in self._answers.protected if place not in places]
         if answer == "protect":
@@ -263,15 +263,15 @@ class Review:
         self._apply_answers(_Answers(choices, tuple(protected)), decided)
         return ""
 
-    def decide(self, choices: Choices) -> Review:
-        """Adopt an extended set of answers and return self. Raises like `answer`."""
+    def adopt_answers(self, choices: Choices) -> Review:
+        """Adopt an extended set of answers and return self. Raises like `answer_decision`."""
         answers = _Answers(choices, self._answers.protected)
         if answered := self._changed_answers(self._answers, answers):
             self._apply_answers(answers, answered)
         return self
 
     def undo(self) -> Decision | None:
-        """Undo the last answer and return one of its decisions. Raises like `answer`."""
+        """Undo the last answer and return one of its decisions. Raises like `answer_decision`."""
         if not self._earlier:
             return None
         before = self._earlier[-1]
@@ -280,12 +280,12 @@ class Review:
         del self._earlier[-2:]
         return next(iter(answered), None)
 
-    def section_of(self, decision: Decision) -> ReviewSection | None:
+    def section_of_decision(self, decision: Decision) -> ReviewSection | None:
         """Return the section that contains a decision."""
         items = ((section, item) for section in self.sections for item in section.items)
         return next((section for section, i in items if i.decision.key == decision.key), None)
 
-    def check(self, outcome: ReviewOutcome) -> None:
+    def verify_outcome_unchanged(self, outcome: ReviewOutcome) -> None:
         """Verify that the outcome equals what was shown; otherwise display it and raise.
 
         Raises PkgUpdateError `plan-outdated`.
@@ -302,7 +302,7 @@ class Review:
         """Return the decisions whose answers differ between two states."""
         old, new = before.choices, after.choices
         keys = (key for key, choice in new.items() if old.get(key) != choice)
-        return [d for key in keys if (d := self.decision(key))]
+        return [d for key in keys if (d := self.unredacted_decision(key))]
 
     def _apply_answers(self, answers: _Answers, decisions: Sequence[Decision]) -> None:
         """Merge again with other answers, which concern these decisions. Raises NotYet."""
@@ -374,7 +374,7 @@ class Review:
             self._decisions.setdefault(decision.file, []).append(decision)
             items += self._items.of(decision)
         self._changes |= changed
-        versions = with_results(self._versions, self._changes.values(), self._local)
+        versions = add_local_and_result_trees(self._versions, self._changes.values(), self._local)
         self._texts = PackageTexts(versions, shows_secrets=self._shows_secrets)
         sections = {
             place: replace(section, items=()) if section.file in files else section
@@ -404,7 +404,7 @@ class FirstFiles:
     def __init__(self) -> None:
         self.left_out: list[str] = []
 
-    def narrow(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
+    def narrow_trees(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
         """Return the narrowed trees; a callback for `plan_update`."""
         original, upstream, local = sides.map(lambda tree: tree.entries)
         changed = [path for path in upstream if upstream[path] != original.get(path)]

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pkgupdate.document.stream import Stream
-from pkgupdate.git.markers import side_lines
+from pkgupdate.git.markers import lines_of_side
 from pkgupdate.git.open_files import OpenFile
 from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.sides import Sides
@@ -56,13 +56,13 @@ class GitConflicts:
     def merge(self, choices: Choices) -> Resolution:
         """Return the files with these answers."""
         unasked: dict[DecisionKey, Choice] = {d.key: "local" for d in self._decisions}
-        answers = self.answers({**unasked, **choices})
+        answers = self.answers_by_block({**unasked, **choices})
         decisions = [_apply_choice(d, choices.get(d.key)) for d in self._decisions]
         changes = []
         for file in self._files:
             before = self._read_side(file, "local")
             if file.text is not None:
-                after: bytes | None = file.resolved(answers).encode()
+                after: bytes | None = file.resolved_text(answers).encode()
             else:
                 (decision,) = file.collisions()
                 is_upstream = answers[decision.key] == "upstream"
@@ -74,10 +74,10 @@ class GitConflicts:
         """Return one side's version of a file; None if that side lacks it."""
         if file.text is None or name == "original":
             return self._contents.get(getattr(file.version_ids(), name))
-        lines, _ = side_lines(file.text, getattr(file.names, name))
+        lines, _ = lines_of_side(file.text, getattr(file.names, name))
         return "".join(lines).encode()
 
-    def answers(self, choices: Choices) -> dict[DecisionKey, Choice]:
+    def answers_by_block(self, choices: Choices) -> dict[DecisionKey, Choice]:
         """Return the answers for each block."""
         return {self._blocks[key]: choice for key, choice in choices.items()}
 
@@ -89,7 +89,7 @@ def _lines_of_blocks(file: OpenFile) -> Iterator[int]:
     if file.text is None:
         yield 0
         return
-    lines, spans = side_lines(file.text, file.names.local)
+    lines, spans = lines_of_side(file.text, file.names.local)
     parts = Stream("".join(lines)).parts if route_of(file.path) is not Route.PLAIN else ()
     for decision, (start, _) in zip(file.collisions(), spans, strict=True):
         firsts = [part.first_line for part in parts if part.first_line <= start + 1]

@@ -17,7 +17,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.inspect.text_trees import copy_fetch_metadata
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
-from pkgupdate.kptfile.rewrite import with_fields_of
+from pkgupdate.kptfile.rewrite import copy_fields
 from pkgupdate.merge.match.item_names import key_by_identity
 from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.model.sources import path_in
@@ -73,7 +73,7 @@ def upstream_versions(
     return {name: MemoryTree(found) for name, found in files.items()}
 
 
-def with_results(
+def add_local_and_result_trees(
     versions: Mapping[str, Tree], changes: Iterable[FileChange], local: Tree
 ) -> Mapping[str, Tree]:
     """Add the local and result trees to `versions`.
@@ -99,13 +99,15 @@ class PackageTexts:
         self._sides = {name: _Side(tree) for name, tree in versions.items()}
         self._shows_secrets = shows_secrets
 
-    def of(self, resource: str, paths: Sequence[str]) -> dict[str, str]:
+    def texts_by_version(self, resource: str, paths: Sequence[str]) -> dict[str, str]:
         """Return the texts of a resource, or of a file (no resource), by version, absent ones left
         out.
 
         paths: the files that it is in, locally or upstream.
         """
-        texts = {name: side.find(resource, paths) for name, side in self._sides.items()}
+        texts = {
+            name: side.find_resource_text(resource, paths) for name, side in self._sides.items()
+        }
         found = {name: text for name, text in texts.items() if text is not None}
         here = found.get("local", found.get(RESULT))
         for name in found.keys() & {"original", "upstream"} if here else ():
@@ -116,13 +118,13 @@ class PackageTexts:
         shown = {text: mask.text(text) for text in dict.fromkeys(found.values())}
         return {name: shown[text] for name, text in found.items()}
 
-    def will_be_text(self, path: str) -> bool:
+    def is_text_after_merge(self, path: str) -> bool:
         """Return whether the file exists as text after the merge."""
-        return self._sides[RESULT].find("", [path]) is not None
+        return self._sides[RESULT].find_resource_text("", [path]) is not None
 
-    def result_of(self, path: str) -> str | None:
+    def merged_text(self, path: str) -> str | None:
         """Return a merged file; None if it is binary or deleted."""
-        text = self._sides[RESULT].find("", [path])
+        text = self._sides[RESULT].find_resource_text("", [path])
         return text if text is None or self._shows_secrets else Mask().text(text)
 
 
@@ -133,7 +135,7 @@ def _add_fetch_metadata(text: str, here: str, path: str) -> str:
     if not is_kptfile(path):
         return copy_fetch_metadata(here.encode(), text.encode()).decode()
     try:
-        return with_fields_of(Document(text), Document(here), OWN_FIELDS)
+        return copy_fields(Document(text), Document(here), OWN_FIELDS)
     except DocumentError:
         return text
 
@@ -143,7 +145,7 @@ class _Side:
         self._tree = tree
         self._texts: dict[str, list[tuple[str, str]]] = {}
 
-    def find(self, resource: str, paths: Iterable[str]) -> str | None:
+    def find_resource_text(self, resource: str, paths: Iterable[str]) -> str | None:
         texts = [text for path in paths if (text := self._read_text(path)) is not None]
         if not resource:
             return texts[0] if texts else None

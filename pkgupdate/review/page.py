@@ -46,7 +46,7 @@ class PackagePage(NamedTuple):
     warnings: Sequence[MergeWarning] = ()
 
 
-def check_available(*, serves: bool = False) -> None:
+def require_review_extra(*, serves: bool = False) -> None:
     """Raise UsageError `review-unavailable` if the `review` extra is not installed."""
     try:
         for name in ("jinja2", "starlette", "uvicorn") if serves else ("jinja2",):
@@ -86,7 +86,7 @@ def report_page(package: PackageReport) -> PackagePage:
     from pkgupdate.package.tree import EMPTY_TREE, DiskTree
     from pkgupdate.report.report import package_line, step_text, summary
     from pkgupdate.review.content import SectionContent
-    from pkgupdate.review.package_texts import PackageTexts, with_results
+    from pkgupdate.review.package_texts import PackageTexts, add_local_and_result_trees
     from pkgupdate.review.sections import sections_of
 
     folder, report, error, _ = package
@@ -94,7 +94,7 @@ def report_page(package: PackageReport) -> PackagePage:
         return PackagePage(folder, folder, error.what if error else "", (), [])
     steps = (f"{s.outcome}: {s.commit[:_COMMIT]} {step_text(s)}" for s in report.steps)
     local = report.versions.get("local") or (DiskTree(Path(folder)) if folder else EMPTY_TREE)
-    texts = PackageTexts(with_results(report.versions, report.changes, local))
+    texts = PackageTexts(add_local_and_result_trees(report.versions, report.changes, local))
     return PackagePage(
         folder,
         package_line(report.packages[0], report.dry_run) if report.packages else "Merge",
@@ -107,20 +107,28 @@ def report_page(package: PackageReport) -> PackagePage:
 
 def difference_page(versions: ComparedVersions, kind: DiffType) -> PackagePage:
     """Build the page for a diff between versions of a package."""
-    from pkgupdate.inspect.differences import count_differences, extent_text, title_of
+    from pkgupdate.inspect.differences import (
+        comparison_title,
+        count_differences,
+        format_difference_counts,
+    )
     from pkgupdate.package.comparison import differences
     from pkgupdate.review.content import SectionContent
     from pkgupdate.review.package_texts import RESULT, PackageTexts
     from pkgupdate.review.sections import sections_of_differences
 
     trees = versions.trees
-    found = [d for old, new in kind.pairs for d in differences(trees[old], trees[new])]
-    sides = dict.fromkeys(side for pair in kind.pairs for side in pair)
-    texts = PackageTexts({side: trees[side] for side in sides} | {RESULT: trees[kind.pairs[-1][1]]})
+    found = [
+        d for old, new in kind.compared_side_pairs for d in differences(trees[old], trees[new])
+    ]
+    sides = dict.fromkeys(side for pair in kind.compared_side_pairs for side in pair)
+    texts = PackageTexts(
+        {side: trees[side] for side in sides} | {RESULT: trees[kind.compared_side_pairs[-1][1]]}
+    )
     return PackagePage(
         str(versions.package.root),
-        title_of(versions, kind),
-        extent_text(count_differences(found)).capitalize() + ".",
+        comparison_title(versions, kind),
+        format_difference_counts(count_differences(found)).capitalize() + ".",
         (),
         [(section, SectionContent(section, texts)) for section in sections_of_differences(found)],
     )

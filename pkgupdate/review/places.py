@@ -32,7 +32,7 @@ class _Version(NamedTuple):
     text: str
 
 
-def rows_of(
+def table_rows_by_path(
     decisions: Iterable[Decision],
     lines: Mapping[str, Sequence[str]],
     table: Sequence[TableRow],
@@ -67,7 +67,7 @@ def rows_of(
         )
         rows = next(filter(None, tries), None)
         if rows is None and isinstance(path[-1], Foreign) and "local" in names:
-            rows = _rows_of_added(indexed_version("local"), decision, lines, table)
+            rows = _added_item_rows(indexed_version("local"), decision, lines, table)
         if rows:
             found[path] = rows
     return found
@@ -171,7 +171,7 @@ def _parse_embedded(text: str) -> Document:
     return Document(text)
 
 
-def _rows_of_added(
+def _added_item_rows(
     local: _Version | None,
     decision: Decision,
     lines: Mapping[str, Sequence[str]],

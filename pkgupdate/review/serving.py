@@ -32,8 +32,8 @@ from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.merge.decisions import Choice, Decision, FreeValue, Kind
 from pkgupdate.report.display import as_yaml
 from pkgupdate.report.report import Item
-from pkgupdate.review.answers import can_be_written, read_value
-from pkgupdate.review.content import id_of
+from pkgupdate.review.answers import allows_custom_value, read_value
+from pkgupdate.review.content import element_id
 from pkgupdate.review.deciding import Answer, MergePending, Review
 from pkgupdate.review.page import read_asset, template_environment
 from pkgupdate.review.sections import ReviewSection
@@ -327,15 +327,15 @@ class ReviewServer:
             raise UsageError("usage", "there is no such answer")
         is_for_kind = bool(form.get("alike")) and answer != "edit"
         value = form.get("value", "")
-        if wrong := self._review.answer(decision, answer, value, for_kind=is_for_kind):  # type: ignore[arg-type]
+        if wrong := self._review.answer_decision(decision, answer, value, for_kind=is_for_kind):  # type: ignore[arg-type]
             raise UsageError("usage", wrong)
 
     def _handle_undo(self, form: dict[str, str]) -> None:
         """Undo the last answer and navigate to its decision."""
         undone = self._review.undo()
-        if undone and (section := self._review.section_of(undone)):
+        if undone and (section := self._review.section_of_decision(undone)):
             form["r"] = str(section.number)
-            form["d"] = form["undone"] = id_of(undone.key)
+            form["d"] = form["undone"] = element_id(undone.key)
 
     def _handle_finish(self, form: dict[str, str]) -> None:
         self._end_review(self._apply)
@@ -357,8 +357,8 @@ class ReviewServer:
     def _find_decision(self, form: dict[str, str]) -> Decision | None:
         section, wanted = self._find_section(form.get("r", "")), form.get("d", "")
         found = (i.decision.key for i in section.items) if section else ()
-        key = next((key for key in found if id_of(key) == wanted), None)
-        return self._review.decision(key) if key else None
+        key = next((key for key in found if element_id(key) == wanted), None)
+        return self._review.unredacted_decision(key) if key else None
 
     def _render_response(
         self, request: Request, section: ReviewSection | None, undone: str = ""
@@ -395,29 +395,31 @@ class ReviewServer:
 
     def _form_context(self, items: Sequence[Item], key: Any) -> dict[str, Any]:
         """Return the template context for a decision's form."""
-        decision = self._review.decision(key)
+        decision = self._review.unredacted_decision(key)
         assert decision is not None
-        choice: Answer | Choice | None = self._review.choice_of(key)
+        choice: Answer | Choice | None = self._review.answer_for_key(key)
         collides = decision.kind is Kind.COLLISION
         if isinstance(choice, FreeValue):
             choice = "edit"
         elif self._review.is_protected(decision):
             choice = "protect"
-        value = self._review.draft(next(i.decision for i in items if i.decision.key == key))
+        value = self._review.draft_value(next(i.decision for i in items if i.decision.key == key))
         is_long = len(str(value)) > _LONGEST_EDIT
         if isinstance(value, Missing) or is_long:
             text = ""
         elif (self._review.are_lines or decision.is_about_lines) and isinstance(value, str):
             text = value
         else:  # unless some of it is hidden
-            is_open = value == self._review.draft(decision)
-            text = (is_open and self._review.written(decision)) or as_yaml(value)
+            is_open = value == self._review.draft_value(decision)
+            text = (is_open and self._review.draft_source_text(decision)) or as_yaml(value)
         return {
             "choice": choice,
-            "can_edit": can_be_written(decision) and not is_long,
+            "can_edit": allows_custom_value(decision) and not is_long,
             "can_protect": self._can_protect,
             "is_in_text": decision.text is not None,
-            "alike": len(self._review.alike(decision)) if collides and not self._rest else 0,
+            "alike": len(self._review.similar_collisions(decision))
+            if collides and not self._rest
+            else 0,
             "text": "" if HIDDEN in text else text,
         }
 

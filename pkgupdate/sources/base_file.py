@@ -88,7 +88,7 @@ def read_base(tree: Tree, kptfile: Kptfile) -> Base:
     return base
 
 
-def base_tree(tree: Tree, kptfile: Kptfile) -> Tree:
+def read_base_tree(tree: Tree, kptfile: Kptfile) -> Tree:
     """Return a package's base with the secret values that are unchanged locally."""
     base = read_base(tree, kptfile)
     return MemoryTree(Masker(base.salt).restore(base.files, tree))

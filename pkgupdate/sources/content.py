@@ -45,18 +45,18 @@ def read_input(path: str) -> Download:
             content = (
                 b"" if sys.stdin.isatty() else read_limited(sys.stdin.buffer, "standard input")
             )
-            return unpack(content, "standard input")
+            return unpack_download(content, "standard input")
         if Path(path).is_dir():
             tree = DiskTree(Path(path))
             files = {name: state for name in tree.entries if (state := state_in(tree, name))}
             return Download(select_folder(files, "", path))
         with Path(path).open("rb") as file:
-            return unpack(read_limited(file, path), path)
+            return unpack_download(read_limited(file, path), path)
     except OSError as error:
         raise bad_content(path, "cannot be read", error.strerror or "") from error
 
 
-def unpack(content: bytes, name: str, folder: str = "") -> Download:
+def unpack_download(content: bytes, name: str, folder: str = "") -> Download:
     """Read a manifest, or a folder of an archive. The type is determined from the content."""
     # Twice: a server may apply `Content-Encoding: gzip` to a compressed file.
     plain = _decompress(_decompress(content, name), name)

@@ -63,9 +63,9 @@ class Chart:
         self.metadata: dict[Any, Any] = {}
         self._defaults: list[tuple[Keys, bytes]] = []
         self._templates: list[tuple[Keys, str]] = []
-        self._read(archive, name, ())
+        self._read_archive_files(archive, name, ())
 
-    def _read(self, archive: bytes, name: str, above: Keys) -> None:
+    def _read_archive_files(self, archive: bytes, name: str, above: Keys) -> None:
         for path, state in read_archive(archive, name).items():
             steps, prefix = path.split("/")[1:], above
             while len(steps) > 2 and steps[0] == "charts":
@@ -86,7 +86,7 @@ class Chart:
             leaf for prefix, text in files for leaf in leaf_values(load_values(text), prefix)
         )
 
-    def mentions(self, keys: Keys) -> bool:
+    def templates_read_value(self, keys: Keys) -> bool:
         """Return whether a template visibly reads a value. It may also do so through a variable."""
         exact, whole = self._used_value_paths
         return keys in exact or any(keys[:n] in whole for n in range(1, len(keys)))

@@ -66,7 +66,7 @@ def unused_values(
         keys
         for keys, (_, value) in given.items()
         if value not in (None, "", [], {})
-        and not chart.mentions(keys)
+        and not chart.templates_read_value(keys)
         and chart.defaults.get(keys) != value
     ]
 

@@ -72,14 +72,14 @@ def matching_scalars(
         added = [s for j, s in enumerate(ours) if j not in pairs and s in wanted]
         gone = [s for i, s in enumerate(theirs) if i not in pairs.values()]
         for scalar in added:
-            rivals, found = (_same_length(scalar, side) for side in (added, gone))
+            rivals, found = (_scalars_of_same_length(scalar, side) for side in (added, gone))
             if len(rivals) == len(found) == 1:
                 yield rivals[0], found[0]
         for j, i in pairs.items():
             yield from matching_scalars(ours[j], theirs[i], wanted)
 
 
-def _same_length(node: nodes.Node, others: Sequence[nodes.Node]) -> list[nodes.Scalar]:
+def _scalars_of_same_length(node: nodes.Node, others: Sequence[nodes.Node]) -> list[nodes.Scalar]:
     length = len(node.text) if isinstance(node, nodes.Scalar) else -1
     return [s for s in others if isinstance(s, nodes.Scalar) and len(s.text) == length]
 
@@ -98,9 +98,11 @@ def _matching_entries(new: nodes.Collection, old: nodes.Collection) -> dict[int,
         j: i
         for i, j, _ in rows
         # A generated word that replaces a flag is not an edit of that flag.
-        if i is not None and j is not None and _is_flag(old.data[i]) <= _is_flag(new.data[j])
+        if i is not None
+        and j is not None
+        and _is_cli_flag(old.data[i]) <= _is_cli_flag(new.data[j])
     }
 
 
-def _is_flag(item: object) -> bool:
+def _is_cli_flag(item: object) -> bool:
     return isinstance(item, str) and item.startswith("--")

@@ -81,19 +81,19 @@ class _Words:
         self.text, self.matches = text, list(WORD.finditer(text))
         self.words = [match[0] for match in self.matches]
 
-    def before(self, slot: int, count: int) -> tuple[str, ...]:
+    def preceding_words(self, slot: int, count: int) -> tuple[str, ...]:
         return tuple(self.words[max(0, slot - count) : slot])
 
-    def start(self, slot: int) -> int:
+    def slot_start_offset(self, slot: int) -> int:
         return self.matches[slot - 1].end() if slot else 0
 
     @cached_property
     def _text_lines(self) -> list[str]:
         return self.text.split("\n")
 
-    def section(self, slot: int) -> tuple[str, ...]:
+    def enclosing_lines(self, slot: int) -> tuple[str, ...]:
         """Return the enclosing lines: those that are indented less, and an INI header."""
-        number = self.text.count("\n", 0, self.start(slot))
+        number = self.text.count("\n", 0, self.slot_start_offset(slot))
         own, found = self._text_lines[number], []
         depth = len(own) - len(own.lstrip())
         if own.lstrip().startswith("- "):  # a list item that begins with the value
@@ -115,9 +115,11 @@ def previous_parts(text: str, spans: Sequence[Span], previous: str) -> list[tupl
     new, old, parts = _Words(text), _Words(previous), []
     for span in spans:
         slot = sum(match.end() <= span.start for match in new.matches)
-        part, found = "", _find_matching_slot(new, slot, old)
+        part, found = "", _find_matching_word_position(new, slot, old)
         if found is not None and not span.is_word:
-            part = _rest_of_line(text, span, text[new.start(slot) : span.start], old, found)
+            part = _rest_of_line(
+                text, span, text[new.slot_start_offset(slot) : span.start], old, found
+            )
         elif found is not None and found < len(old.words):
             word = new.matches[slot]
             head, tail = text[word.start() : span.start], text[span.end : word.end()]
@@ -130,7 +132,7 @@ def previous_parts(text: str, spans: Sequence[Span], previous: str) -> list[tupl
     return parts
 
 
-def _find_matching_slot(new: _Words, slot: int, old: _Words) -> int | None:
+def _find_matching_word_position(new: _Words, slot: int, old: _Words) -> int | None:
     """Match a slot by its preceding word, then its section, then more preceding words."""
     ours, theirs = list(range(len(new.words) + 1)), list(range(len(old.words) + 1))
 
@@ -140,13 +142,20 @@ def _find_matching_slot(new: _Words, slot: int, old: _Words) -> int | None:
         theirs[:] = (each for each in theirs if key(old, each) == wanted)
         return len(ours) == len(theirs) == 1
 
-    if narrow_candidates(lambda side, at: side.before(at, 1)) or narrow_candidates(_Words.section):
+    if narrow_candidates(lambda side, at: side.preceding_words(at, 1)) or narrow_candidates(
+        _Words.enclosing_lines
+    ):
         return theirs[0]
     is_reshaped = len(ours) != len(theirs)
     for count in range(2, MAX_CONTEXT):
         if narrow_candidates(lambda side, at, count=count: side.before(at, count)):  # type: ignore[misc]
             # Earlier lines may belong to a neighbour, if an entry was inserted or removed.
-            is_far = "\n" in new.text[new.start(max(0, slot - count + 1)) : new.start(slot)]
+            is_far = (
+                "\n"
+                in new.text[
+                    new.slot_start_offset(max(0, slot - count + 1)) : new.slot_start_offset(slot)
+                ]
+            )
             agrees = new.words[slot + 1 : slot + 4] == old.words[theirs[0] + 1 : theirs[0] + 4]
             return theirs[0] if agrees or not (is_reshaped and is_far) else None
     return None
@@ -165,7 +174,7 @@ def _generated_part(word: str, head: str, length: int, tail: str) -> str:
 
 def _rest_of_line(text: str, span: Span, head: str, old: _Words, slot: int) -> str:
     """Cut out a part with punctuation, which only the fixed text around it delimits."""
-    rest, tail = old.text[old.start(slot) :], text[span.end :]
+    rest, tail = old.text[old.slot_start_offset(slot) :], text[span.end :]
     if "\n" not in text[span.start : span.end]:
         rest, tail = rest.partition("\n")[0], tail.partition("\n")[0]
     comma = ",?" if tail.strip(",") else ""  # JSON gains one when a key is appended

@@ -35,7 +35,7 @@ from pkgupdate.sources.random_spans import (
     random_spans,
     replace_spans,
 )
-from pkgupdate.sources.salted_hashes import current_hash
+from pkgupdate.sources.salted_hashes import hash_of_current_password
 from pkgupdate.sources.scalars import (
     Steps,
     from_base64,
@@ -91,14 +91,14 @@ class _Random:
     problem: str = ""
 
     @property
-    def words(self) -> list[str]:
+    def generated_words(self) -> list[str]:
         return [self.text[span.start : span.end] for span in self.spans]
 
     @property
     def is_checksum(self) -> bool:
         return self.steps[-2:-1] == ("annotations",) and bool(_CHECKSUM.fullmatch(self.text))
 
-    def locate(self, previous: str) -> None:
+    def find_previous_parts(self, previous: str) -> None:
         """Split the scalar into fixed and generated parts, and look those up in `previous`."""
         texts = [self.scalar.text, self.other, previous]
         if all(decoded := [from_base64(text) for text in texts[:2]]):
@@ -115,7 +115,7 @@ class _Random:
             if spans != self.spans and not PLACEHOLDER.search(before):
                 self.problem = _FROZEN
             self.spans = spans
-            for number, word in enumerate(self.words):
+            for number, word in enumerate(self.generated_words):
                 # Between two parts with punctuation, the span may cover fixed words.
                 fixed = set(re.findall(r"\w{4,}", word)) & set(re.findall(r"\w{4,}", other))
                 if not self.spans[number].is_word and any(
@@ -126,16 +126,16 @@ class _Random:
             self.text = self.text if before or not previous else self.scalar.text
             self.spans, self.parts = [Span(0, len(self.text))], [before or previous]
 
-    def fill(self, values: Mapping[str, str]) -> None:
+    def apply_kept_values(self, values: Mapping[str, str]) -> None:
         """Compute `result` from the kept values."""
         parts = [
             values.get(word) or part or _substitute_values(word, values)
-            for word, part in zip(self.words, self.parts, strict=True)
+            for word, part in zip(self.generated_words, self.parts, strict=True)
         ]
         self.result = replace_spans(self.text, self.spans, parts)
         if self.text != self.scalar.text:
             self.result = _encode_base64(self.result)
-        is_unknown = any(a == b for a, b in zip(parts, self.words, strict=True))
+        is_unknown = any(a == b for a, b in zip(parts, self.generated_words, strict=True))
         if is_unknown and PLACEHOLDER.fullmatch(self.old):  # changed or removed locally
             self.result = self.old
 
@@ -148,7 +148,7 @@ def stabilize(
     local: supplies the generated parts of an edited secret, of which the base has only a digest.
     passwords: inputs of the render, which a salted hash may be made from.
     """
-    found = list(_random_values(first, second))
+    found = list(_find_generated_values(first, second))
     previous = PreviousResources(base, first)
     edited = _previous_values(found, PreviousResources(local, first))
     values: dict[str, str] = {}
@@ -156,15 +156,15 @@ def stabilize(
         each.old, each.source = text, source
     for each in found:
         is_masked = PLACEHOLDER.fullmatch(each.old)
-        each.locate("" if is_masked else each.old)
+        each.find_previous_parts("" if is_masked else each.old)
         if is_masked and each in edited and has_fixed_text(each.text, each.spans):
-            each.locate(edited[each][0])
+            each.find_previous_parts(edited[each][0])
             each.problem = each.problem if all(each.parts) else _FROZEN
-        pairs = zip(each.words, each.parts, strict=True)
+        pairs = zip(each.generated_words, each.parts, strict=True)
         values = {a: b for a, b in pairs if b and len(a) >= MIN_PART} | values
     _renew_hashes(found, values, [*passwords, *_secret_texts(first)])
     for each in found:
-        each.fill(values)
+        each.apply_kept_values(values)
     if base is not local:  # an adopted copy has edits, so differences prove no change
         _renew_checksums(found, previous, _write_kept_values(first, found))
     files = _write_kept_values(first, found)
@@ -181,7 +181,7 @@ def stabilize(
     return Stabilized(files, names[False], names[True], warnings)
 
 
-def _random_values(first: Files, second: Files) -> Iterator[_Random]:
+def _find_generated_values(first: Files, second: Files) -> Iterator[_Random]:
     for file in sorted(first.keys() & second.keys()):
         if first[file] == second[file]:
             continue
@@ -236,17 +236,17 @@ def _renew_hashes(
     found: Sequence[_Random], values: dict[str, str], passwords: Sequence[str]
 ) -> None:
     """Correct the hashes in `values` whose password changed, and flag the unverified ones."""
-    generated = [word for each in found for word in each.words if len(word) >= MIN_WORD]
+    generated = [word for each in found for word in each.generated_words if len(word) >= MIN_WORD]
     for word in dict.fromkeys(generated):
         if word in values and re.fullmatch(SALTED_HASH, word):
             candidates = [*passwords, *generated]
-            if now := current_hash(
+            if now := hash_of_current_password(
                 word, values[word], candidates, lambda p: _substitute_values(p, values)
             ):
                 values[word] = now
             else:
                 for each in found:
-                    each.problem = each.problem or _UNVERIFIED * (word in each.words)
+                    each.problem = each.problem or _UNVERIFIED * (word in each.generated_words)
 
 
 def _renew_checksums(found: Sequence[_Random], previous: PreviousResources, files: Files) -> None:
@@ -274,7 +274,7 @@ def _flag_replaced_words(found: Sequence[_Random], base: Files, files: Files) ->
     def word_shape(word: str) -> object:
         return word[:30] if word.startswith("-----") else (len(word), word == word.lower())
 
-    def words_in(side: Files, kind: str) -> set[str]:
+    def generated_words_of_kind(side: Files, kind: str) -> set[str]:
         words = set()
         for _, identity, part in resources_in(side):
             with suppress(DocumentError):
@@ -289,11 +289,16 @@ def _flag_replaced_words(found: Sequence[_Random], base: Files, files: Files) ->
     gone: dict[str, set[object]] = {}
     for each in found:
         result, kind = from_base64(each.result) or each.result, each.identity.kind
-        pairs = zip(each.words, each.parts, strict=True)
+        pairs = zip(each.generated_words, each.parts, strict=True)
         new = [w for w, part in pairs if not part and w in result and len(w) >= MIN_WORD]
         if new and not each.is_checksum:
             if kind not in gone:
-                gone[kind] = set(map(word_shape, words_in(base, kind) - words_in(files, kind)))
+                gone[kind] = set(
+                    map(
+                        word_shape,
+                        generated_words_of_kind(base, kind) - generated_words_of_kind(files, kind),
+                    )
+                )
             each.problem = (
                 each.problem if gone[kind].isdisjoint(map(word_shape, new)) else _REPLACED
             )

@@ -16,7 +16,9 @@ MAX_PASSWORDS: Final = 40
 _MAX_BYTES: Final = 72
 
 
-def current_hash(new: str, old: str, passwords: Iterable[str], kept: Callable[[str], str]) -> str:
+def hash_of_current_password(
+    new: str, old: str, passwords: Iterable[str], kept: Callable[[str], str]
+) -> str:
     """Return a hash of the current password, preferably `old`; empty if that cannot be verified.
 
     kept: maps a newly generated password to the one that the package keeps.

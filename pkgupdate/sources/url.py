@@ -25,7 +25,7 @@ from pkgupdate.errors import UpstreamError
 from pkgupdate.limits import LIMITS, check_size
 from pkgupdate.printable import clean, printable, redact
 from pkgupdate.sources.addresses import VERSION, SourceAddress, release_repository, split_folder
-from pkgupdate.sources.content import unpack
+from pkgupdate.sources.content import unpack_download
 from pkgupdate.sources.source import (
     Download,
     check_transport,
@@ -76,7 +76,7 @@ class UrlSource:
                 why=f"HTTP status {status}" if status else clean(str(cause).partition("?")[0]),
                 hint=_download_hint(url, status, cause),
             ) from None
-        download = unpack(content, name, folder)
+        download = unpack_download(content, name, folder)
         if download.is_file and not download.notes:  # the same with and without compression
             content = next(iter(download.files.values())).content
         return download._replace(digest=digest_of(content), version=version)
@@ -101,7 +101,9 @@ class UrlSource:
     def _download(self, url: str, name: str, headers: Mapping[str, str] | None = None) -> bytes:
         deadline = time.monotonic() + (self.timeout or math.inf)
         content = bytearray()
-        with self._open(url, headers or self._authorization_header(url)) as response:
+        with self._open_following_redirects(
+            url, headers or self._authorization_header(url)
+        ) as response:
             while chunk := response.read1(1 << 16):
                 content += chunk
                 check_size(len(content) + (response.length or 0), name)
@@ -113,7 +115,7 @@ class UrlSource:
                 raise HTTPException(f"truncated: {response.length:,} bytes are missing")
         return bytes(content)
 
-    def _open(self, first: str, private: Mapping[str, str]) -> Any:
+    def _open_following_redirects(self, first: str, private: Mapping[str, str]) -> Any:
         """Follow redirects, sending credentials only to the original scheme, host and port."""
         context = ssl.create_default_context()
         # Python 3.13 added this flag. It refuses private CAs that curl, helm and Git accept.

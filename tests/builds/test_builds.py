@@ -284,7 +284,7 @@ def test_build_that_leaves_the_repository_never_starts(site, monkeypatch, text, 
     started = []
     monkeypatch.setattr(
         kustomize,
-        "_run",
+        "_run_kustomize",
         lambda _, folder, files: started.append(folder) or kustomize.BuildOutput(),
     )
     report = site.report()
@@ -388,7 +388,7 @@ def test_builds_over_the_limit_are_skipped(site, monkeypatch):
     assert site.report()["notes"] == [
         "builds were skipped: test (the limit of 2 builds is reached)"
     ]
-    kustomize._run.cache_clear()
+    kustomize._run_kustomize.cache_clear()
     monkeypatch.setattr(kustomize, "SECONDS_PER_BUILD", 0)
     assert set(statuses(site.report()).values()) == {"skipped"}
 

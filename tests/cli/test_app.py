@@ -12,7 +12,7 @@ import pytest
 
 from pkgupdate import __version__
 from pkgupdate.cli import exit_codes
-from pkgupdate.cli.app import application
+from pkgupdate.cli.app import build_root_command
 from pkgupdate.cli.crashlog import crash_text
 from pkgupdate.cli.help_page import EXAMPLES
 from pkgupdate.cli.registry import COMMANDS, GROUPS, SECTIONS
@@ -62,7 +62,7 @@ def test_help_shows_environment_variables_only_for_settings(run: Run) -> None:
 @pytest.mark.parametrize("words", [words for pair in EXAMPLES.values() for words, _ in pair])
 def test_help_examples_are_valid_command_lines(words: str, tmp_path: Path) -> None:
     """Its options are there, and no argument is missing."""
-    command = application()
+    command = build_root_command()
     context = command.make_context("pkgupdate", [], resilient_parsing=True)
     left = shlex.split(words.partition(" <")[0])
     while hasattr(command, "resolve_command"):
@@ -156,7 +156,7 @@ def raised(error: BaseException) -> int:
     def fail() -> int:
         raise error
 
-    return exit_codes.run_guarded(fail)
+    return exit_codes.run_reporting_errors(fail)
 
 
 def test_error_output_escapes_control_characters(capsys: pytest.CaptureFixture[str]) -> None:

@@ -127,18 +127,18 @@ def test_progress_names_the_slow_step(
 
 def test_background_thread_draws_no_progress(monkeypatch: pytest.MonkeyPatch) -> None:
     """As the rest of a large update is worked out while its first files are reviewed."""
-    monkeypatch.setattr(console, "_can_draw", lambda stream: True)
+    monkeypatch.setattr(console, "_supports_escape_codes", lambda stream: True)
     with ThreadPoolExecutor(1) as pool:
-        pool.submit(console.task, "planning the update").result()
-        assert pool.submit(console.listener).result() is None
+        pool.submit(console.show_task, "planning the update").result()
+        assert pool.submit(console.progress_callback).result() is None
 
 
 def test_a_narrow_line_of_progress_keeps_its_numbers() -> None:
     text = "fetching https://example.com/a-long-way/to/charts: 6968 of 20493 objects, 1.96 MiB"
     for columns in (40, 59):
-        line = console.progress_line(text, columns)
+        line = console.truncate_progress_line(text, columns)
         assert len(line) == columns and line.endswith("…: 6968 of 20493 objects, 1.96 MiB")
-    assert len(console.progress_line(text, 20)) == 20
+    assert len(console.truncate_progress_line(text, 20)) == 20
 
 
 def test_fetch_progress_shows_objects_and_bytes(tmp_path: Path) -> None:

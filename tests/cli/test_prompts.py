@@ -215,21 +215,21 @@ def test_one_answer_applies_to_all_similar_collisions() -> None:
     versions = (A, CONFIG.format("a", 2, 2), CONFIG.format("a", 3, 3))
     found = collisions({"a.yaml": versions, "x.txt": ("a\n", "b\n", "c\n")})
     talk = Talk("L", "u")
-    answers = ask.ask(found, talk.dialog)
+    answers = ask.prompt_for_decisions(found, talk.dialog)
     assert [answers[d.key] for d in found] == ["local", "local", "upstream"]
 
 
 def test_invalid_value_prompts_again() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     talk = Talk("e", "l", edited="{a: ")
-    assert ask.ask(found, talk.dialog) == {found[0].key: "local"}
+    assert ask.prompt_for_decisions(found, talk.dialog) == {found[0].key: "local"}
     assert any("this is not valid YAML" in line for line in talk.shown)
 
 
 def test_prompt_supports_back_skip_and_details() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 2), CONFIG.format("a", 3, 3))})
     talk = Talk("b", "u", "b", "d", "l", "s")
-    assert ask.ask(found, talk.dialog) == {found[0].key: "local"}
+    assert ask.prompt_for_decisions(found, talk.dialog) == {found[0].key: "local"}
     assert any("this is the first one" in line for line in talk.shown)
     diff = [line.strip() for line in talk.shown]
     assert (
@@ -240,7 +240,7 @@ def test_prompt_supports_back_skip_and_details() -> None:
 def test_custom_value_must_have_the_type_of_one_side() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     talk = Talk("e", "u", edited="{x: 1}\n")
-    assert ask.ask(found, talk.dialog) == {found[0].key: "upstream"}
+    assert ask.prompt_for_decisions(found, talk.dialog) == {found[0].key: "upstream"}
     assert any("this is a map, but the field needs a single value" in line for line in talk.shown)
 
 
@@ -265,7 +265,7 @@ def test_editor_reopens_with_the_invalid_draft(slip: str, fault: str) -> None:
             return text.replace(old, new, 1)
 
         talk = Talk("e", "l")
-        return ask.ask([found], Dialog(talk.dialog.read, talk.dialog.write, edit))
+        return ask.prompt_for_decisions([found], Dialog(talk.dialog.read, talk.dialog.write, edit))
 
     corrected = answers(("3\n", slip), (slip, "# mine\n5\n"))
     assert corrected == {found.key: FreeValue(Typed("int", 5), "# mine\n5\n")}
@@ -283,7 +283,7 @@ def test_unchanged_editor_text_is_not_an_answer() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     talk = Talk("e", "u")
     dialog = Dialog(talk.dialog.read, talk.dialog.write, lambda text: text)
-    assert ask.ask(found, dialog) == {found[0].key: "upstream"}
+    assert ask.prompt_for_decisions(found, dialog) == {found[0].key: "upstream"}
     assert any("nothing was changed" in line for line in talk.shown)
 
 
@@ -298,7 +298,7 @@ def test_unsaved_editor_text_is_not_an_answer(
     monkeypatch.setattr(console, "is_interactive", lambda: True)
     edit = ask.terminal_dialog().edit
     dialog = Dialog(talk.dialog.read, talk.dialog.write, edit, drafts={found.key: "4\n"})
-    answers = ask.ask([found], dialog)
+    answers = ask.prompt_for_decisions([found], dialog)
     assert answers == {found.key: FreeValue(Typed("int", 4), "4\n") if is_answer else "upstream"}
 
 
@@ -311,7 +311,7 @@ def test_editing_again_starts_from_the_previous_draft() -> None:
         return text.replace("3\n", "4 # mine\n", 1)
 
     talk = Talk("e", "b", "e", "l")
-    ask.ask(found, Dialog(talk.dialog.read, talk.dialog.write, edit))
+    ask.prompt_for_decisions(found, Dialog(talk.dialog.read, talk.dialog.write, edit))
     assert drafts == ["3", "4 # mine"]
 
 
@@ -324,7 +324,7 @@ def test_all_three_versions_can_be_viewed() -> None:
         return text.replace("3\n", "4\n", 1)
 
     talk = Talk("e")
-    answers = ask.ask(found, Dialog(talk.dialog.read, talk.dialog.write, edit))
+    answers = ask.prompt_for_decisions(found, Dialog(talk.dialog.read, talk.dialog.write, edit))
     assert answers == {found[0].key: FreeValue(Typed("int", 4))}
     head, _, rest = texts[0].partition("\n")
     assert head == "3"
@@ -346,7 +346,7 @@ def test_editor_shows_the_value_with_its_original_formatting(
     (found, *_) = collisions({"a.yaml": (f"{text} {value}\n", f"{text} 2\n", mine)})
     texts: list[str] = []
     dialog = Dialog(Talk("e", "l")._read, texts.append, lambda text: texts.append(text))
-    ask.ask([found], dialog, read=lambda file: mine if file == "a.yaml" else "")
+    ask.prompt_for_decisions([found], dialog, read=lambda file: mine if file == "a.yaml" else "")
     assert any(text.startswith(f"{shown}\n# ---") for text in texts)
 
 
@@ -380,7 +380,7 @@ def test_list_item_is_protected_by_its_identifying_field() -> None:
     collisions = [d for d in merged.decisions if d.kind is Kind.COLLISION]
     protected: list[Target] = []
     talk = Talk("p", "p", "l")
-    ask.ask(collisions, talk.dialog, protected)
+    ask.prompt_for_decisions(collisions, talk.dialog, protected)
     assert [str(place) for place in protected] == ["a.yaml rules[alert=X].for"]
     assert any("pkgupdate protect a.yaml rules" in line for line in talk.shown)
 
@@ -427,7 +427,7 @@ def test_new_protection_applies_to_the_current_update(name: str) -> None:
     file, text = IN_TEXTS[name]
     versions = (text.format(1, 1), text.format(2, 2), text.format(3, 1))
     talk, protected = Talk("p"), list[Target]()
-    answers = ask.ask(collisions({file: versions}), talk.dialog, protected)
+    answers = ask.prompt_for_decisions(collisions({file: versions}), talk.dialog, protected)
     assert len(protected) == 1
     merged = merge_trees(trees({file: versions}), policy=Policy(choices=answers))
     assert merged.changes == []
@@ -437,7 +437,7 @@ def test_protecting_a_string_after_the_update_keeps_its_other_changes() -> None:
     file, text = IN_TEXTS["a text in a resource"]
     versions = (text.format(1, 1), text.format(2, 2), text.format(3, 1))
     found = collisions({file: versions})
-    answers = ask.ask(found[:1], Talk("p").dialog, [], is_done=True)
+    answers = ask.prompt_for_decisions(found[:1], Talk("p").dialog, [], is_done=True)
     assert answers == {line.key: "local" for line in found[0].questions}
 
 
@@ -445,7 +445,7 @@ def test_protecting_a_string_reverts_its_answers_with_a_notice() -> None:
     file, text = IN_TEXTS["a text in a resource"]
     versions = (text.format(1, 1), text.format(2, 2), text.format(3, 1))
     talk = Talk("u", "p")
-    answers = ask.ask(collisions({file: versions}), talk.dialog, [])
+    answers = ask.prompt_for_decisions(collisions({file: versions}), talk.dialog, [])
     assert [*answers.values()] == ["protect"]
     assert "  discards 1 answer in the same text" in talk.shown
 
@@ -639,7 +639,7 @@ def test_choice_can_be_saved_as_a_protection(
 def test_quitting_a_prompt_writes_nothing(answers: list[str]) -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     with pytest.raises(PkgUpdateError, match="nothing was written") as caught:
-        ask.ask(found, Talk(*answers).dialog)
+        ask.prompt_for_decisions(found, Talk(*answers).dialog)
     assert caught.value.code == "stopped"
 
 

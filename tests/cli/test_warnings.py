@@ -161,7 +161,7 @@ def test_an_answer_in_a_review_updates_the_warnings():
 
     versions = {"original": sides.original, "upstream": sides.upstream}
     review = Review(sides.local, versions, lambda choices: merge(sides, choices), merge)
-    review.answer(review.decisions[0], "local")
+    review.answer_decision(review.decisions[0], "local")
     assert not review.warnings
     review.undo()
     assert [warning.check for warning in review.warnings] == ["immutable-field"]

@@ -12,7 +12,7 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.write.splices import Splices
 from pkgupdate.errors import WriteCheckError
 from pkgupdate.git import driver
-from pkgupdate.git.open_files import OpenFile, open_files, resolve_files
+from pkgupdate.git.open_files import OpenFile, resolve_files, unresolved_files
 from pkgupdate.krm.function import run_function
 from pkgupdate.merge.decisions import Choice, DecisionKey
 from pkgupdate.package.changes import FileChange
@@ -44,11 +44,11 @@ def corrupt(text: str) -> str:
 @pytest.fixture
 def broken(monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
     """Corrupt every joined file from now on."""
-    render, resolved = Stream.render, OpenFile.resolved
+    render, resolved = Stream.render, OpenFile.resolved_text
 
     def start() -> None:
         monkeypatch.setattr(Stream, "render", lambda *given: corrupt(render(*given)))
-        monkeypatch.setattr(OpenFile, "resolved", lambda *given: corrupt(resolved(*given)))
+        monkeypatch.setattr(OpenFile, "resolved_text", lambda *given: corrupt(resolved(*given)))
 
     return start
 
@@ -179,7 +179,7 @@ def test_corrupt_output_blocks_resolve(merging: Path, broken: Callable[[], None]
     (merging / "m.yaml").write_text(CONFIG + "<<<<<<< a\nk: 1\n=======\nk: 2\n>>>>>>> b\n")
     git(merging, "add", "-A")
     before = content(merging)
-    files = open_files(merging)
+    files = unresolved_files(merging)
     answers: dict[DecisionKey, Choice] = {
         decision.key: "upstream" for file in files for decision in file.collisions()
     }

@@ -40,7 +40,7 @@ def die_always(number: int) -> int:
 def test_work_of_a_killed_worker_is_retried(tmp_path: Path) -> None:
     heard: list[tuple[str, bool]] = []
     with open_engine("local", 2, lambda *event: heard.append(event)) as engine:
-        found = dict(engine.each(partial(die_once, tmp_path / "flag"), range(5)))
+        found = dict(engine.map_unordered(partial(die_once, tmp_path / "flag"), range(5)))
     assert found == {number: number * number for number in range(5)}
     assert ("4", True) in heard and ("4", False) in heard
 
@@ -56,9 +56,9 @@ def test_interrupt_cancels_read_only_work_that_would_never_finish() -> None:
             os.kill(os.getpid(), signal.SIGINT)
 
     with open_engine("local", 2, interrupt) as engine:
-        assert list(engine.each(str, [1])) == [(1, "1")]
+        assert list(engine.map_unordered(str, [1])) == [(1, "1")]
         with pytest.raises(KeyboardInterrupt):
-            list(engine.each(wait, range(3), only_reads=True))
+            list(engine.map_unordered(wait, range(3), only_reads=True))
 
 
 def report_progress(number: int) -> int:
@@ -70,12 +70,12 @@ def report_progress(number: int) -> int:
 
 def test_workers_do_not_block_on_unread_progress_messages() -> None:
     with open_engine("local", 1) as engine:
-        assert list(engine.each(report_progress, [0])) == [(0, 3000)]
+        assert list(engine.map_unordered(report_progress, [0])) == [(0, 3000)]
 
 
 def test_item_that_kills_every_worker_is_abandoned() -> None:
     with open_engine("local", 1) as engine:
-        found = dict(engine.each(die_always, [2]))
+        found = dict(engine.map_unordered(die_always, [2]))
     assert isinstance(found[2], PkgUpdateError) and found[2].code == "worker-lost"
 
 

@@ -56,7 +56,7 @@ def open_request(refusals, run="one", **settings):
         "echo 'GraphQL: was submitted too quickly (createPullRequest)' >&2; exit 1"
     )
     hand_in = HandIn(command=("sh", "-c", script), **settings)
-    return RequestCommand(hand_in, "host", run, {"branch": "b"}).open()
+    return RequestCommand(hand_in, "host", run, {"branch": "b"}).open_pull_request()
 
 
 def test_workers_share_one_rate_limit(sleeps):

@@ -110,7 +110,7 @@ def test_an_entry_that_is_not_fully_understood_is_declined(fields, reason):
 
 def test_a_mirror_and_an_exact_tag_are_accepted(monkeypatch):
     monkeypatch.setenv("PKGUPDATE_FUNCTION_MIRRORS", "a.io/x,b.io/fn/")
-    settings = RenderSettings.of(load_config(None, {}), best_effort=False)
+    settings = RenderSettings.from_config(load_config(None, {}), best_effort=False)
     entry = LABEL | {"image": "b.io/fn/set-labels:v9", "tag": "v0.2.0", "exclude": [{}]}
     result = run(entry, resource("a"), settings=settings._replace(built_in_only=True))
     assert result["a"]["metadata"]["labels"] == {"a": "b"}

@@ -6,7 +6,7 @@ import pytest
 
 from pkgupdate.git.driver import main
 from pkgupdate.git.hook_run import run_hook
-from pkgupdate.git.markers import take_side
+from pkgupdate.git.markers import resolve_conflicts_with_side
 from tests.git.git_repository import Repository, use_driver
 
 CASES = Path(__file__).parents[2] / "testdata" / "cases" / "rules"
@@ -160,14 +160,18 @@ def test_a_deletion_conflicts_with_a_move_and_edit() -> None:
 def test_an_incoming_change_of_a_protected_value_conflicts(file: str) -> None:
     Path(file).write_text(POLICY + PROTECT)
     status, text = drive(POD, THEIRS, OURS)
-    assert (status, take_side(text, "ours"), take_side(text, "theirs")) == (1, OURS, BOTH)
+    assert (
+        status,
+        resolve_conflicts_with_side(text, "ours"),
+        resolve_conflicts_with_side(text, "theirs"),
+    ) == (1, OURS, BOTH)
     assert drive(POD, OURS, THEIRS) == (0, BOTH)
 
 
 def test_a_protected_file_is_relative_to_its_policy_file() -> None:
     Path("shop/pkgupdate.yaml").write_text(POLICY + PROTECT.replace("Pod/web", "web.yaml"))
     status, text = drive(POD, THEIRS, OURS)
-    assert (status, take_side(text, "ours")) == (1, OURS)
+    assert (status, resolve_conflicts_with_side(text, "ours")) == (1, OURS)
 
 
 @pytest.mark.parametrize(
@@ -184,7 +188,11 @@ def test_unenforceable_protection_marks_every_incoming_change(
     for suffix, body in files.items():
         Path(f"shop/pkgupdate.{suffix}").write_text(POLICY + body)
     status, text = drive(top + POD, top + THEIRS, top + OURS)
-    assert (status, take_side(text, "ours"), take_side(text, "theirs")) == (
+    assert (
+        status,
+        resolve_conflicts_with_side(text, "ours"),
+        resolve_conflicts_with_side(text, "theirs"),
+    ) == (
         1,
         top + OURS,
         top + BOTH,
@@ -242,4 +250,7 @@ def test_the_hooks_fix_does_not_override_protection(repository: Repository) -> N
     repository.git("add", "shop")
     assert run_hook(fix=True, directory=repository.path).findings
     text = repository.read("shop/web.yaml")
-    assert (take_side(text, "ours"), take_side(text, "theirs")) == (OURS, BOTH)
+    assert (
+        resolve_conflicts_with_side(text, "ours"),
+        resolve_conflicts_with_side(text, "theirs"),
+    ) == (OURS, BOTH)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git.commit import step_message
+from pkgupdate.git.commit import stepwise_commit_message
 from pkgupdate.report.report import Report
 from pkgupdate.upstream.commits import commit_of
 from tests.git.git_repository import Repository
@@ -307,4 +307,4 @@ def test_commit_in_a_missing_folder_is_an_error(consumer: Repository) -> None:
 )
 def test_walk_step_uses_the_upstream_commit_subject(message: str, subject: str) -> None:
     commit = commit_of(["1a2b3c4", "Ann", "ann@example.org", "2025-01-01T00:00:00Z", message])
-    assert step_message(Report("update"), commit, "v2").startswith(f"{subject}\n\n")
+    assert stepwise_commit_message(Report("update"), commit, "v2").startswith(f"{subject}\n\n")

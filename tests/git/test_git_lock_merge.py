@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.document.document import Document
-from pkgupdate.git.branch_merge import known_ancestor, merge_file
+from pkgupdate.git.branch_merge import is_cached_ancestor, merge_file
 from pkgupdate.kptfile.lock import (
-    later_side,
-    line_spans,
-    pin_of,
-    with_pin_of,
+    copy_pinned_upstream,
+    lock_line_ranges,
+    pinned_upstream,
+    side_with_newer_lock,
 )
 from pkgupdate.merge.sides import Sides
 from tests.git.git_repository import Repository
@@ -51,12 +51,12 @@ def newer(older: str, later: str) -> bool:
 )
 def test_later_lock_wins(original: str, theirs: str, ours: str, winner: str | None) -> None:
     sides = Sides(Document(original), Document(theirs), Document(ours))
-    assert later_side(sides, lambda _, older, later: newer(older, later)) == winner
+    assert side_with_newer_lock(sides, lambda _, older, later: newer(older, later)) == winner
 
 
 def test_locks_of_unknown_order_collide() -> None:
     sides = Sides(Document(OLD), Document(THEIRS), Document(OURS))
-    assert later_side(sides, lambda *_: False) is None
+    assert side_with_newer_lock(sides, lambda *_: False) is None
 
 
 @pytest.mark.parametrize(
@@ -70,17 +70,17 @@ def test_locks_of_unknown_order_collide() -> None:
 )
 def test_upstream_and_lock_come_from_the_same_branch(target: str) -> None:
     source = kptfile("v3", "c" * 40, extra="  updateStrategy: resource-merge\n")
-    text = with_pin_of(Document(target), Document(source))
-    assert pin_of(Document(text)) == pin_of(Document(source))
+    text = copy_pinned_upstream(Document(target), Document(source))
+    assert pinned_upstream(Document(text)) == pinned_upstream(Document(source))
     if "updateStrategy" in target:
         assert "fast-forward" in text and "resource-merge" not in text
-    gone = with_pin_of(Document(source), Document(HEAD + TAIL))
+    gone = copy_pinned_upstream(Document(source), Document(HEAD + TAIL))
     assert gone == HEAD + TAIL
 
 
 def test_line_spans_of_the_lock_sections_are_found() -> None:
-    assert line_spans(Document(OLD)) == [(4, 17)]
-    assert line_spans(Document(HEAD + "upstream: {}\n" + TAIL + "upstreamLock: {}\n")) == [
+    assert lock_line_ranges(Document(OLD)) == [(4, 17)]
+    assert lock_line_ranges(Document(HEAD + "upstream: {}\n" + TAIL + "upstreamLock: {}\n")) == [
         (4, 5),
         (7, 8),
     ]
@@ -103,12 +103,12 @@ def test_cache_determines_which_commit_is_later(
     upstream = Repository(tmp_path / "catalog")
     first, second = (upstream.commit(name, {"shop/x": name}) for name in ("one", "two"))
     repo = str(upstream.path)
-    assert not known_ancestor(repo, first, second)
+    assert not is_cached_ancestor(repo, first, second)
     with Upstream(repo, cache_dir=cache) as opened:
         opened.history(first, second, "shop")
-    assert known_ancestor(repo, first, second)
-    assert not known_ancestor(repo, second, first)
-    assert not known_ancestor(repo, "--all", second)
+    assert is_cached_ancestor(repo, first, second)
+    assert not is_cached_ancestor(repo, second, first)
+    assert not is_cached_ancestor(repo, "--all", second)
     upstream.path.rename(tmp_path / "gone")
     ours, theirs = kptfile("v2", first, repo=repo), kptfile("v3", second, repo=repo)
     merged = merge_file(Sides(OLD, theirs, ours), "Kptfile")

@@ -10,10 +10,10 @@ from hypothesis import strategies as st
 from pkgupdate.git.driver import merge_contents
 from pkgupdate.git.markers import (
     MarkerForm,
-    has_markers,
+    has_conflict_markers,
     read_conflicts,
-    take_side,
-    write_markers,
+    resolve_conflicts_with_side,
+    write_conflict_markers,
 )
 from pkgupdate.merge.sides import Sides
 
@@ -27,16 +27,16 @@ def test_taking_one_side_of_the_markers_restores_that_text(
     base: str, theirs: str, ours: str, style: str, size: int
 ) -> None:
     form = MarkerForm(style, size)  # type: ignore[arg-type]
-    marked, count = write_markers(Sides(base, theirs, ours), form)
+    marked, count = write_conflict_markers(Sides(base, theirs, ours), form)
     assert count == len(list(read_conflicts(marked)))
-    assert has_markers(marked) == (count > 0) == (ours != theirs)
-    assert take_side(marked, "ours") == ours
-    assert take_side(marked, "theirs") == theirs
+    assert has_conflict_markers(marked) == (count > 0) == (ours != theirs)
+    assert resolve_conflicts_with_side(marked, "ours") == ours
+    assert resolve_conflicts_with_side(marked, "theirs") == theirs
 
 
 def test_conflict_block_is_minimal_and_includes_the_base() -> None:
     base, theirs, ours = "a\nb\nc\nd\n", "a\nX\nc\nd\n", "a\nY\nZ\nc\nd\n"
-    marked, _ = write_markers(Sides(base, theirs, ours), MarkerForm("diff3"))
+    marked, _ = write_conflict_markers(Sides(base, theirs, ours), MarkerForm("diff3"))
     assert marked == ("a\n<<<<<<< ours\nY\nZ\n||||||| base\nb\n=======\nX\n>>>>>>> theirs\nc\nd\n")
     (conflict,) = read_conflicts(marked)
     assert (conflict.start, conflict.end) == (1, 9)
@@ -45,7 +45,7 @@ def test_conflict_block_is_minimal_and_includes_the_base() -> None:
 
 def test_differences_in_a_span_are_one_block() -> None:
     sides = Sides("", "1\nb\n3\nd\n4\n", "2\nb\n5\nd\n6\n")
-    marked, count = write_markers(sides, MarkerForm(), [(0, 3)])
+    marked, count = write_conflict_markers(sides, MarkerForm(), [(0, 3)])
     assert count == 2
     assert marked == (
         "<<<<<<< ours\n2\nb\n5\n=======\n1\nb\n3\n>>>>>>> theirs\nd\n"
@@ -54,7 +54,7 @@ def test_differences_in_a_span_are_one_block() -> None:
 
 
 def test_markers_use_the_line_endings_of_the_file() -> None:
-    marked, _ = write_markers(Sides("", "a\r\nb\r\n", "a\r\nc"), MarkerForm())
+    marked, _ = write_conflict_markers(Sides("", "a\r\nb\r\n", "a\r\nc"), MarkerForm())
     assert marked == "a\r\n<<<<<<< ours\r\nc\r\n=======\r\nb\r\n>>>>>>> theirs\r\n"
 
 
@@ -73,7 +73,7 @@ def test_markers_use_the_line_endings_of_the_file() -> None:
     ],
 )
 def test_only_real_conflict_markers_are_detected(text: str, expected: bool) -> None:
-    assert has_markers(text) is expected
+    assert has_conflict_markers(text) is expected
 
 
 def test_nested_conflict_blocks_are_parsed() -> None:
@@ -101,8 +101,12 @@ def test_both_sides_of_any_marked_result_are_valid_yaml(
     """Both sides of a marked result are YAML, and swapping the sides swaps them."""
     texts = [yaml.safe_dump(data, sort_keys=False).encode() for data in (base, theirs, ours)]
     marked, merged = merge_contents(Sides(*texts), "x.yaml", MarkerForm())
-    assert yaml.safe_load(take_side(marked.decode(), "ours")) == yaml.safe_load(merged.local)
-    assert yaml.safe_load(take_side(marked.decode(), "theirs")) == yaml.safe_load(merged.upstream)
+    assert yaml.safe_load(resolve_conflicts_with_side(marked.decode(), "ours")) == yaml.safe_load(
+        merged.local
+    )
+    assert yaml.safe_load(resolve_conflicts_with_side(marked.decode(), "theirs")) == yaml.safe_load(
+        merged.upstream
+    )
     _, swapped = merge_contents(Sides(texts[0], texts[2], texts[1]), "x.yaml", MarkerForm())
     assert swapped.is_clean == merged.is_clean
     if ours == theirs:

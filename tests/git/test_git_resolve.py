@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from pkgupdate.cli.ask import Dialog, ask
+from pkgupdate.cli.ask import Dialog, prompt_for_decisions
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.merge_state import continue_command
-from pkgupdate.git.open_files import open_files, resolve_files
+from pkgupdate.git.open_files import resolve_files, unresolved_files
 from pkgupdate.git.process import Git
 from pkgupdate.paths import format_path
 from pkgupdate.review.git_conflicts import GitConflicts
@@ -47,13 +47,15 @@ class Person:
 
 
 def resolve_with(repository: Repository, person: Person) -> list[str]:
-    files = open_files(repository.path)
+    files = unresolved_files(repository.path)
     collisions = [decision for file in files for decision in file.collisions()]
-    return resolve_files(files, ask(collisions, person.dialog(), are_lines=True), repository.path)
+    return resolve_files(
+        files, prompt_for_decisions(collisions, person.dialog(), are_lines=True), repository.path
+    )
 
 
 def test_resolve_handles_conflict_blocks_and_whole_files(conflicted: Repository) -> None:
-    files = open_files(conflicted.path)
+    files = unresolved_files(conflicted.path)
     assert [(f.path, len(f.collisions())) for f in files] == [
         ("gone.yaml", 1),
         ("kept.yaml", 1),
@@ -121,7 +123,7 @@ def test_stopping_changes_nothing(conflicted: Repository) -> None:
 
 def test_manually_resolved_file_is_left_alone(conflicted: Repository) -> None:
     conflicted.write({"x.yaml": BASE, "raw.bin": b"\0both"})
-    assert [file.path for file in open_files(conflicted.path)] == ["gone.yaml", "kept.yaml"]
+    assert [file.path for file in unresolved_files(conflicted.path)] == ["gone.yaml", "kept.yaml"]
 
 
 def test_committed_conflict_markers_can_be_resolved(repository: Repository) -> None:
@@ -185,14 +187,14 @@ def in_a_deployment(repository: Repository) -> Repository:
 
 
 def test_resource_path_and_base_are_named(in_a_deployment: Repository) -> None:
-    (file,) = open_files(in_a_deployment.path)
+    (file,) = unresolved_files(in_a_deployment.path)
     (decision,) = file.collisions()
     assert decision.resource == "apps/Deployment/web"
     path = "spec.template.spec.containers[name=web].resources.limits.memory"
     assert format_path(decision.path) == path
     assert decision.original == "memory: 1Gi"
     in_a_deployment.git("add", "--all")
-    assert open_files(in_a_deployment.path)[0].collisions() == [decision]
+    assert unresolved_files(in_a_deployment.path)[0].collisions() == [decision]
 
 
 def test_suggested_commands_complete_the_merge(in_a_deployment: Repository) -> None:
@@ -246,9 +248,9 @@ def test_local_side_is_the_users_own_commit(
         use_driver(feature)
     assert feature.run("git", *command.split(), "main").returncode
     contents = Git(feature.path).read_blobs(
-        sorted({oid for file in open_files(feature.path) for oid in file.stages.values()})
+        sorted({oid for file in unresolved_files(feature.path) for oid in file.stages.values()})
     )
-    seen = GitConflicts(open_files(feature.path), contents).versions
+    seen = GitConflicts(unresolved_files(feature.path), contents).versions
     assert seen["local"].read("web.yaml") == BASE.replace("b: 1", "b: 50").encode()
     assert "secret.yaml" not in seen["upstream"].entries
     person = Person("l", "l")

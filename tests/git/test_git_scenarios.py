@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from pkgupdate.git.markers import take_side
+from pkgupdate.git.markers import resolve_conflicts_with_side
 from pkgupdate.package.tree import blob_id
 from tests.git.git_repository import Repository, use_driver
 
@@ -72,7 +72,7 @@ def test_scenario_gives_the_expected_work_tree(case: str, repository: Repository
     marked = {path: text for path, text in expected.items() if b"<<<<<<< ours" in text}
     for path, text in marked.items():
         for side in ("ours", "theirs") if not path.startswith(("tmpl", "left")) else ():
-            list(yaml.safe_load_all(take_side(text.decode(), side)))
+            list(yaml.safe_load_all(resolve_conflicts_with_side(text.decode(), side)))
     stages = repository.unmerged()
     if about["expect"] == "conflict":
         assert set(stages) == set(marked)

@@ -12,7 +12,7 @@ import pytest
 
 from pkgupdate.errors import ApplyError, PackageError
 from pkgupdate.git import setup
-from pkgupdate.git.setup import add_block, has_block, remove_block
+from pkgupdate.git.setup import add_attributes_block, has_attributes_block, remove_attributes_block
 from tests.git.git_repository import Repository
 
 TEXTS = {
@@ -26,18 +26,18 @@ TEXTS = {
 
 @pytest.mark.parametrize("text", TEXTS.values(), ids=TEXTS)
 def test_attributes_are_restored_exactly(text: str) -> None:
-    once = add_block(text)
-    assert has_block(once) and add_block(once) == once
+    once = add_attributes_block(text)
+    assert has_attributes_block(once) and add_attributes_block(once) == once
     assert once.endswith(text.removeprefix("\ufeff"))
-    assert remove_block(once) == text
+    assert remove_attributes_block(once) == text
 
 
 def test_disable_removes_a_file_that_enable_created() -> None:
-    made = add_block(None)
-    assert add_block(made) == made
-    assert remove_block(made) is None
-    assert remove_block(made + "*.png binary\n") == "*.png binary\n"
-    assert remove_block(None) is None
+    made = add_attributes_block(None)
+    assert add_attributes_block(made) == made
+    assert remove_attributes_block(made) is None
+    assert remove_attributes_block(made + "*.png binary\n") == "*.png binary\n"
+    assert remove_attributes_block(None) is None
 
 
 def snapshot(root: Path) -> dict[str, tuple[int, bytes]]:
@@ -56,7 +56,7 @@ def test_enable_is_idempotent_and_disable_reverts_it(repository: Repository) -> 
     repository.commit("base", {"a": "", ".gitattributes": "*.png binary\n"})
     before = snapshot(repository.path)
     first = setup.enable("local", repository.path)
-    assert setup.program_of(first.driver) == shutil.which("pkgupdate")
+    assert setup.program_in_driver_command(first.driver) == shutil.which("pkgupdate")
     assert first.driver_scope == "local"
     assert all(first.merged_by_us.values()) and all(h.installed for h in first.hooks)
     enabled = snapshot(repository.path)
@@ -94,7 +94,7 @@ def test_disable_restores_configuration_and_folders(repository: Repository, text
     shutil.rmtree(repository.path / ".git" / "hooks")
     before = snapshot(repository.path)
     first = setup.enable("local", repository.path)
-    assert setup.program_of(first.driver) == shutil.which("pkgupdate")
+    assert setup.program_in_driver_command(first.driver) == shutil.which("pkgupdate")
     assert setup.enable("local", repository.path) == first
     assert setup.disable("local", repository.path).driver == ("mine %A" if text == OWN else "")
     assert snapshot(repository.path) == before

@@ -13,7 +13,7 @@ import pytest
 
 from pkgupdate.errors import ApplyError
 from pkgupdate.journal.journal import Recovery, apply_changes, recover, undo
-from pkgupdate.journal.state import pending
+from pkgupdate.journal.state import has_unfinished_change
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
 from tests.support.faults import count, failing, kill_at, snapshot, states
@@ -130,7 +130,7 @@ class Bench:
     def check(self, what: str) -> Snapshot:
         now = snapshot(self.root)
         assert now in (self.before, self.after), what
-        assert not pending(self.root)
+        assert not has_unfinished_change(self.root)
         return now
 
 

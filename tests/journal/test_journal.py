@@ -14,8 +14,8 @@ import pytest
 
 from pkgupdate.errors import ApplyError, WriteCheckError
 from pkgupdate.journal.journal import Recovery, apply_changes, begin_walk, recover, undo
-from pkgupdate.journal.state import locked, pending, state_directory
-from pkgupdate.journal.stopped_walk import stopped_walk
+from pkgupdate.journal.state import has_unfinished_change, lock_package, state_directory
+from pkgupdate.journal.stopped_walk import load_stopped_walk
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.plan import plan_update
@@ -51,7 +51,7 @@ def kill_update(root: Path, at: str = "rename", which: int = 2) -> None:
     assert before == {p: p.read_bytes() for p in root.rglob("*") if p.is_file()}
     points = [i for i, name in enumerate(calls) if name == at]
     kill_at(points[which], lambda: apply_changes(root, edits()))
-    assert pending(root)
+    assert has_unfinished_change(root)
 
 
 def test_content_with_a_wrong_hash_is_not_written(root: Path) -> None:
@@ -161,7 +161,7 @@ def test_next_update_recovers_automatically(up: Repo, use: Repo) -> None:
     root = use.path / "p"
     plan = plan_update(root, UpdateOptions(ref="v2"))
     kill_at(12, lambda: apply_changes(root, plan.changes))
-    assert pending(root)
+    assert has_unfinished_change(root)
     with pytest.raises(ApplyError) as caught:
         plan_update(root, UpdateOptions(ref="v2"))
     assert caught.value.code == "update-pending" and "pkgupdate recover" in caught.value.hint
@@ -179,7 +179,7 @@ def test_recovery_does_not_overwrite_later_edits(root: Path) -> None:
     with pytest.raises(ApplyError) as caught:
         recover(root)
     assert caught.value.code == "recovery-blocked" and "a.yaml" in caught.value.why
-    assert snapshot(root) == now and pending(root)
+    assert snapshot(root) == now and has_unfinished_change(root)
     (root / "a.yaml").rename(root / "mine")
     assert recover(root) is Recovery.RESTORED
     assert (root / "a.yaml").read_text() == "a: 1\n"
@@ -226,7 +226,7 @@ def test_links_are_never_followed(root: Path, tmp_path: Path) -> None:
             apply_changes(root, [change])
         assert [p.name for p in outside.iterdir()] == ["x.yaml"]
         assert (outside / "x.yaml").read_text() == "theirs\n"
-        assert not pending(root)
+        assert not has_unfinished_change(root)
     target = FileState.whole(FileKind.LINK, str(outside / "x.yaml").encode())
     apply_changes(root, [FileChange("link.yaml", target, file("ours\n"))])
     assert (outside / "x.yaml").read_text() == "theirs\n"
@@ -273,7 +273,7 @@ def test_a_file_saved_while_others_are_replaced_is_kept(
     assert (root / "Kptfile").read_text() == "saved: meanwhile\n"
     assert (root / "a.yaml").read_text() == "a: 1\n"
     assert (root / "d/b.yaml").read_text() == "b: 1\n"
-    assert not pending(root)
+    assert not has_unfinished_change(root)
 
 
 def test_interrupt_restores_the_package(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -291,7 +291,7 @@ def test_interrupt_restores_the_package(root: Path, monkeypatch: pytest.MonkeyPa
     monkeypatch.setattr(system_calls, "rename", interrupted)
     with pytest.raises(KeyboardInterrupt):
         apply_changes(root, edits())
-    assert snapshot(root) == before and not pending(root)
+    assert snapshot(root) == before and not has_unfinished_change(root)
 
 
 def test_second_interrupt_prints_recovery_instructions(
@@ -303,7 +303,7 @@ def test_second_interrupt_prints_recovery_instructions(
     unlink = system_calls.unlink
 
     def interrupted(name: str, dir_fd: int) -> None:
-        if pending(root):
+        if has_unfinished_change(root):
             raise KeyboardInterrupt
         unlink(name, dir_fd)
 
@@ -311,7 +311,7 @@ def test_second_interrupt_prints_recovery_instructions(
         patch.setattr(system_calls, "unlink", interrupted)
         with pytest.raises(KeyboardInterrupt, match="run: pkgupdate recover"):
             apply_changes(root, edits())
-    assert pending(root)
+    assert has_unfinished_change(root)
     assert recover(root) is Recovery.RESTORED
     assert snapshot(root) == before
 
@@ -331,7 +331,7 @@ def test_concurrent_update_waits_then_reports_the_lock(root: Path) -> None:
     entered, leave = threading.Event(), threading.Event()
 
     def hold() -> None:
-        with locked(root):
+        with lock_package(root):
             entered.set()
             leave.wait(20)
 
@@ -339,13 +339,13 @@ def test_concurrent_update_waits_then_reports_the_lock(root: Path) -> None:
     holder.start()
     assert entered.wait(10)
     try:
-        with pytest.raises(ApplyError) as caught, locked(root, timeout=0.2):
+        with pytest.raises(ApplyError) as caught, lock_package(root, timeout=0.2):
             pass
         assert caught.value.code == "package-locked"
     finally:
         leave.set()
         holder.join()
-    with locked(root, timeout=0.2), locked(root, timeout=0.2):
+    with lock_package(root, timeout=0.2), lock_package(root, timeout=0.2):
         pass
 
 
@@ -410,7 +410,7 @@ def test_overlong_file_name_fails_and_changes_nothing(root: Path, tmp_path: Path
     with pytest.raises(ApplyError) as caught:
         apply_changes(root, [*edits(), FileChange("x" * 300, None, file("x"))])
     assert caught.value.code == "apply-failed" and caught.value.why == "File name too long"
-    assert snapshot(root) == before and not pending(root)
+    assert snapshot(root) == before and not has_unfinished_change(root)
     with pytest.raises(ApplyError) as caught:
         apply_changes(tmp_path / "nowhere", edits())
     assert caught.value.code == "apply-failed"
@@ -418,18 +418,18 @@ def test_overlong_file_name_fails_and_changes_nothing(root: Path, tmp_path: Path
 
 def test_lock_names_its_holder_and_works_across_machines(root: Path) -> None:
     here, dead = os.uname().nodename, 2**22 + 1
-    with locked(root) as state:
+    with lock_package(root) as state:
         lock = state / "lock"
         assert lock.read_text().startswith(f"{here} {os.getpid()} ")
-        with locked(root):
+        with lock_package(root):
             pass
         assert lock.read_text()
     assert not lock.read_text()
     lock.write_text(f"{here} {dead} jane")
-    with locked(root):
+    with lock_package(root):
         assert str(dead) not in lock.read_text()
     lock.write_text(f"elsewhere {dead} jane")
-    with pytest.raises(ApplyError) as caught, locked(root):
+    with pytest.raises(ApplyError) as caught, lock_package(root):
         pass
     assert caught.value.code == "package-locked"
     assert f"jane on elsewhere (process {dead})" in caught.value.why
@@ -452,15 +452,15 @@ def test_journal_of_another_user_names_its_owner(shared: Path) -> None:
     (repository / ".git/HEAD").touch()
     for path in (shared, repository, repository / ".git"):
         path.chmod(0o777)
-    with locked(repository / "one"):
+    with lock_package(repository / "one"):
         pass
     os.seteuid(12345)
     try:
-        assert not pending(repository / "one")
-        assert stopped_walk(repository / "one") is None  # so that `status` can tell the rest
-        with pytest.raises(ApplyError) as caught, locked(repository / "one"):
+        assert not has_unfinished_change(repository / "one")
+        assert load_stopped_walk(repository / "one") is None  # so that `status` can tell the rest
+        with pytest.raises(ApplyError) as caught, lock_package(repository / "one"):
             pass
-        with locked(repository / "two"):
+        with lock_package(repository / "two"):
             pass
     finally:
         os.seteuid(0)

@@ -6,7 +6,7 @@ import pytest
 
 from pkgupdate.git.branch_merge import merge_file
 from pkgupdate.git.checks import check_package
-from pkgupdate.inspect.text_trees import text_trees
+from pkgupdate.inspect.text_trees import trees_for_text_diff
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.comparison import differences
 from pkgupdate.package.model.subpackages import package_dirs, package_name
@@ -42,7 +42,7 @@ def test_package_identity_fields_are_not_local_changes(own: str) -> None:
     original, local = tree(HEAD + TAIL), tree(HEAD.replace("shop", "web") + own + TAIL)
     assert differences(original, local) == []
     assert local_changes(Sides(original, original, local)) == []
-    texts = text_trees({"original": original, "local": local})
+    texts = trees_for_text_diff({"original": original, "local": local})
     assert texts["original"].read("Kptfile") == texts["local"].read("Kptfile")
 
 

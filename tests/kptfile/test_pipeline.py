@@ -3,7 +3,7 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate.document.document import Document
-from pkgupdate.kptfile.function_identity import short_name
+from pkgupdate.kptfile.function_identity import function_short_name
 from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Target
 from pkgupdate.paths import format_path
@@ -23,7 +23,7 @@ HEAD = "kind: Kptfile\npipeline:\n  mutators:\n"
     ],
 )
 def test_short_name_comes_from_name_image_or_exec(function, name) -> None:
-    assert short_name(function) == name
+    assert function_short_name(function) == name
 
 
 def functions(*texts: str) -> str:

@@ -12,7 +12,7 @@ import yaml
 from pkgupdate import Policy, merge_package
 from pkgupdate.document.values import from_plain
 from pkgupdate.git.checks import check_package
-from pkgupdate.kptfile.validation import problems_of
+from pkgupdate.kptfile.validation import kptfile_problems
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.package.tree import MemoryTree
@@ -192,7 +192,7 @@ def test_valid_pipelines_merge_into_a_valid_one(winner):
     for seed in range(150):
         files = merge(*random_pipelines(seed, new_fields=True), on_conflict=winner)[2]
         data = from_plain(yaml.safe_load(files["Kptfile"]))
-        assert not list(problems_of(data, files.__contains__)), seed
+        assert not list(kptfile_problems(data, files.__contains__)), seed
 
 
 @pytest.mark.slow

@@ -5,8 +5,8 @@ import pytest
 from pkgupdate.matching.engine import Evidence, Matcher, Pass
 from pkgupdate.matching.scores import match_by_alignment
 
-EQUAL = Pass("equal", "exact", lambda m: m.by_key(str))
-INITIAL = Pass("initial", "heuristic", lambda m: m.by_key(lambda word: word[0]))
+EQUAL = Pass("equal", "exact", lambda m: m.propose_pairs_by_key(str))
+INITIAL = Pass("initial", "heuristic", lambda m: m.propose_pairs_by_key(lambda word: word[0]))
 
 
 def test_later_passes_see_only_unmatched_items_and_each_match_records_its_pass() -> None:
@@ -16,7 +16,7 @@ def test_later_passes_see_only_unmatched_items_and_each_match_records_its_pass()
         "ant": Evidence("equal", "exact"),
         "ape": Evidence("initial", "heuristic"),
     }
-    assert (found.removed(), found.added()) == (["bee"], ["cat"])
+    assert (found.removed_items(), found.added_items()) == (["bee"], ["cat"])
 
 
 def test_ambiguous_key_matches_nothing() -> None:

@@ -9,7 +9,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.values import Value
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.intent import apply_to_data
-from pkgupdate.kptfile.merge import decide_kptfile
+from pkgupdate.kptfile.merge import kptfile_merge_decisions
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.setters import Setters
@@ -95,7 +95,7 @@ def merge_kptfile(
     documents = Sides(parse(original), parse(upstream), parse(local))
     policy = replace(policy or Policy(), **options)
     place = Place("Kptfile")
-    return Merged(documents, decide_kptfile(documents, place, policy, is_root=is_root))
+    return Merged(documents, kptfile_merge_decisions(documents, place, policy, is_root=is_root))
 
 
 def schema_of(document: Document | None) -> Schema:

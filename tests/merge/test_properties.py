@@ -18,7 +18,7 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.match.item_names import segments_of
 from pkgupdate.merge.policy import OnConflict, Target
 from pkgupdate.paths import Keyed, Path
-from pkgupdate.provenance.marks import mark_at
+from pkgupdate.provenance.marks import origins_at_path
 from pkgupdate.schema import Schema
 from tests.merge.helpers import Merged, merge, parse, schema_of
 from tests.merge.trees import IMAGES, MAPS, PODS, THREE, leaves, text, unordered
@@ -136,7 +136,7 @@ def test_a_protected_item_keeps_its_name(three: Three, chance: Random) -> None:
     found = dict(stable_paths(local.data, schema))
     path = chance.choice([*found])
     merged = merge(*three, protected=(Target("*", path),))
-    at = mark_at(merged.data, 0, path)
+    at = origins_at_path(merged.data, 0, path)
     assert at and at[1] == found[path]
 
 

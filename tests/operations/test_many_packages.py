@@ -248,7 +248,7 @@ def test_progress_names_the_current_package(
     number: int, fork: Path, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     told: list[str] = []
-    monkeypatch.setattr(console, "task", told.append)
+    monkeypatch.setattr(console, "show_task", told.append)
     monkeypatch.setattr(workers, "processes", lambda: number)
     assert run("update", "apps@v2", "--dry-run").code == 0
     assert re.search(r"merging apps/\w+ \([123] of 3\)", "\n".join(told))

@@ -239,7 +239,7 @@ def collided() -> list:
 )
 def test_prompt_answers_are_parsed(answers: list[str], edited: str | None, expected: list) -> None:
     said.clear()
-    given = ask.ask(collided(), dialog(*answers, edited=edited))
+    given = ask.prompt_for_decisions(collided(), dialog(*answers, edited=edited))
     assert list(given.values()) == expected
     assert "  > upstream  u" in said
 
@@ -247,7 +247,7 @@ def test_prompt_answers_are_parsed(answers: list[str], edited: str | None, expec
 @pytest.mark.parametrize("answers", [["q"], ["u", "quit"], ["u"]])
 def test_quit_and_end_of_input_stop_the_prompts(answers: list[str]) -> None:
     with pytest.raises(PkgUpdateError) as caught:
-        ask.ask(collided(), dialog(*answers))
+        ask.prompt_for_decisions(collided(), dialog(*answers))
     assert caught.value.code == "stopped"
 
 

@@ -93,11 +93,11 @@ def test_review_page_revises_the_update(fork, clone, monkeypatch):
     pytest.importorskip("starlette")
 
     def keep_local(review, title, apply, save, **options):
-        review.decide({d.key: "local" for d in review.decisions if d.is_question})
+        review.adopt_answers({d.key: "local" for d in review.decisions if d.is_question})
         return apply()
 
     collide(fork)
     clone()
-    monkeypatch.setattr("pkgupdate.cli.commands.review.serve", keep_local)
+    monkeypatch.setattr("pkgupdate.cli.commands.review.serve_review", keep_local)
     assert "1 file changed" in fork.ok("review", "p", "--last")
     assert "a: mine" in fork.read("cm.yaml")

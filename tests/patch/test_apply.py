@@ -12,11 +12,11 @@ from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.values import from_plain
 from pkgupdate.document.write.render import block_lines
 from pkgupdate.errors import DocumentError, PatchError
-from pkgupdate.patch.json_values import same
-from pkgupdate.patch.kubernetes_data import resources_of
+from pkgupdate.patch.json_values import json_equal
+from pkgupdate.patch.kubernetes_data import parse_resources
 from pkgupdate.patch.local import local_patches, package_patches, render_patches
 from pkgupdate.patch.patched_files import apply_patches, read_patches
-from pkgupdate.patch.writeback import write_back
+from pkgupdate.patch.writeback import update_document_text
 from pkgupdate.schema import SchemaSet
 
 from . import shapes
@@ -226,8 +226,8 @@ def as_text(data: Any) -> str:
 def test_write_back_round_trips(seed: int) -> None:
     original, wanted = versions(seed)
     schema = SCHEMAS.for_resource(wanted["apiVersion"], wanted["kind"])
-    text = write_back(Document(as_text(original)), wanted, schema)
-    assert same(kubernetes_data(Document(text).data), wanted)
+    text = update_document_text(Document(as_text(original)), wanted, schema)
+    assert json_equal(kubernetes_data(Document(text).data), wanted)
 
 
 @settings(max_examples=100, deadline=None)
@@ -242,12 +242,12 @@ def test_local_patches_reproduce_the_local_values(seed: int, group: str, nulls: 
         local["extra"] = {"nothing": None, "list": [None, {"nothing": None}]}
     patch = local_patches(original, local, SCHEMAS)
     if patch is None:
-        assert same(original, local)
+        assert json_equal(original, local)
         return
     files = {"f.yaml": as_text(original)}
     text = render_patches([patch])
     ((_, result),) = apply_patches(files, read_patches(text), SCHEMAS).items()
-    assert same(kubernetes_data(Document(result or "").data), local)
+    assert json_equal(kubernetes_data(Document(result or "").data), local)
 
 
 def test_package_changes_convert_to_patches() -> None:
@@ -259,7 +259,7 @@ def test_package_changes_convert_to_patches() -> None:
     }
 
     def resources(files: Any) -> list[Any]:
-        return [r for text in files.values() if text for r in resources_of(text)]
+        return [r for text in files.values() if text for r in parse_resources(text)]
 
     patches = package_patches(resources(upstream), resources(local), SCHEMAS)
     assert [patch.type for patch in patches] == ["strategic", "merge", "strategic", "strategic"]

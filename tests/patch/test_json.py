@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 
 from pkgupdate.errors import PatchError
 from pkgupdate.patch import json_merge, json_patch
-from pkgupdate.patch.conflicts import merge_conflict
-from pkgupdate.patch.json_values import same
+from pkgupdate.patch.conflicts import find_merge_patch_conflict
+from pkgupdate.patch.json_values import json_equal
 
 from . import shapes
 
@@ -35,7 +35,7 @@ RFC_7386 = [
 
 @pytest.mark.parametrize(("original", "patch", "result"), RFC_7386)
 def test_merge_patch_passes_the_rfc_examples(original: Any, patch: Any, result: Any) -> None:
-    assert same(json_merge.apply(original, patch), result)
+    assert json_equal(json_merge.apply(original, patch), result)
 
 
 def test_merge_patch_replaces_lists() -> None:
@@ -75,7 +75,7 @@ class TestThreeWayMergePatch:
         ],
     )
     def test_conflicting_merge_patches_are_located(self, left: Any, right: Any, place: Any) -> None:
-        assert merge_conflict(left, right) == place
+        assert find_merge_patch_conflict(left, right) == place
 
 
 def versions(seed: int) -> tuple[Any, Any]:
@@ -91,8 +91,8 @@ def versions(seed: int) -> tuple[Any, Any]:
 def test_created_patch_reproduces_the_modified_document(seed: int) -> None:
     original, modified = versions(seed)
     merge, operations = json_merge.create(original, modified), json_patch.create(original, modified)
-    assert same(json_merge.apply(original, merge), modified)
-    assert same(json_patch.apply(original, operations), modified)
+    assert json_equal(json_merge.apply(original, merge), modified)
+    assert json_equal(json_patch.apply(original, operations), modified)
     assert json_merge.create(modified, modified) == {}
     assert json_patch.create(modified, modified) == []
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from pkgupdate.errors import PatchError
-from pkgupdate.patch.json_values import same
+from pkgupdate.patch.json_values import json_equal
 from pkgupdate.patch.last_applied import DEFAULT_KEY, KUBECTL_KEY, Annotator
 
 RESOURCE = {"kind": "A", "metadata": {"name": "a"}, "spec": {"n": 2**60, "f": 1.0, "é": None}}
@@ -28,8 +28,8 @@ def zipped(content: bytes, members: int = 1) -> str:
 
 def test_annotation_round_trips() -> None:
     annotated = Annotator().annotated(RESOURCE)
-    assert same(Annotator().original(annotated), RESOURCE)
-    assert same(Annotator().plain(annotated), RESOURCE)
+    assert json_equal(Annotator().original(annotated), RESOURCE)
+    assert json_equal(Annotator().plain(annotated), RESOURCE)
     assert "annotations" not in RESOURCE["metadata"]
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from pkgupdate.patch.drift import Match, State, match
 from pkgupdate.patch.ignore_options import ignore_path
-from pkgupdate.patch.kubernetes_data import resources_of
+from pkgupdate.patch.kubernetes_data import parse_resources
 from pkgupdate.patch.last_applied import Annotator
 from pkgupdate.patch.maker import PatchMaker
 from pkgupdate.paths import format_path
@@ -21,7 +21,7 @@ KINDS = sorted(folder.name for folder in LIVE.iterdir())
 
 def load(kind: str) -> tuple[dict[str, Any], dict[str, Any]]:
     desired, live = (
-        list(resources_of((LIVE / kind / f"{side}.yaml").read_text()))
+        list(parse_resources((LIVE / kind / f"{side}.yaml").read_text()))
         for side in ("desired", "live")
     )
     return desired[0], live[0]
@@ -222,12 +222,12 @@ items:
 ---
 just: data
 """
-    found = [(r["apiVersion"], r["kind"], r["metadata"]["name"]) for r in resources_of(text)]
+    found = [(r["apiVersion"], r["kind"], r["metadata"]["name"]) for r in parse_resources(text)]
     assert found == [("v1", "ConfigMap", "a"), ("apps/v1", "Deployment", "b")]
 
 
 def test_booleans_are_read_as_in_kubernetes() -> None:
-    (resource,) = resources_of("apiVersion: v1\nkind: Pod\nspec: {a: yes, b: off, c: 'yes'}\n")
+    (resource,) = parse_resources("apiVersion: v1\nkind: Pod\nspec: {a: yes, b: off, c: 'yes'}\n")
     assert resource["spec"] == {"a": True, "b": False, "c": "yes"}
 
 

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from pkgupdate.errors import PatchConflict, PatchError
 from pkgupdate.patch import strategic
-from pkgupdate.patch.json_values import same
+from pkgupdate.patch.json_values import json_equal
 from pkgupdate.patch.preconditions import require_key_unchanged, require_metadata_key_unchanged
 from pkgupdate.schema import SchemaSet
 
@@ -116,9 +116,9 @@ CREATED = {
 def test_two_way_patch_is_created_and_applied(name: str) -> None:
     original, modified, patch = CREATED[name]
     before = copy.deepcopy((original, modified))
-    assert same(strategic.create_two_way(original, modified, POD), patch)
-    assert same(strategic.apply(original, patch, POD), modified)
-    assert same([original, modified], list(before))
+    assert json_equal(strategic.create_two_way(original, modified, POD), patch)
+    assert json_equal(strategic.apply(original, patch, POD), modified)
+    assert json_equal([original, modified], list(before))
 
 
 def test_retain_keys_directive_applies_to_a_map() -> None:
@@ -280,7 +280,7 @@ def random_versions(seed: int) -> tuple[Any, Any, Any, Any]:
 def test_created_patch_reproduces_the_modified_resource(seed: int) -> None:
     original, modified, _, schema = random_versions(seed)
     patch = strategic.create_two_way(original, modified, schema)
-    assert same(strategic.apply(original, patch, schema), modified)
+    assert json_equal(strategic.apply(original, patch, schema), modified)
     assert strategic.create_two_way(modified, modified, schema) == {}
 
 
@@ -289,7 +289,7 @@ def test_created_patch_reproduces_the_modified_resource(seed: int) -> None:
 def test_three_way_equals_two_way_if_live_equals_original(seed: int) -> None:
     original, modified, _, schema = random_versions(seed)
     patch = strategic.create_three_way(original, modified, original, schema)
-    assert same(strategic.apply(original, patch, schema), modified)
+    assert json_equal(strategic.apply(original, patch, schema), modified)
 
 
 def lost(live: Any, original: Any, modified: Any, result: Any) -> list[str]:
@@ -315,7 +315,7 @@ def test_three_way_keeps_live_fields_and_sets_desired_ones(seed: int) -> None:
     # Kubernetes adds an item as the patch has it, where the live object lost it: directives too.
     assume("$retainKeys" not in json.dumps(result))
     again = strategic.create_three_way(modified, modified, result, schema)
-    assert same(strategic.apply(result, again, schema), result)
+    assert json_equal(strategic.apply(result, again, schema), result)
 
 
 def test_work_is_linear_in_the_number_of_items(calls) -> None:
@@ -329,7 +329,7 @@ def test_work_is_linear_in_the_number_of_items(calls) -> None:
 
         def work() -> None:
             patch = strategic.create_two_way(live, modified, POD)
-            assert same(strategic.apply(live, patch, POD), modified)
+            assert json_equal(strategic.apply(live, patch, POD), modified)
 
         return work
 

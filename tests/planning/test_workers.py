@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.journal.state import locked
+from pkgupdate.journal.state import lock_package
 from pkgupdate.package import workers
 from pkgupdate.package.combine import parallel as units
 from pkgupdate.package.workers import shared_out
@@ -24,15 +24,15 @@ pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="this system can
 
 def test_exiting_workers_do_not_release_the_lock(tmp_path: Path) -> None:
     code = (
-        "import sys, pathlib; from pkgupdate.journal.state import locked\n"
-        "with locked(pathlib.Path(sys.argv[1]), timeout=0.1): pass"
+        "import sys, pathlib; from pkgupdate.journal.state import lock_package\n"
+        "with lock_package(pathlib.Path(sys.argv[1]), timeout=0.1): pass"
     )
 
     def lock() -> str:
         command = [sys.executable, "-c", code, str(tmp_path)]
         return subprocess.run(command, capture_output=True, text=True).stderr
 
-    with locked(tmp_path):
+    with lock_package(tmp_path):
         meet = rendezvous(3)
         done = shared_out(lambda item: meet() or os.getpid(), range(20), 3)
         assert len(set(done.values())) == 3

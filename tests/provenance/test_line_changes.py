@@ -79,9 +79,9 @@ def test_fast_path_agrees_with_parsing() -> None:
             for oid in list(blobs)[:count]
         ]
         tracer = Tracer(Trace(), lambda oids: [blobs[oid] for oid in oids], lambda _: {})
-        tracer.follow(steps)
+        tracer.apply_commits(steps)
         assert len(tracer.trace.files["web.yaml"].later) == count - 1
-        return {str(line.path[-1]): line.origin.commit for line in Provenance(tracer).lines()}
+        return {str(line.path[-1]): line.origin.commit for line in Provenance(tracer).blame_lines()}
 
     expected = {"apiVersion": "0", "kind": "0", "name": "0", "replicas": "4", "image": "3"}
     assert traced(5) == expected | {"containerPort": "0", "hostPort": "2"}

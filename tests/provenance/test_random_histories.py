@@ -16,7 +16,7 @@ from pkgupdate.package.tree import MemoryTree, Tree, blob_id
 from pkgupdate.provenance.lookup import Provenance
 from pkgupdate.provenance.steps import Blob, CommitStep
 from pkgupdate.provenance.trace import Tracer
-from pkgupdate.provenance.trace_state import Trace, read_trace, trace_data
+from pkgupdate.provenance.trace_state import Trace, read_trace, serialize_trace
 from pkgupdate.upstream.commits import Commit
 
 Made = tuple[str, str]
@@ -179,12 +179,12 @@ class History:
             return [self.blobs[oid] for oid in oids]
 
         tracer = Tracer(Trace(), read, lambda _: self.versions)
-        tracer.follow(self.steps[:cut])
-        kept = json.loads(json.dumps(trace_data(tracer.trace)))
+        tracer.apply_commits(self.steps[:cut])
+        kept = json.loads(json.dumps(serialize_trace(tracer.trace)))
         tracer = Tracer(read_trace(kept), read, lambda _: self.versions)
-        tracer.follow(self.steps[cut:])
+        tracer.apply_commits(self.steps[cut:])
         found: dict[str, list[Made]] = {}
-        for line in Provenance(tracer).lines():
+        for line in Provenance(tracer).blame_lines():
             if line.file != "Kptfile":
                 made = (line.origin.source.value, line.origin.commit)
                 found.setdefault(line.resource.rpartition("/")[2], []).append(made)

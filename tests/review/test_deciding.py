@@ -27,10 +27,10 @@ def test_changed_answer_drops_its_protection() -> None:
     versions = {"original": sides.original, "upstream": sides.upstream}
     review = Review(sides.local, versions, lambda choices: merge(sides, choices))
     decision = review.sections[0].items[0].decision
-    review.answer(decision, "protect")
-    assert [target.path for target in review.protected] == [decision.path]
-    review.answer(decision, "upstream")
-    assert review.protected == ()
+    review.answer_decision(decision, "protect")
+    assert [target.path for target in review.protected_targets] == [decision.path]
+    review.answer_decision(decision, "upstream")
+    assert review.protected_targets == ()
 
 
 def test_applied_change_is_shown_next_to_its_line() -> None:
@@ -46,7 +46,9 @@ def test_applied_change_is_shown_next_to_its_line() -> None:
     versions = {"original": original, "upstream": upstream}
     review = Review(local, versions, lambda choices: merge(sides, choices))
     content = review.content(review.sections[0])
-    rows = [row for part in content.stretches for row in content.rows(part.rows) if row.is_changed]
+    rows = [
+        row for part in content.stretches for row in content.build_rows(part.rows) if row.is_changed
+    ]
     assert [note.kind for note in rows[-1].notes] == ["applied"]
     assert [(row.cells[-1].code.striptags().strip(), row.cells[-1].why) for row in rows] == [
         ("2", ""),
@@ -76,23 +78,28 @@ def test_text_hunks_are_decided_in_place(file: str) -> None:
     def noted() -> dict[str, str]:
         """The line that stands where a decision is noted."""
         content = review.content(review.sections[0])
-        rows = [row for part in content.stretches for row in content.rows(part.rows) if row.notes]
+        rows = [
+            row for part in content.stretches for row in content.build_rows(part.rows) if row.notes
+        ]
         return {n.place: row.cells[-1].code.striptags() for row in rows for n in row.notes}
 
     first, second = (item.decision for item in review.sections[0].items)
-    review.answer(first, "edit", "mine\nand more\n")
-    review.answer(second, "local")
+    review.answer_decision(first, "edit", "mine\nand more\n")
+    review.answer_decision(second, "local")
     assert noted() == {name: "and more", name.replace("2", "4"): "here2"}
     written = review.file(review.sections[0]) or ""
     assert written.split()[-5:] == ["mine", "and", "more", "two", "here2"]
-    review.answer(second, "protect")
-    assert [(target.resource, target.path) for target in review.protected] == [
+    review.answer_decision(second, "protect")
+    assert [(target.resource, target.path) for target in review.protected_targets] == [
         (first.resource or file, text)
     ]
-    assert (review.open, review.file(review.sections[0])) == (0, sides.local.read(file).decode())
+    assert (review.unanswered_count, review.file(review.sections[0])) == (
+        0,
+        sides.local.read(file).decode(),
+    )
     assert review.is_protected(review.sections[0].items[0].decision)
     review.undo()
-    assert (review.file(review.sections[0]), review.protected) == (written, ())
+    assert (review.file(review.sections[0]), review.protected_targets) == (written, ())
 
 
 def test_answer_survives_the_merge_of_the_remaining_files() -> None:
@@ -110,18 +117,18 @@ def test_answer_survives_the_merge_of_the_remaining_files() -> None:
     (section,) = review.sections
     (item,) = section.items
     with pytest.raises(MergePending):
-        review.answer(item.decision, "local", for_kind=True)
-    review.answer(item.decision, "local")
-    assert review.open == 0
+        review.answer_decision(item.decision, "local", for_kind=True)
+    review.answer_decision(item.decision, "local")
+    assert review.unanswered_count == 0
     assert "value: '3'" in (review.file(section) or "")
 
-    review.extend(merge(whole, {}), versions)
+    review.replace_partial_merge(merge(whole, {}), versions)
     assert [s.file for s in review.sections] == [FIRST, "c1.yaml"]
-    assert review.open == 1
+    assert review.unanswered_count == 1
     assert "value: '3'" in (review.file(review.sections[0]) or "")
 
     review.undo()
-    assert (review.open, review.can_undo) == (2, False)
+    assert (review.unanswered_count, review.can_undo) == (2, False)
     assert "value: '2'" in (review.file(review.sections[0]) or "")
 
 
@@ -139,8 +146,8 @@ def test_an_answer_for_most_of_a_large_update_merges_once() -> None:
 
     review = Review(sides.local, versions, lambda choices: counted(sides, choices), counted)
     first = review.sections[0].items[0].decision
-    review.answer(first, "local", for_kind=True)
-    assert (review.open, merges) == (0, [0, 120])
+    review.answer_decision(first, "local", for_kind=True)
+    assert (review.unanswered_count, merges) == (0, [0, 120])
 
 
 def test_the_resources_in_a_list_are_shown_one_by_one() -> None:
@@ -158,7 +165,9 @@ def test_the_resources_in_a_list_are_shown_one_by_one() -> None:
     assert [section.name for section in review.sections] == ["ConfigMap y/a", "ConfigMap x/a"]
     for section in review.sections:
         content = review.content(section)
-        rows = [row for part in content.stretches for row in content.rows(part.rows) if row.notes]
+        rows = [
+            row for part in content.stretches for row in content.build_rows(part.rows) if row.notes
+        ]
         assert [(row.number, row.notes[0].place) for row in rows] == [(5, "data.a")]
 
 
@@ -172,5 +181,5 @@ def test_long_unchanged_sections_are_collapsed() -> None:
     content = review.content(review.sections[0])
     shown, folded = content.stretches
     assert (len(shown.rows), folded.title) == (4, "4997 unchanged lines")
-    first, rest = content.unfolded(folded.rows)
+    first, rest = content.expand_rows(folded.rows)
     assert (len(first.rows), rest.title) == (200, "4797 unchanged lines")

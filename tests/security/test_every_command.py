@@ -168,7 +168,7 @@ def test_review_page_shows_no_secrets(
     monkeypatch.setattr("pkgupdate.review.serving._GRACE", 0.1)
     pages: list[str] = []
     monkeypatch.setattr(
-        "pkgupdate.cli.commands.review._open",
+        "pkgupdate.cli.commands.review._open_browser",
         lambda address, _: Thread(target=lambda: pages.extend(visited(address))).start(),
     )
     assert run("review", "dest@v2").code == 0

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
-from pkgupdate.cli.ask import Dialog, ask, revise_decisions
+from pkgupdate.cli.ask import Dialog, prompt_for_decisions, revise_decisions
 from pkgupdate.cli.crashlog import crash_text
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
@@ -176,7 +176,7 @@ def test_merges_and_prompts_show_no_secrets(run: Run, work: Path) -> None:
     shown: list[str] = []
     answers = iter(["1", "u", ""])
     revise_decisions(lambda _: merge, Dialog(lambda _: next(answers), shown.append, lambda _: None))
-    ask(merge.decisions, Dialog(lambda _: "l", shown.append, lambda _: None))
+    prompt_for_decisions(merge.decisions, Dialog(lambda _: "l", shown.append, lambda _: None))
     assert len(shown) > 2 * len(merge.decisions)
     assert not leaks("\n".join(shown))
     for path, content in secret_files("pearlown").items():
@@ -185,7 +185,7 @@ def test_merges_and_prompts_show_no_secrets(run: Run, work: Path) -> None:
         marked = f"<<<<<<< ours\n{text}=======\n{theirs}>>>>>>> theirs\n"
         said: list[str] = []
         dialog = Dialog(lambda _: "u", said.append, lambda _: None)
-        ask(OpenFile(path, marked, {}).collisions(), dialog)
+        prompt_for_decisions(OpenFile(path, marked, {}).collisions(), dialog)
         assert said
         assert not leaks("\n".join(said)), path
 

@@ -139,7 +139,7 @@ def test_commands_work_on_a_generated_package(generated, pipe):
 @pytest.mark.parametrize("is_stored", [False, True])
 def test_review_works_on_a_generated_package(generated, pipe, monkeypatch, is_stored):
     monkeypatch.setattr(
-        "pkgupdate.cli.commands.review.serve", lambda review, title, apply, *_, **__: apply()
+        "pkgupdate.cli.commands.review.serve_review", lambda review, title, apply, *_, **__: apply()
     )
     words = ["p@v2", pipe(manifests("two", "second"))]
     if is_stored:

@@ -13,13 +13,13 @@ import typer
 
 from pkgupdate.adoption.base import Candidate
 from pkgupdate.cli import console
-from pkgupdate.cli.options import load, update_settings
+from pkgupdate.cli.options import build_update_options, load_settings
 from pkgupdate.cli.source_options import ChartOption, source_input
 from pkgupdate.inspect.differences import (
     count_differences,
-    difference_data,
+    difference_as_json,
     difference_lines,
-    extent_text,
+    format_difference_counts,
 )
 from pkgupdate.operations.adopt import adopt_package
 from pkgupdate.operations.adopt_copy import Adoption
@@ -76,8 +76,10 @@ def adopt(
     Your manifests are not changed. Upstream needs no Kptfile.
     """
     given = source_input(context)
-    options = update_settings(load(context, None), original=original)._replace(source=given)
-    console.task(f"searching for the base of {path}")
+    options = build_update_options(load_settings(context, None), original=original)._replace(
+        source=given
+    )
+    console.show_task(f"searching for the base of {path}")
     found = adopt_package(
         path,
         source_address(address, chart, given) or address,
@@ -86,7 +88,7 @@ def adopt(
         whole_folder=whole_folder,
     )
     if form is AdoptFormat.JSON:
-        console.result(json.dumps(_report_data(found, dry_run), indent=2) + "\n")
+        console.result(json.dumps(_report_json(found, dry_run), indent=2) + "\n")
     elif console.is_quiet():
         console.result(f"{found.base}\n")
     else:
@@ -103,7 +105,11 @@ def _report_lines(found: Adoption, dry_run: bool) -> Iterator[str]:
         console.wrap_for_terminal(f"  note       {printable(note)}") for note in found.notes
     )
     yield console.wrap_for_terminal(f"\n{_LEGEND}")
-    size = extent_text(count_differences(found.local_changes)) if found.local_changes else "none"
+    size = (
+        format_difference_counts(count_differences(found.local_changes))
+        if found.local_changes
+        else "none"
+    )
     yield "\n" + console.style(f"Local changes: {size}", "title")
     lines = list(difference_lines(found.local_changes, console.style))
     if len(lines) > _MAX_LINES and not console.is_verbose():
@@ -121,8 +127,8 @@ def _report_lines(found: Adoption, dry_run: bool) -> Iterator[str]:
     yield f"next: {printable(found.update_command)}"
 
 
-def _report_data(found: Adoption, dry_run: bool) -> dict[str, Any]:
-    def candidate_data(each: Candidate) -> dict[str, Any]:
+def _report_json(found: Adoption, dry_run: bool) -> dict[str, Any]:
+    def candidate_json(each: Candidate) -> dict[str, Any]:
         return {
             "commit": each.commit,
             "date": each.date,
@@ -139,9 +145,9 @@ def _report_data(found: Adoption, dry_run: bool) -> dict[str, Any]:
         "directory": str(found.root),
         "source": found.source,
         "dryRun": dry_run,
-        "base": candidate_data(found.base),
-        "runnersUp": [candidate_data(each) for each in found.runners_up],
+        "base": candidate_json(found.base),
+        "runnersUp": [candidate_json(each) for each in found.runners_up],
         "files": found.files,
         "notes": found.notes,
-        "localChanges": [difference_data(difference) for difference in found.local_changes],
+        "localChanges": [difference_as_json(difference) for difference in found.local_changes],
     }

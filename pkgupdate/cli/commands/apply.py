@@ -16,8 +16,8 @@ from pkgupdate.cli.options import (
     FailOnWarningOption,
     Format,
     FormatOption,
-    load,
-    update_settings,
+    build_update_options,
+    load_settings,
 )
 from pkgupdate.cli.output import print_outcome
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanArgument
@@ -25,9 +25,9 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import under_policy, warning_refusal
 from pkgupdate.operations.next_steps import next_steps
-from pkgupdate.operations.plan import apply_stored
+from pkgupdate.operations.plan import apply_stored_plan
 from pkgupdate.operations.plan_file import read_plans
-from pkgupdate.operations.target import command_for
+from pkgupdate.operations.target import apply_plan_command
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import Tree
 from pkgupdate.report.report import PackageReport
@@ -60,16 +60,18 @@ def apply(
     written: dict[Path, Sequence[FileChange]] = {}
     collided: list[Path] = []
     has_changes = any(each.changes for each in stored)
-    proposal: tuple[str, ...] = (command_for(plan),) if dry_run and has_changes else ()
+    proposal: tuple[str, ...] = (apply_plan_command(plan),) if dry_run and has_changes else ()
     steps = proposal
     clean = f"rm {quote(str(plan))}   # the plan was applied"
     for folder, report in ((each.folder, each.report) for each in stored):
-        config = load(context, folder)  # the plan may change the settings
+        config = load_settings(context, folder)  # the plan may change the settings
         policy = config.policy()
         error = warning_refusal(under_policy(report.warnings, policy))
         if not (dry_run or error):
             try:
-                made = apply_stored(folder, report, update_settings(config) if commit else None)
+                made = apply_stored_plan(
+                    folder, report, build_update_options(config) if commit else None
+                )
                 report = report._replace(notes=(*report.notes, *made))
                 if report.changes:
                     written[folder] = report.changes
@@ -84,13 +86,13 @@ def apply(
         steps = (*steps, clean) if written else proposal
         versions: Mapping[str, Tree] = {}
         with suppress(PkgUpdateError):  # the page also works if upstream is unreachable
-            versions = output.upstream_texts(form, report, update_settings(config))
+            versions = output.upstream_trees_for_html(form, report, build_update_options(config))
         report = report._replace(
             versions=versions,
             command="apply",
             dry_run=is_open,
             next_steps=() if are_many else steps,
-            changelog=output.fetch_changelog(form, report.packages, update_settings(config)),
+            changelog=output.fetch_changelog(form, report.packages, build_update_options(config)),
         )
         done.append(PackageReport(str(folder), report, error, policy))
     return print_outcome(done, form, are_many=are_many, exit_code=False, next_steps=steps)

@@ -11,7 +11,7 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import load, update_settings
+from pkgupdate.cli.options import build_update_options, load_settings
 from pkgupdate.history.bisect import Bisection, Trial, bisect_package
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.repositories import Repositories
@@ -59,7 +59,7 @@ def bisect(
     good, 125 skip, and any other code up to 127 bad.
     """
     check_package(package)
-    options = update_settings(load(context, package))._replace(allow_dirty=True)
+    options = build_update_options(load_settings(context, package))._replace(allow_dirty=True)
     with Repositories(options) as repositories:
         found = bisect_package(
             package,
@@ -68,7 +68,7 @@ def bisect(
             command,
             options,
             repositories,
-            lambda t: console.note(_format_trial(t)),
+            lambda t: console.print_note(_format_trial(t)),
         )
     console.result(_render_json(found) if form is BisectFormat.JSON else _render_text(found))
 
@@ -96,7 +96,7 @@ def _render_json(found: Bisection) -> str:
     data = {
         "apiVersion": API_VERSION,
         "kind": "PackageBisection",
-        "culprits": [_commit(commit) for commit in found.culprits],
+        "culprits": [_commit_json(commit) for commit in found.culprits],
         "trials": [
             {
                 "ref": trial.ref,
@@ -109,7 +109,7 @@ def _render_json(found: Bisection) -> str:
     return json.dumps(data, indent=2) + "\n"
 
 
-def _commit(commit: Commit) -> dict[str, str]:
+def _commit_json(commit: Commit) -> dict[str, str]:
     return {
         "commit": commit.commit,
         "subject": clean(commit.subject),

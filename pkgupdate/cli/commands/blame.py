@@ -11,7 +11,7 @@ import typer
 from pkgupdate import __version__
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import load, note_interruption, update_settings
+from pkgupdate.cli.options import build_update_options, load_settings, warn_if_interrupted
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.target import enclosing_package
 
@@ -57,8 +57,8 @@ def blame(
     package = around if package == Path() else package
     from pkgupdate.inspect.blame_files import blame_files, render_file_blame
 
-    note_interruption(package)
-    settings = update_settings(load(context, package))
+    warn_if_interrupted(package)
+    settings = build_update_options(load_settings(context, package))
     if not target and form is BlameFormat.TEXT and not deep:
         files = blame_files(package, settings)
         text = console.wrap_for_terminal(render_file_blame(files, style=console.style))

@@ -64,7 +64,7 @@ def _remove_cached_repositories(cache_dir: Path | None, unused_for: float) -> No
         if is_gone:
             removed.append(entry.size)
         else:
-            console.note(f"note: {entry.path.name} is in use and was kept")
+            console.print_note(f"note: {entry.path.name} is in use and was kept")
     number = count(len(removed), "repository", "repositories")
     console.result(f"removed {number}, {_format_size(sum(removed))}\n")
 

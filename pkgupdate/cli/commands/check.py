@@ -9,7 +9,7 @@ from typing import Annotated
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.cli.options import note_interruption
+from pkgupdate.cli.options import warn_if_interrupted
 
 
 class CheckFormat(StrEnum):
@@ -46,7 +46,7 @@ def check(
     """
     from pkgupdate.git import findings
     from pkgupdate.git.checks import check_packages, find_packages, package_warnings
-    from pkgupdate.git.repair import repair
+    from pkgupdate.git.repair import repair_package
     from pkgupdate.merge.warnings import warning_refusal
     from pkgupdate.report.display import count
     from pkgupdate.repository import find_repository
@@ -54,11 +54,11 @@ def check(
 
     load_config()  # for the limits that the user has set
     for path in paths or [Path()]:
-        note_interruption(path)
+        warn_if_interrupted(path)
     roots = find_packages(paths or [Path()])
     for root in roots if fix else ():
-        for note in repair(root):
-            console.note(note)
+        for note in repair_package(root):
+            console.print_note(note)
     repository = (
         find_repository(Path()) if form in (CheckFormat.GITHUB, CheckFormat.SARIF) else None
     )
@@ -80,9 +80,9 @@ def check(
     show = console.data if form is CheckFormat.GITHUB else console.result  # workflow commands
     show(write(found, warnings))
     if not roots:
-        console.note("no package found: there is no Kptfile")
+        console.print_note("no package found: there is no Kptfile")
         return 1 if exit_code else 0
-    console.note(f"checked {count(len(roots), 'package')}")
+    console.print_note(f"checked {count(len(roots), 'package')}")
     if not found and (error := warning_refusal(warnings)):
         raise error
     return 1 if found else 0

@@ -10,12 +10,18 @@ import typer
 
 from pkgupdate.cli import ask, console, output
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import Format, FormatOption, flags_of, load, update_settings
-from pkgupdate.cli.terminal import read_local
+from pkgupdate.cli.options import (
+    Format,
+    FormatOption,
+    build_update_options,
+    given_flags,
+    load_settings,
+)
+from pkgupdate.cli.terminal import read_local_file
 from pkgupdate.journal.journal import can_undo
 from pkgupdate.merge.decisions import DecisionKey
 from pkgupdate.merge.policy import Target
-from pkgupdate.operations.choose import amend_last_update, commit_steps, list_collisions
+from pkgupdate.operations.choose import amend_last_update, list_collisions, suggest_commit_commands
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.last_update import LastUpdate
@@ -42,10 +48,12 @@ def choose(
     """
     root = enclosing_package(package)
     protected: dict[DecisionKey, Target] = {}
-    flags = flags_of(context)
+    flags = given_flags(context)
     is_asked = flags.get("on_conflict") in ("ask", "fail") or not flags
     with exclusive(root):
-        last = LastUpdate(root, update_settings(load(context, root, None if is_asked else {})))
+        last = LastUpdate(
+            root, build_update_options(load_settings(context, root, None if is_asked else {}))
+        )
         if is_asked and not console.is_interactive():
             output.print_report(list_collisions(last, root), form)
             return
@@ -54,20 +62,22 @@ def choose(
                 last.current_plan,
                 ask.terminal_dialog(),
                 protected,
-                read=partial(read_local, root),
+                read=partial(read_local_file, root),
                 begin_with=draft_of_result,
                 is_done=True,
             )
         else:
-            answers = last.answers_of(load(context, root).policy())
+            answers = last.answers_of(load_settings(context, root).policy())
             plan = last.plan(answers)
         if not answers:
-            console.note("nothing was chosen" if is_asked else "these options change no decision")
+            console.print_note(
+                "nothing was chosen" if is_asked else "these options change no decision"
+            )
             return
         changes = amend_last_update(root, last, answers, [*protected.values()])
     steps: tuple[str, ...] = ()
     if changes and last.commit:
-        steps = commit_steps(root, last)
+        steps = suggest_commit_commands(root, last)
     elif changes:
         steps = next_steps({root: [*plan.changes, *changes]}, has_undo=can_undo(root))
     notes = [f"now protected: {place}" for place in protected.values()]

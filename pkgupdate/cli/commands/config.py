@@ -12,7 +12,7 @@ import typer
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.exit_codes import render_error
-from pkgupdate.cli.options import load
+from pkgupdate.cli.options import load_settings
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.operations.target import enclosing_package
 
@@ -50,7 +50,7 @@ def show(
     from pkgupdate.settings.table import SETTINGS
 
     package = enclosing_package(package)
-    config = load(context, package)
+    config = load_settings(context, package)
     rows = [(s.key, config.values[s.name]) for s in SETTINGS]
     scope_file = next((file for file in config.policies if file.scope), None)
     places = {
@@ -99,7 +99,7 @@ def validate(
     ] = None,
 ) -> int:
     """Validate policy files, and report protections that match nothing."""
-    from pkgupdate.operations.named_places import unknown_protections
+    from pkgupdate.operations.named_places import unmatched_protection_notes
     from pkgupdate.settings.policy_file import policy_files_at, read_policy
 
     files = dict.fromkeys(file for path in paths or [Path()] for file in policy_files_at(path))
@@ -109,13 +109,13 @@ def validate(
             policy = read_policy(file)
         except PkgUpdateError as error:
             code = error.exit_code
-            console.say(render_error(error))
+            console.print_message(render_error(error))
             continue
         console.result(f"{file}: valid\n")
-        for hint in unknown_protections(policy) if policy else ():
-            console.note(f"note: {file}: {hint}")
+        for hint in unmatched_protection_notes(policy) if policy else ():
+            console.print_note(f"note: {file}: {hint}")
     if not files:
-        console.note("there is no policy file")
+        console.print_note("there is no policy file")
     return code
 
 

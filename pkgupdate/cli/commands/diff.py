@@ -13,11 +13,11 @@ import typer
 from pkgupdate.cli import console
 from pkgupdate.cli.options import (
     AllOption,
+    build_update_options,
     check_format_available,
-    load,
-    note_interruption,
+    load_settings,
     targets_argument,
-    update_settings,
+    warn_if_interrupted,
 )
 from pkgupdate.cli.source_options import source_input
 from pkgupdate.errors import PkgUpdateError, UsageError
@@ -112,21 +112,21 @@ def diff(  # noqa: C901
         form, diff_type, diff_tool, stat=stat, show_secrets=show_secrets, keep_local=keep_local
     )
     tool = diff_tool or (None if form or stat else os.environ.get(TOOL_VARIABLE))
-    reached = update_settings(load(context, None))
+    reached = build_update_options(load_settings(context, None))
     targets = find_targets(packages or (), everywhere=everywhere)
     wanted, given = form or DiffFormat.TEXT, source_input(context)
 
     def diff_package(target: PackageTarget, repositories: Repositories) -> FormattedDiff:
         root, ref = target
-        note_interruption(root)
+        warn_if_interrupted(root)
         kind = DiffType(
             diff_type or (Type.COMBINED if ref or given.paths or given.helm else Type.LOCAL)
         )
         if keep_local:
             kind = DiffType.THREE_WAY
         if ref and kind is DiffType.LOCAL:
-            console.note(f"note: {ref} is ignored by --diff-type local")
-        settings = update_settings(load(context, root), ref)._replace(source=given)
+            console.print_note(f"note: {ref} is ignored by --diff-type local")
+        settings = build_update_options(load_settings(context, root), ref)._replace(source=given)
         with open_versions(root, ref, kind, settings, repositories) as versions:
             if wanted is DiffFormat.HTML:
                 from pkgupdate.review.page import difference_page
@@ -253,11 +253,11 @@ def _format_dropped_changes(
 ) -> FormattedDiff:
     """Format the upstream changes that `--keep-local` would drop."""
     from pkgupdate.inspect.compared_versions import DiffType
-    from pkgupdate.inspect.differences import dropped_changes
+    from pkgupdate.inspect.differences import dropped_upstream_changes
     from pkgupdate.merge.sides import Sides
 
     trees = versions.trees
-    found = dropped_changes(Sides(trees["original"], trees["upstream"], trees["local"]))
+    found = dropped_upstream_changes(Sides(trees["original"], trees["upstream"], trees["local"]))
     return _format_field_diff(
         versions, DiffType.REMOTE, form, {("original", "upstream"): found}, stat=stat
     )
@@ -269,7 +269,7 @@ def _format_field_diff(
     """Format field-level differences."""
     from pkgupdate.inspect.differences import (
         count_differences,
-        extent_text,
+        format_difference_counts,
         render_json,
         render_markdown,
         render_stat,
@@ -283,7 +283,9 @@ def _format_field_diff(
     else:
         render = render_stat if stat else render_text
         text = console.wrap_for_terminal(render(versions, kind, changes, style=console.style))
-    size = extent_text(count_differences(d for found in changes.values() for d in found))
+    size = format_difference_counts(
+        count_differences(d for found in changes.values() for d in found)
+    )
     return FormattedDiff(text, any(changes.values()), size)
 
 
@@ -295,35 +297,39 @@ def _compare_and_format(
     from pkgupdate.package.comparison import differences
 
     if form in _BY_PATH:
-        from pkgupdate.inspect.differences import with_origins
+        from pkgupdate.inspect.differences import attach_commit_origins
 
         trees = versions.trees
-        changes = {pair: differences(trees[pair[0]], trees[pair[1]]) for pair in kind.pairs}
+        changes = {
+            pair: differences(trees[pair[0]], trees[pair[1]]) for pair in kind.compared_side_pairs
+        }
         for pair, differing in changes.items():
             if pair == ("original", "local") and not stat:
-                changes[pair] = with_origins(versions.package.root, differing)
+                changes[pair] = attach_commit_origins(versions.package.root, differing)
         return _format_field_diff(versions, kind, form, changes, stat=stat)
-    if len(kind.pairs) > 1:
+    if len(kind.compared_side_pairs) > 1:
         raise UsageError(
             "usage", f"a diff of type {kind.value} has the formats text, json and markdown only"
         )
-    ((before, after),) = kind.pairs
+    ((before, after),) = kind.compared_side_pairs
     if form is DiffFormat.PATCHES:
         from pkgupdate.inspect.patches import package_patches, render_patches
         from pkgupdate.printable import printable
 
         found = package_patches(versions.trees[before], versions.trees[after])
         for path in found.others:
-            console.note(f"note: {printable(path)} differs too, and holds no resource to patch")
+            console.print_note(
+                f"note: {printable(path)} differs too, and holds no resource to patch"
+            )
         text = render_patches(found.patches, show_secrets=show_secrets)
         return FormattedDiff(text, bool(found.patches or found.others))
-    from pkgupdate.inspect.text_trees import text_trees
+    from pkgupdate.inspect.text_trees import trees_for_text_diff
     from pkgupdate.report.unified import REFUSED, color_diff, is_refused, render_diff
     from pkgupdate.repository import place_in_repository
 
-    texts = text_trees(versions.trees)
+    texts = trees_for_text_diff(versions.trees)
     place = place_in_repository(versions.package.root)
     text = render_diff(file_changes(texts[before], texts[after]), place)
     if is_refused(text):
-        console.note(REFUSED)
+        console.print_note(REFUSED)
     return FormattedDiff(color_diff(text, console.style), bool(text))

@@ -9,10 +9,10 @@ import typer
 
 from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import Format, FormatOption, load
-from pkgupdate.functions.invocation import Invocation, selectors_in
+from pkgupdate.cli.options import Format, FormatOption, load_settings
+from pkgupdate.functions.invocation import Invocation, selector_flags
 from pkgupdate.functions.kpt_render import RenderSettings
-from pkgupdate.operations.evaluate import evaluate
+from pkgupdate.operations.evaluate import evaluate_function
 
 _Match = Annotated[
     str | None, typer.Option(metavar="VALUE", help="Select resources by this field.")
@@ -68,8 +68,8 @@ def eval_function(
     --exclude option. --commit records the invocation in a Function-Eval trailer, which
     `update --walk --render` runs again on a fork.
     """
-    config = load(context, package)
-    invocation = Invocation(image, tuple(selectors_in(context.params)), tuple(arguments or ()))
-    settings = RenderSettings.of(config, best_effort=False)
-    report = evaluate(package, invocation, settings, commit=commit, dry_run=dry_run)
+    config = load_settings(context, package)
+    invocation = Invocation(image, tuple(selector_flags(context.params)), tuple(arguments or ()))
+    settings = RenderSettings.from_config(config, best_effort=False)
+    report = evaluate_function(package, invocation, settings, commit=commit, dry_run=dry_run)
     output.print_report(report, form, config.policy())

@@ -15,25 +15,25 @@ from typing import Annotated, Any, NamedTuple, TextIO
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.cli.options import flags_of, load, update_settings
+from pkgupdate.cli.options import build_update_options, given_flags, load_settings
 from pkgupdate.cli.output import print_errors
 from pkgupdate.errors import ApplyError, Location, PkgUpdateError
 from pkgupdate.fleet.discover import add_to_inventory
 from pkgupdate.fleet.engine import Engine, open_engine
 from pkgupdate.fleet.inventory import Member, read_fleet
 from pkgupdate.fleet.orders import Detail
-from pkgupdate.fleet.outcome import PackageOutcome, exit_code, outcome_data, place_of
+from pkgupdate.fleet.outcome import PackageOutcome, exit_code, outcome_json, place_of
 from pkgupdate.fleet.overview import (
     format_location,
     package_label,
     render_outcomes,
     short_names,
-    summary,
+    summary_line,
 )
 from pkgupdate.fleet.rollout import Deletion, Rollout, delete_branches
-from pkgupdate.fleet.status import fleet_status, render_fleet_status, status_data, status_summary
-from pkgupdate.fleet.survey import Survey, survey
-from pkgupdate.fleet.targets import Package, find_packages_of, missing_packages
+from pkgupdate.fleet.status import fleet_status, render_fleet_status, status_json, status_summary
+from pkgupdate.fleet.survey import Survey, survey_member
+from pkgupdate.fleet.targets import Package, find_fleet_packages, unmatched_selector_notes
 from pkgupdate.git.commit import author_and_committer
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.repositories import Repositories
@@ -101,7 +101,7 @@ def discover(
     members = list(reversed(named.values()))
     with _start_engine(engine, workers) as (opened, expect):
         expect(len(members), "repositories")
-        surveys = _survey_repositories(members, opened, flags_of(context))
+        surveys = _survey_repositories(members, opened, given_flags(context))
     text = add_to_inventory(before, surveys).encode()
     write_file(fleet, FileState.whole(FileKind.FILE, text))
     number = count(sum(len(survey.forks) for survey in surveys), "package")
@@ -129,7 +129,7 @@ def status(
     with _open_fleet_run(context, fleet, engine, workers) as run:
         standing = fleet_status(run.surveys, run.packages, run.repositories)
     if form is TableFormat.JSON:
-        console.result(json.dumps(status_data(standing), indent=2) + "\n")
+        console.result(json.dumps(status_json(standing), indent=2) + "\n")
     elif console.is_quiet():
         console.result(f"{status_summary(standing)}\n")
     else:
@@ -193,18 +193,18 @@ def report(
 ) -> int:
     """Write the fleet's versions and pending updates to an HTML and a Markdown file."""
     from pkgupdate.fleet.fleet_page import fleet_html, fleet_markdown, fleet_page
-    from pkgupdate.review.page import check_available
+    from pkgupdate.review.page import require_review_extra
 
     if form is not PageFormat.MARKDOWN:
-        check_available()
+        require_review_extra()
     with _open_fleet_run(context, fleet, engine, workers) as run:
-        rollout = run.rollout(Detail.TEXT, again=True)
+        rollout = run.create_rollout(Detail.TEXT, again=True)
         found = [*rollout.outcomes.values(), *rollout.run(run.engine, dry_run=True)]
         outcomes = sorted(found, key=place_of)
-        pages = {} if form is PageFormat.MARKDOWN else rollout.pages(run.engine)
+        pages = {} if form is PageFormat.MARKDOWN else rollout.package_pages(run.engine)
         standing = fleet_status(run.surveys, run.packages, run.repositories)
     failed = run.failures(outcomes)
-    page = fleet_page(standing, outcomes, failed, run.short, pages)
+    page = fleet_page(standing, outcomes, failed, run.short_repository_names, pages)
     if form:
         if form is PageFormat.HTML:
             console.data(fleet_html(page))
@@ -215,7 +215,7 @@ def report(
         file = output.with_name(output.name + ending)
         write_file(file, FileState.whole(FileKind.FILE, text.encode()))
     written = "" if console.is_quiet() else f"written to {output}.md and {output}.html\n"
-    console.result(f"{summary(outcomes)}\n{written}")
+    console.result(f"{summary_line(outcomes)}\n{written}")
     return run.print_errors(outcomes)
 
 
@@ -234,41 +234,41 @@ def _roll_out(
 ) -> int:
     interrupted, code = "", 0
     with _log_file(log) as lines, _open_fleet_run(context, fleet, engine, workers) as run:
-        rollout = run.rollout(detail, commits=not dry_run)
-        rollout.width = console.width(sys.stdout)
+        rollout = run.create_rollout(detail, commits=not dry_run)
+        rollout.width = console.terminal_width(sys.stdout)
         known, outcomes = list(rollout.outcomes.values()), []
-        number = len(known) + rollout.size
-        if number > _MAX_UNCONFIRMED and (rollout.size or prune) and not (dry_run or yes):
+        number = len(known) + rollout.update_count
+        if number > _MAX_UNCONFIRMED and (rollout.update_count or prune) and not (dry_run or yes):
             dry_run = True
             many = f"{number} packages need confirmation, so this is a dry run: nothing is pushed"
-            console.say(f"note: {many}; to push, add --yes", is_needed=True)
+            console.print_message(f"note: {many}; to push, add --yes", is_needed=True)
         try:
             for outcome in chain(known, rollout.run(run.engine, dry_run=dry_run)):
                 if lines:
-                    lines.write(json.dumps(outcome_data(outcome)) + "\n")
+                    lines.write(json.dumps(outcome_json(outcome)) + "\n")
                     lines.flush()
                 outcomes.append(outcome)
             if prune and not dry_run:
                 code = _delete_obsolete_branches(run, rollout)
         except KeyboardInterrupt:  # still report the finished work
-            left = len(known) + rollout.size - len(outcomes)
+            left = len(known) + rollout.update_count - len(outcomes)
             interrupted = f"{count(left, 'update')} not started; run the command again to resume"
     outcomes.sort(key=place_of)
     if form is TableFormat.JSON:
         data = {
             "apiVersion": API_VERSION,
             "kind": "FleetReport",
-            "packages": [outcome_data(outcome) for outcome in outcomes],
+            "packages": [outcome_json(outcome) for outcome in outcomes],
         }
         console.result(json.dumps(data, indent=2) + "\n")
     elif console.is_quiet():
-        console.result(f"{summary(outcomes)}\n")
+        console.result(f"{summary_line(outcomes)}\n")
     else:
         width, verbose = console.table_width(), console.is_verbose()
-        text = render_outcomes(outcomes, run.short, width, verbose=verbose)
+        text = render_outcomes(outcomes, run.short_repository_names, width, verbose=verbose)
         console.result(console.wrap_for_terminal(text), paged=not interrupted)
     for note in rollout.notes.values():
-        console.note(f"note: {note}")
+        console.print_note(f"note: {note}")
     if interrupted:
         run.print_errors(outcomes)
         raise KeyboardInterrupt(interrupted)
@@ -296,11 +296,11 @@ class _FleetRun(NamedTuple):
     packages: Sequence[Package]
 
     @property
-    def short(self) -> Mapping[str, str]:
+    def short_repository_names(self) -> Mapping[str, str]:
         """Abbreviated repository names."""
         return short_names(survey.member.name for survey in self.surveys)
 
-    def rollout(
+    def create_rollout(
         self, detail: Detail | None = None, *, again: bool = False, commits: bool = False
     ) -> Rollout:
         """Create a `Rollout`. commits: it needs the user's Git identity."""
@@ -309,14 +309,14 @@ class _FleetRun(NamedTuple):
         rollout = Rollout(
             self.packages, self.repositories, self.options, self.flags, package_label, detail, again
         )
-        self.expect(rollout.size, "packages")
+        self.expect(rollout.update_count, "packages")
         return rollout
 
     def failures(
         self, outcomes: Iterable[PackageOutcome]
     ) -> list[tuple[str, PkgUpdateError | None]]:
         """Pair each package with its error, if any."""
-        short = self.short
+        short = self.short_repository_names
         return [(package_label(outcome, short), outcome.error) for outcome in outcomes]
 
     def print_errors(self, outcomes: Sequence[PackageOutcome]) -> int:
@@ -330,7 +330,7 @@ def _open_fleet_run(
     context: typer.Context, fleet: Path, engine: str, workers: int | None
 ) -> Iterator[_FleetRun]:
     """Survey all repositories and resolve each package's target version."""
-    inventory, options, flags = read_fleet(fleet), _options(context), flags_of(context)
+    inventory, options, flags = read_fleet(fleet), _options(context), given_flags(context)
     reviews = any(group.hand_in.for_review for group in inventory.groups)
     with (
         _start_engine(engine, workers) as (opened, expect),
@@ -338,9 +338,9 @@ def _open_fleet_run(
     ):
         expect(len(inventory.members), "repositories")
         surveys = _survey_repositories(inventory.members, opened, flags, reviews=reviews)
-        packages = find_packages_of(inventory, surveys, repositories, flags)
-        for line in missing_packages(inventory, surveys, packages):
-            console.note(f"note: {printable(line)}")
+        packages = find_fleet_packages(inventory, surveys, repositories, flags)
+        for line in unmatched_selector_notes(inventory, surveys, packages):
+            console.print_note(f"note: {printable(line)}")
         yield _FleetRun(opened, expect, repositories, options, flags, surveys, packages)
 
 
@@ -349,22 +349,22 @@ def _delete_obsolete_branches(run: _FleetRun, rollout: Rollout) -> int:
     unneeded = rollout.obsolete_refs(run.surveys).items()
     deletions = [Deletion(member, changes, run.flags) for member, changes in unneeded]
     number, failed = 0, []
-    for deletion, result in run.engine.each(delete_branches, deletions):
+    for deletion, result in run.engine.map_unordered(delete_branches, deletions):
         deleted, error = (0, result) if isinstance(result, PkgUpdateError) else result
         number += deleted
         failed.append((deletion.member.name, error))
-    console.note(f"deleted {count(number, 'branch', 'branches')} no longer needed")
+    console.print_note(f"deleted {count(number, 'branch', 'branches')} no longer needed")
     kept = {
         format_location(
-            survey.member.name, request.ref.removeprefix("refs/heads/"), run.short
+            survey.member.name, request.ref.removeprefix("refs/heads/"), run.short_repository_names
         ): None
         for survey in run.surveys
         for request in chain.from_iterable(survey.requests.values())
-        if request.is_branch and request.has_landed and not request.is_ours
+        if request.is_branch and request.has_landed and not request.is_managed
     }
     if kept:
         names = abbreviate_names(list(kept), everybody=console.is_verbose())
-        console.note(f"kept merged branches that end in a manual commit: {names}")
+        console.print_note(f"kept merged branches that end in a manual commit: {names}")
     return _print_errors(failed)
 
 
@@ -379,14 +379,14 @@ class _Progress:
         self.lines = Progress(*columns, console=Console(stderr=True), transient=True)
         self._whole = self.lines.add_task("")
         self._open: dict[str, TaskID] = {}
-        self.expect(0, "")
+        self.start_phase(0, "")
 
-    def expect(self, number: int, what: str) -> None:
+    def start_phase(self, number: int, what: str) -> None:
         """Start a phase with `number` items."""
         self._done, self._what = 0, f"{number} {what}"
         self._refresh_display()
 
-    def listen(self, name: str, begins: bool) -> None:
+    def record_task_event(self, name: str, begins: bool) -> None:
         """Record that a task started or finished; see `Listener`."""
         if begins:
             self._open[name] = self.lines.add_task(printable(name))
@@ -404,27 +404,27 @@ def _start_engine(
     name: str, workers: int | None
 ) -> Iterator[tuple[Engine, Callable[[int, str], None]]]:
     """Open the engine, with a callback that starts a progress phase."""
-    if console.shows_progress():
+    if console.can_show_progress():
         progress = _Progress()
-        with progress.lines, open_engine(name, workers, progress.listen) as engine:
-            yield engine, progress.expect
+        with progress.lines, open_engine(name, workers, progress.record_task_event) as engine:
+            yield engine, progress.start_phase
     else:
         with open_engine(name, workers) as engine:
             yield engine, lambda number, what: None
 
 
 def _options(context: typer.Context) -> UpdateOptions:
-    return update_settings(load(context, None))._replace(progress=None)
+    return build_update_options(load_settings(context, None))._replace(progress=None)
 
 
 def _survey_repositories(
     members: Sequence[Member], engine: Engine, flags: Mapping[str, Any], *, reviews: bool = False
 ) -> list[Survey]:
     """Survey the repositories, preserving their order."""
-    look = partial(survey, flags=flags, reviews=reviews)
+    look = partial(survey_member, flags=flags, reviews=reviews)
     found = {
         member: Survey(member, error=result) if isinstance(result, PkgUpdateError) else result
-        for member, result in engine.each(look, members, only_reads=True)
+        for member, result in engine.map_unordered(look, members, only_reads=True)
     }
     return [found[member] for member in members]
 

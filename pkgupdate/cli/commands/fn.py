@@ -40,6 +40,6 @@ def fn(
     load_config()  # for the limits that the user has set
     outcome = run_function(read_limited(sys.stdin.buffer, "stdin"))
     console.data(outcome.text)
-    for message in outcome.messages:
-        console.note(message)
+    for message in outcome.stderr_lines:
+        console.print_note(message)
     return 1 if outcome.has_failed else 0

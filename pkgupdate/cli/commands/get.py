@@ -8,12 +8,18 @@ from typing import Annotated
 import typer
 
 from pkgupdate.cli import console, output
-from pkgupdate.cli.options import Format, FormatOption, Strategy, load, update_settings
+from pkgupdate.cli.options import (
+    Format,
+    FormatOption,
+    Strategy,
+    build_update_options,
+    load_settings,
+)
 from pkgupdate.cli.source_options import ChartOption, source_input
 from pkgupdate.errors import UsageError
-from pkgupdate.operations.next_steps import steps_after_get
+from pkgupdate.operations.next_steps import next_steps_after_get
 from pkgupdate.operations.source_input import source_address
-from pkgupdate.operations.target import split_at
+from pkgupdate.operations.target import split_at_ref_separator
 from pkgupdate.planning.get import get_package, get_snapshot
 from pkgupdate.report.report import report_plan
 from pkgupdate.upstream.address import parse_address
@@ -56,9 +62,9 @@ def get(
         )
     label = None
     if address and dest is None and (chart or given.paths):
-        folder, label = split_at(address) if given.paths else (address, None)
+        folder, label = split_at_ref_separator(address) if given.paths else (address, None)
         address, dest = None, Path(folder)
-    settings = update_settings(load(context, None))._replace(source=given)
+    settings = build_update_options(load_settings(context, None))._replace(source=given)
     settings = settings._replace(strategy=strategy.value if strategy else settings.strategy)
     if source := source_address(address, chart, given):
         if strategy or for_deployment:
@@ -67,12 +73,12 @@ def get(
                 "--strategy and --for-deployment need a package in Git",
                 hint="omit them; a policy file can set `strategy`",
             )
-        console.task(f"fetching {source.name}")
+        console.show_task(f"fetching {source.name}")
         plan = get_snapshot(
             source._replace(version=label or source.version), dest, settings, where=where
         )
     else:
         in_git = parse_address(address or "")
-        console.task(f"fetching {in_git.redacted()}")
+        console.show_task(f"fetching {in_git.redacted()}")
         plan = get_package(in_git, dest, settings, where=where, for_deployment=for_deployment)
-    output.print_report(report_plan("get", plan, next_steps=list(steps_after_get(plan))), form)
+    output.print_report(report_plan("get", plan, next_steps=list(next_steps_after_get(plan))), form)

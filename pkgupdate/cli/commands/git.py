@@ -74,13 +74,13 @@ def _config_scope(local: bool, globally: bool) -> Scope:
 
 def _print_status(status: Status, form: SetupFormat) -> None:
     if form is SetupFormat.JSON:
-        console.result(json.dumps(_status_data(status), indent=2) + "\n")
+        console.result(json.dumps(_status_json(status), indent=2) + "\n")
         return
-    from pkgupdate.git.setup import program_of
+    from pkgupdate.git.setup import program_in_driver_command
 
     driver = "not registered"
     if status.driver:
-        driver = f"{program_of(status.driver)}  ({status.driver_scope})"
+        driver = f"{program_in_driver_command(status.driver)}  ({status.driver_scope})"
     configured = "is configured" if status.has_attributes else "is not configured"
     lines = [f"driver      {driver}", f"attributes  {status.attributes_file} {configured}"]
     for pattern, ours in status.merged_by_us.items():
@@ -91,10 +91,10 @@ def _print_status(status: Status, form: SetupFormat) -> None:
         lines.append(f"hook        {hook.name}: {state}{chained}")
     console.result("\n".join(lines) + "\n")
     for text in status.notes:
-        console.note(f"note: {text}")
+        console.print_note(f"note: {text}")
 
 
-def _status_data(status: Status) -> dict[str, object]:
+def _status_json(status: Status) -> dict[str, object]:
     from pkgupdate.report.as_json import API_VERSION
 
     return {

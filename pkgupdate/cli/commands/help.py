@@ -42,10 +42,10 @@ def show_help(
     ] = None,
 ) -> None:
     """Show what a command does, with examples and options."""
-    from pkgupdate.cli.app import application
+    from pkgupdate.cli.app import build_root_command
 
     arguments = [*(words or ()), "--help"]
-    application().main(args=arguments, prog_name="pkgupdate", standalone_mode=False)
+    build_root_command().main(args=arguments, prog_name="pkgupdate", standalone_mode=False)
 
 
 def explain(
@@ -74,7 +74,7 @@ def explain(
         raise UsageError("usage", f"no term, error, warning or rule is named {name!r}", hint=hint)
     has_color = console.has_color(sys.stdout)
     page = Console(
-        width=console.width(sys.stdout),
+        width=console.terminal_width(sys.stdout),
         color_system="standard" if has_color else None,
         force_terminal=has_color,
         no_color=not has_color,

@@ -36,27 +36,27 @@ def run(
 
     outcome = run_hook(fix=fix)
     for package in outcome.fixed:
-        console.note(f"merged again: {package or '.'}")
+        console.print_note(f"merged again: {package or '.'}")
     for package in outcome.updated:
-        console.note(f"updated: {package or '.'}")
+        console.print_note(f"updated: {package or '.'}")
     for note in dict.fromkeys(outcome.notes):
-        console.note(note)
+        console.print_note(note)
     if outcome.warnings:
         console.result(render_text([], outcome.warnings))
     if outcome.findings:
         console.result(render_text(outcome.findings))
-        console.note(f"{hook.value}: {completion_advice(outcome.findings)}")
+        console.print_note(f"{hook.value}: {hint_to_finish_merge(outcome.findings)}")
         raise typer.Exit(1)
     if error := warning_refusal(outcome.warnings):
         error.hint = "fix the cause, ignore the check in the policy, or commit with --no-verify"
         raise error
     if (outcome.updated or outcome.fixed) and hook is not Hook.PRE_COMMIT:
         # Git has already written the tree, so its commit would omit the newly staged files.
-        console.note("the result is staged: `git commit` completes the merge with it")
+        console.print_note("the result is staged: `git commit` completes the merge with it")
         raise typer.Exit(1)
 
 
-def completion_advice(findings: Sequence[PackageProblem]) -> str:
+def hint_to_finish_merge(findings: Sequence[PackageProblem]) -> str:
     """Suggest how to complete a merge with these findings."""
     from pkgupdate.git.findings import Code
 

@@ -8,7 +8,12 @@ from typing import Annotated
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.cli.options import load, note_interruption, target_argument, update_settings
+from pkgupdate.cli.options import (
+    build_update_options,
+    load_settings,
+    target_argument,
+    warn_if_interrupted,
+)
 from pkgupdate.operations.target import split_target
 
 
@@ -39,8 +44,8 @@ def log(
     from pkgupdate.inspect.log import package_log, render_log, render_log_json, render_log_markdown
 
     root, ref = split_target(package)
-    note_interruption(root)
-    found = package_log(root, ref, update_settings(load(context, root), ref))
+    warn_if_interrupted(root)
+    found = package_log(root, ref, build_update_options(load_settings(context, root), ref))
     if form is LogFormat.JSON:
         console.result(render_log_json(found))
     elif form is LogFormat.MARKDOWN:

@@ -10,15 +10,15 @@ from typing import Annotated, Any
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.cli.options import note_interruption
-from pkgupdate.cli.resource_files import read_text, readable_files, resources_in
+from pkgupdate.cli.options import warn_if_interrupted
+from pkgupdate.cli.resource_files import list_resources, read_text, readable_files
 from pkgupdate.document.values import MISSING
 from pkgupdate.patch import drift
 from pkgupdate.patch.drift import Match, State
 from pkgupdate.patch.field_changes import FieldChange
 from pkgupdate.patch.ignore_options import ignore_path
 from pkgupdate.patch.json_values import Data
-from pkgupdate.patch.kubernetes_data import is_local_config, resources_of
+from pkgupdate.patch.kubernetes_data import is_local_config, parse_resources
 from pkgupdate.patch.last_applied import Annotator
 from pkgupdate.patch.maker import PatchMaker
 from pkgupdate.printable import printable
@@ -75,21 +75,21 @@ def match(
     Defaults, status, managed fields and equivalent quantities (1000m and 1) do not count as
     differences.
     """
-    note_interruption(desired)
+    warn_if_interrupted(desired)
     files, notes = readable_files(desired)
     for note in notes:
-        console.note(note)
-    resources = [r for r in resources_in(files) if not is_local_config(r) and not _is_kptfile(r)]
+        console.print_note(note)
+    resources = [r for r in list_resources(files) if not is_local_config(r) and not _is_kptfile(r)]
     schemas = SchemaSet(crds=[r for r in resources if r["kind"] == "CustomResourceDefinition"])
     annotator = Annotator(last_applied_key) if last_applied_key else Annotator()
     found = drift.match(
         resources,
-        resources_of(read_text(live), name=live),
+        parse_resources(read_text(live), name=live),
         PatchMaker(schemas, annotator),
         *(ignore_path(path) for path in ignore or ()),
     )
     if form is MatchFormat.JSON:
-        console.result(json.dumps(_report_data(found, show_secrets), indent=2) + "\n")
+        console.result(json.dumps(_report_json(found, show_secrets), indent=2) + "\n")
     elif form is MatchFormat.MARKDOWN:
         console.result(_render_markdown(found, show_secrets))
     else:
@@ -102,7 +102,7 @@ def _is_kptfile(resource: dict[str, Any]) -> bool:
     return str(resource["kind"]) == "Kptfile"
 
 
-def _report_data(found: list[Match], show_secrets: bool) -> dict[str, Any]:
+def _report_json(found: list[Match], show_secrets: bool) -> dict[str, Any]:
     return {
         "apiVersion": API_VERSION,
         "kind": "MatchReport",
@@ -111,7 +111,7 @@ def _report_data(found: list[Match], show_secrets: bool) -> dict[str, Any]:
             {
                 "resource": str(m.identity),
                 "state": m.state.value,
-                "changes": [_change_data(m, change, show_secrets) for change in m.changes],
+                "changes": [_change_json(m, change, show_secrets) for change in m.changes],
                 "patch": _redact_unless_shown(m, m.patch, (), show_secrets),
             }
             for m in found
@@ -119,7 +119,7 @@ def _report_data(found: list[Match], show_secrets: bool) -> dict[str, Any]:
     }
 
 
-def _change_data(m: Match, change: FieldChange, show_secrets: bool) -> dict[str, Any]:
+def _change_json(m: Match, change: FieldChange, show_secrets: bool) -> dict[str, Any]:
     """Describe a change. `absent` distinguishes a missing field from null."""
     sides = {"live": change.before, "desired": change.after}
     return {

@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load
+from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load_settings
 from pkgupdate.cli.output import format_report, print_report, report_exit_code
 from pkgupdate.cli.terminal import merge_with_answers
 from pkgupdate.merge.decisions import Choices
@@ -62,7 +62,7 @@ def merge(
     """
     sides = ThreeSides(original, upstream, local, output, path)
     package = local if local and local.is_dir() else None
-    config = load(context, package, tree=None if package else sides.trees.local)
+    config = load_settings(context, package, tree=None if package else sides.trees.local)
 
     def run_merge(choices: Choices) -> PackageMerge:
         merged = merge_trees(
@@ -91,7 +91,7 @@ def merge(
         print_report(report, form, output=sides.result_text(merged))
     else:
         console.data(sides.result_text(merged))
-        console.note(format_report(report, form, config.policy()).rstrip("\n"))
+        console.print_note(format_report(report, form, config.policy()).rstrip("\n"))
     if refused:
         raise refused
     return report_exit_code(report, wanted=exit_code)

@@ -9,7 +9,7 @@ from typing import Annotated, Any
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.cli.resource_files import read_text, readable_files, resources_in
+from pkgupdate.cli.resource_files import list_resources, read_text, readable_files
 from pkgupdate.document.encoding import encode_for
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
@@ -109,7 +109,7 @@ def apply(
         raise UsageError("usage", "--output takes `-` only, and prints a single file")
     files, notes = readable_files(file)
     for note in notes:
-        console.note(note)
+        console.print_note(note)
     texts = apply_patches(
         files,
         read_patches(read_text(patch), name=patch),
@@ -122,7 +122,7 @@ def apply(
     if not dry_run:
         _write_patched_files(file, texts)
     for name in texts:
-        console.note(f"{'would patch' if dry_run else 'patched'}: {name}")
+        console.print_note(f"{'would patch' if dry_run else 'patched'}: {name}")
 
 
 def _read_single_document(name: str) -> Map:
@@ -171,7 +171,7 @@ def _create_patch(
 
 def _read_crds(files: dict[str, str]) -> list[Map]:
     """Return the CRDs, which declare the merge keys of custom resources."""
-    return [r for r in resources_in(files) if r.get("kind") == "CustomResourceDefinition"]
+    return [r for r in list_resources(files) if r.get("kind") == "CustomResourceDefinition"]
 
 
 def _write_patched_files(file: Path, texts: dict[str, str | None]) -> None:

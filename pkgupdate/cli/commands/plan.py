@@ -14,7 +14,7 @@ from pkgupdate.cli.options import (
     FormatOption,
     MovedOption,
     OriginalOption,
-    load,
+    load_settings,
     targets_argument,
 )
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanArgument, PlanOutputOption
@@ -46,7 +46,7 @@ def plan(
     from pkgupdate.cli.terminal import Terminal, edit_decisions
     from pkgupdate.operations.plan import plan_packages
 
-    load(context, None)  # invalid settings are reported before invalid targets
+    load_settings(context, None)  # invalid settings are reported before invalid targets
     targets = find_targets(packages or (), everywhere=everywhere)
     ui = Terminal(
         context,

@@ -9,7 +9,7 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import note_interruption
+from pkgupdate.cli.options import warn_if_interrupted
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.target import enclosing_package
 
@@ -50,22 +50,22 @@ def protect(
     from pkgupdate.operations.protect import (
         add_protection,
         list_protections,
-        note_commit,
+        suggest_policy_commit,
         use_undeployed_policy,
     )
 
     package = enclosing_package(package)
-    note_interruption(package)
+    warn_if_interrupted(package)
     if show:
         lines = list_protections(package)
         console.result("".join(f"{line}\n" for line in lines))
         if not lines:
-            console.note("nothing is protected")
+            console.print_note("nothing is protected")
     elif words:
-        add_protection(package, words, console.note, anyway=anyway, undeployed=undeployed)
+        add_protection(package, words, console.print_note, anyway=anyway, undeployed=undeployed)
     elif undeployed:
-        use_undeployed_policy(package, console.note)
-        note_commit(package, "Move the policy file", console.note, is_moved=True)
+        use_undeployed_policy(package, console.print_note)
+        suggest_policy_commit(package, "Move the policy file", console.print_note, is_moved=True)
     else:
         raise UsageError(
             "usage",
@@ -82,5 +82,5 @@ def unprotect(
     from pkgupdate.operations.protect import remove_protection
 
     package = enclosing_package(package)
-    note_interruption(package)
-    remove_protection(package, words, console.note)
+    warn_if_interrupted(package)
+    remove_protection(package, words, console.print_note)

@@ -67,4 +67,4 @@ def undo(
 
     named = search_folders(packages or (), everywhere=False)
     for package in [package for folder in named for package in updated_packages(folder)]:
-        undo_package(package, partial(print_restored, package), console.note, whole_walk=walk)
+        undo_package(package, partial(print_restored, package), console.print_note, whole_walk=walk)

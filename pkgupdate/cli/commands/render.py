@@ -9,7 +9,7 @@ import typer
 
 from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load
+from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load_settings
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.operations.next_steps import next_steps
@@ -38,8 +38,8 @@ def render(
     Unchanged values keep their formatting. `undo` reverts the result.
     """
     root = enclosing_package(package)
-    config = load(context, root)
-    settings = RenderSettings.of(config, best_effort=best_effort)
+    config = load_settings(context, root)
+    settings = RenderSettings.from_config(config, best_effort=best_effort)
     with exclusive(root) as notes:
         done = run_pipelines(DiskTree(root), settings)
         if not dry_run:

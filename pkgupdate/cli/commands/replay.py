@@ -9,7 +9,13 @@ import typer
 
 from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load, update_settings
+from pkgupdate.cli.options import (
+    ExitCodeOption,
+    Format,
+    FormatOption,
+    build_update_options,
+    load_settings,
+)
 from pkgupdate.cli.terminal import merge_with_answers
 from pkgupdate.history.replay import Replay, replay_commits
 from pkgupdate.journal.journal import apply_changes
@@ -47,10 +53,10 @@ def replay(
     A commit of another fork of the same upstream is merged like an update. A commit of the package
     itself restores edits that an update overwrote: its values win, even over protected ones.
     """
-    config = load(context, onto)
+    config = load_settings(context, onto)
 
     def replay_with_choices(choices: Choices) -> Replay:
-        options = update_settings(config, None, choices)
+        options = build_update_options(config, None, choices)
         return replay_commits(commits, onto, options, self_merge=self_merge)
 
     with exclusive(onto) as notes:

@@ -9,13 +9,13 @@ from typing import Annotated
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.cli.ask import ask, terminal_dialog
-from pkgupdate.cli.commands.hook import completion_advice
+from pkgupdate.cli.ask import prompt_for_decisions, terminal_dialog
+from pkgupdate.cli.commands.hook import hint_to_finish_merge
 from pkgupdate.git.findings import render_text
 from pkgupdate.git.hook_run import run_hook
 from pkgupdate.git.merge_state import continue_command, describe_sides
-from pkgupdate.git.open_files import open_files, resolve_files
-from pkgupdate.git.process import Git, top_level
+from pkgupdate.git.open_files import resolve_files, unresolved_files
+from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.printable import printable
 from pkgupdate.settings.config import load_config
 
@@ -27,23 +27,23 @@ def resolve(
 ) -> None:
     """Show each conflict, ask for a side or a value, then write and stage the files."""
     load_config()  # for the limits that the user has set
-    files = open_files(directory)
+    files = unresolved_files(directory)
     if not files:
-        console.note("nothing to resolve")
+        console.print_note("nothing to resolve")
         return
     collisions = [decision for file in files for decision in file.collisions()]
     dialog = terminal_dialog()
-    console.note(describe_sides(files[0].names))
+    console.print_note(describe_sides(files[0].names))
     by_path = {file.path: file for file in files}
     git = Git(directory)
-    answers = ask(
+    answers = prompt_for_decisions(
         collisions,
         dialog,
         are_lines=True,
-        versions=lambda decision: by_path[decision.file].with_texts(decision, git),
+        versions=lambda decision: by_path[decision.file].attach_file_contents(decision, git),
     )
     broken = resolve_files(files, answers, directory)
-    root = top_level(directory)
+    root = work_tree_root(directory)
     for file in files:
         state = "resolved" if os.path.lexists(root / file.path) else "deleted"
         if file.path in broken:
@@ -51,13 +51,13 @@ def resolve(
         if any(decision.key not in answers for decision in file.collisions()):
             state = "left open"
         console.result(f"{printable(file.path)}: {state}\n")
-    is_open = bool(open_files(directory))
+    is_open = bool(unresolved_files(directory))
     if is_open:
-        console.note("next: pkgupdate resolve")
+        console.print_note("next: pkgupdate resolve")
     if broken:
         raise typer.Exit(1)
     if not is_open and (command := continue_command(git)):
         findings = run_hook(may_update=False, directory=directory).findings
         if findings:
             console.result(render_text(findings))
-        console.note(completion_advice(findings) if findings else f"next: {command}")
+        console.print_note(hint_to_finish_merge(findings) if findings else f"next: {command}")

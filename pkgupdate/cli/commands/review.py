@@ -14,13 +14,13 @@ import typer
 from pkgupdate.cli import console
 from pkgupdate.cli.options import (
     Format,
+    build_update_options,
     target_argument,
-    update_settings,
 )
-from pkgupdate.cli.plan_place import PLAN_FILE, PlanOutputOption, named_plan
+from pkgupdate.cli.plan_place import PLAN_FILE, PlanOutputOption, resolve_plan_path
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.target import split_target
-from pkgupdate.review.page import check_available
+from pkgupdate.review.page import require_review_extra
 
 if TYPE_CHECKING:
     from pkgupdate.review.deciding import Review
@@ -50,28 +50,28 @@ def review(
 
     The page is served on loopback until you apply the update or close the page.
     """
-    check_available(serves=True)  # before the imports that need the extra
+    require_review_extra(serves=True)  # before the imports that need the extra
     from pkgupdate.cli.output import print_report
     from pkgupdate.cli.terminal import Terminal
-    from pkgupdate.operations.review import read_single_plan, review_last, review_update
+    from pkgupdate.operations.review import read_single_plan, review_last_update, review_update
 
-    plan = named_plan(Path(package))
+    plan = resolve_plan_path(Path(package))
     stored = read_single_plan(plan) if plan.is_file() else None
     root, ref = (
         (stored.folder, stored.report.packages[0].to_ref) if stored else split_target(package)
     )
-    ui, show = Terminal(context, in_detail=True), partial(serve, timeout=timeout)
+    ui, show = Terminal(context, in_detail=True), partial(serve_review, timeout=timeout)
     if last and ref:
         raise UsageError("usage", "--last takes no ref: it reviews a finished update")
     if last:
-        message = review_last(
-            update_settings(ui.config(root)), root, show, shows_secrets=show_secrets
+        message = review_last_update(
+            build_update_options(ui.load_config(root)), root, show, shows_secrets=show_secrets
         )
         console.result(f"{message or 'Nothing was chosen.'}\n")
     elif report := review_update(ui, root, ref, output, stored, show, shows_secrets=show_secrets):
         print_report(report, Format.TEXT)
     else:
-        console.note("nothing was written into the package")
+        console.print_note("nothing was written into the package")
 
 
 def mergetool(
@@ -85,25 +85,25 @@ def mergetool(
 
     `git mergetool --tool pkgupdate` calls this, too, after `pkgupdate git enable`.
     """
-    check_available(serves=True)
-    from pkgupdate.git.open_files import open_files
-    from pkgupdate.git.process import top_level
+    require_review_extra(serves=True)
+    from pkgupdate.git.open_files import unresolved_files
+    from pkgupdate.git.process import work_tree_root
     from pkgupdate.operations.review import review_conflicts
 
-    top = top_level(None)
+    top = work_tree_root(None)
     wanted = {file.resolve() for file in files or ()}
-    found = [file for file in open_files(top) if not wanted or top / file.path in wanted]
+    found = [file for file in unresolved_files(top) if not wanted or top / file.path in wanted]
     if not found:
-        console.note("nothing to resolve")
+        console.print_note("nothing to resolve")
         return 0
     message, is_resolved = review_conflicts(
-        top, found, partial(serve, timeout=timeout), show_secrets
+        top, found, partial(serve_review, timeout=timeout), show_secrets
     )
-    console.note(message or "nothing was written")
+    console.print_note(message or "nothing was written")
     return int(not is_resolved)
 
 
-def serve(
+def serve_review(
     decided: Review,
     title: str,
     apply: Callable[[], str],
@@ -116,11 +116,11 @@ def serve(
     from pkgupdate.review.serving import ReviewServer
 
     server = ReviewServer(decided, title, apply, save, timeout=60 * timeout, **options)
-    _open(server.address, server.port)
+    _open_browser(server.address, server.port)
     return server.run()
 
 
-def _open(address: str, port: int) -> None:
+def _open_browser(address: str, port: int) -> None:
     """Open a browser, or print a tunnel command when run over SSH."""
     connection = os.environ.get("SSH_CONNECTION", "").split()
     has_desktop = sys.platform == "darwin" or any(
@@ -131,9 +131,9 @@ def _open(address: str, port: int) -> None:
         option = "" if ssh_port == "22" else f"-p {ssh_port} "
         user = os.environ.get("USER", "")
         tunnel = f"ssh {option}-N -L {port}:127.0.0.1:{port} {user}{'@' * bool(user)}{host}"
-        console.say(f"run on your own machine: {tunnel}\nthen open: {address}")
+        console.print_message(f"run on your own machine: {tunnel}\nthen open: {address}")
         return
-    console.say(f"the review is at: {address}")
+    console.print_message(f"the review is at: {address}")
     if has_desktop:
         import webbrowser
 

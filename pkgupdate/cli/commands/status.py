@@ -12,7 +12,12 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import AllOption, load, note_interruption, update_settings
+from pkgupdate.cli.options import (
+    AllOption,
+    build_update_options,
+    load_settings,
+    warn_if_interrupted,
+)
 from pkgupdate.operations.target import search_folders
 
 if TYPE_CHECKING:
@@ -65,7 +70,9 @@ def status(
         text = render_status(found, style=console.style, verbose=console.is_verbose(), width=width)
         text = console.wrap_for_terminal(text)
     console.result(text)
-    return _exit_code(found, wanted=exit_code and any(s.is_behind or s.is_changed for s in found))
+    return _exit_code(
+        found, wanted=exit_code and any(s.is_behind or s.has_local_changes for s in found)
+    )
 
 
 def outdated(
@@ -85,14 +92,14 @@ def outdated(
 
     statuses = _collect_statuses(context, paths, everywhere=everywhere, local=False)
     for status in statuses:
-        note_interruption(status.root)
+        warn_if_interrupted(status.root)
     found = [s for s in statuses if s.is_behind or s.error]
     text = _render_json_or_markdown(found, form)
     if text is None:
         text = console.wrap_for_terminal(render_outdated(statuses, style=console.style))
     console.result(text)
     if form is StatusFormat.TEXT and (behind := [s for s in found if s.is_behind]):
-        console.note(f"next: {_suggest_update_command(behind)}")
+        console.print_note(f"next: {_suggest_update_command(behind)}")
     return _exit_code(found, wanted=exit_code and any(s.is_behind for s in found))
 
 
@@ -116,7 +123,7 @@ def _collect_statuses(
     from pkgupdate.planning.packages import find_packages
 
     roots = find_packages(search_folders(paths or (), everywhere=everywhere))
-    settings = update_settings(load(context, None))
+    settings = build_update_options(load_settings(context, None))
     return package_statuses(roots, settings, local=local, in_range=not local)
 
 
@@ -133,7 +140,7 @@ def _exit_code(found: list[PackageStatus], *, wanted: bool) -> int:
     """Print error hints, and return the exit code: 3 after an error, or 1 if requested."""
     hints = dict.fromkeys(s.error.hint for s in found if s.error and s.error.hint)
     for hint in hints:
-        console.note(f"hint: {hint}")
+        console.print_note(f"hint: {hint}")
     if any(s.error for s in found):
         return _UNKNOWN
     return 1 if wanted else 0

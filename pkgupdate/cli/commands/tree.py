@@ -10,7 +10,7 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import note_interruption
+from pkgupdate.cli.options import warn_if_interrupted
 
 
 class TreeFormat(StrEnum):
@@ -36,7 +36,7 @@ def tree(
     from pkgupdate.settings.config import load_config
 
     load_config()  # for the limits that the user has set
-    note_interruption(package)
+    warn_if_interrupted(package)
     found = resource_tree(package)
     if form is TreeFormat.JSON:
         console.result(render_tree_json(found))

@@ -15,8 +15,8 @@ from pkgupdate.cli.options import (
     MovedOption,
     OriginalOption,
     check_format_available,
-    default_flag,
-    load,
+    load_settings,
+    set_default_flag,
     targets_argument,
 )
 from pkgupdate.errors import UsageError
@@ -71,15 +71,15 @@ def update(
     from pkgupdate.operations.update import PackageUpdates
 
     if dry_run:
-        default_flag(context, "allow_dirty", True)
-    load(context, None)  # invalid settings are reported before invalid targets
+        set_default_flag(context, "allow_dirty", True)
+    load_settings(context, None)  # invalid settings are reported before invalid targets
     targets = find_targets(packages or (), everywhere=everywhere)
     if abort and dry_run:
         raise UsageError("usage", "--abort has no dry run", hint="omit --dry-run")
     if resume or skip or abort:
         from pkgupdate.operations import walk
 
-        targets = walk.with_stopped_walks(targets)
+        targets = walk.targets_with_stopped_walk(targets)
     if abort:
         for text in walk.abort_walks(targets):
             console.result(text)

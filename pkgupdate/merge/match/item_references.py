@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.document.nodes import Mapping, key_data
 from pkgupdate.document.values import Missing, Value, key_text
 from pkgupdate.merge.slots import Slot
-from pkgupdate.references.items import ReferencedItem, item_references, types_with
+from pkgupdate.references.items import ReferencedItem, item_references, item_types_for_field
 from pkgupdate.references.mentions import uses_name
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ def has_new_reference(name: str, slot: Slot | Missing, original: Slot | Missing)
     """
     if isinstance(slot, Missing) or isinstance(original, Missing):
         return False
-    for row in types_with("defined_in", _field_name(slot)):
+    for row in item_types_for_field("defined_in", _field_name(slot)):
         if not row.get("host"):
             return (
                 _reference_changes(slot.document, original.document)[

@@ -52,7 +52,7 @@ from pkgupdate.merge.slots import (
 )
 from pkgupdate.paths import Keyed, Segment
 from pkgupdate.references.fields import get
-from pkgupdate.references.image_fields import overrides_image
+from pkgupdate.references.image_fields import is_kustomize_images_entry
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import ListRule, Schema, is_field_name
 
@@ -74,7 +74,7 @@ class RowMatcher(Matcher[Row]):
 
     def match_by_item_key(self, key: Callable[[Value], Hashable]) -> Pairs[Row]:
         """Propose rows whose items have the same key."""
-        return self.by_key(lambda row: key(self.item[row]))
+        return self.propose_pairs_by_key(lambda row: key(self.item[row]))
 
     def match_by_unique_key(self, key: Callable[[Value], Hashable]) -> Pairs[Row]:
         """Propose rows whose items have the same key, unless any version repeats that key."""
@@ -103,11 +103,11 @@ def _match_by_image_suffix(m: RowMatcher) -> Pairs[Row]:
     names = {
         row: tuple(image_name(name).split("/"))
         for row, item in m.item.items()
-        if overrides_image(item) and isinstance(name := item.get("name"), str)
+        if is_kustomize_images_entry(item) and isinstance(name := item.get("name"), str)
     }
     for length in range(max(map(len, names.values()), default=0), 0, -1):
         suffixes = {row: name[-length:] for row, name in names.items() if len(name) >= length}
-        for old, new in m.by_key(suffixes.get):
+        for old, new in m.propose_pairs_by_key(suffixes.get):
             del names[old], names[new]
             yield old, new
 

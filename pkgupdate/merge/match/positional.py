@@ -54,13 +54,13 @@ class SideMatcher(Matcher[int]):
     @cached_property
     def key(self) -> InferredKey | None:
         """The inferred merge key. A custom `compare` replaces it."""
-        is_needed = self.compare is similarity and self.added()
+        is_needed = self.compare is similarity and self.added_items()
         return infer_key(self.before, self.after) if is_needed else None
 
     @cached_property
     def key_pairs(self) -> dict[int, int]:
         """The changed items that the inferred key links."""
-        return self.key.pairs({*self.removed()}, {*self.added()}) if self.key else {}
+        return self.key.pairs({*self.removed_items()}, {*self.added_items()}) if self.key else {}
 
     def score(self, x: int, y: int, *, in_place: bool = False) -> float:
         """Score a pair, or return 0 if they are different things. `in_place` is less strict."""
@@ -115,7 +115,7 @@ def _match_unique_keys(
 ) -> Pairs[int]:
     """Propose items whose key occurs once in each entire list, matched items included."""
     counts = Counter([*old, *new])
-    return m.by_key(
+    return m.propose_pairs_by_key(
         lambda x: old[x] if old[x] != "" and counts[old[x]] == 2 else None, new.__getitem__
     )
 
@@ -192,8 +192,8 @@ JOINED: Final[Pass[SideMatcher, int]] = Pass("item-joined", "heuristic")
 def _reconcile_side_matches(upstream: SideMatcher, local: SideMatcher) -> None:
     """Correct each side's matches with the evidence of the other side."""
     for x, j, k in _shared_edits(upstream, local):
-        upstream.accept(SHARED_EDIT, [(x, j)])
-        local.accept(SHARED_EDIT, [(x, k)])
+        upstream.accept_pairs(SHARED_EDIT, [(x, j)])
+        local.accept_pairs(SHARED_EDIT, [(x, k)])
     directions = (upstream, local), (local, upstream)
     new = {side: side.new_values() for side in (upstream, local)}
     for own, other in directions:
@@ -201,12 +201,12 @@ def _reconcile_side_matches(upstream: SideMatcher, local: SideMatcher) -> None:
             if not other.is_edited(x) and own.frozen[own.pairs[x]] in new[other]:
                 own.unmatch(x)  # the other side has both items, so they are different things
     for own, pairs in [(own, [*_safe_replacements(own, other)]) for own, other in directions]:
-        own.accept(REPLACED, pairs)
+        own.accept_pairs(REPLACED, pairs)
     for own, other in directions:
         for absorbed, x, y in [*find_joined(own.before, own.after, own.pairs, other.pairs)]:
             if absorbed in own.pairs:
                 own.unmatch(absorbed)
-            own.accept(JOINED, [(x, y)])
+            own.accept_pairs(JOINED, [(x, y)])
     _unite_equal_items(upstream, local)
 
 
@@ -233,7 +233,7 @@ def _safe_replacements(own: SideMatcher, other: SideMatcher) -> Pairs[int]:
 
 def _shared_edits(upstream: SideMatcher, local: SideMatcher) -> list[tuple[int, ...]]:
     """Find rows for unmatched items in which one side's edit includes the other side's."""
-    unmatched = {*upstream.removed(), *local.removed()}
+    unmatched = {*upstream.removed_items(), *local.removed_items()}
     theirs, ours = _successor_candidates(upstream), _successor_candidates(local)
     if sum(len(theirs[x]) * len(ours[x]) for x in unmatched) > thresholds.MAX_SHARED_EDITS:
         return []
@@ -281,7 +281,7 @@ class AdditionMatcher(Matcher[int]):
     """Matches the positions of local additions to those of upstream additions."""
 
     def __init__(self, items: Items, keys: _Keys, upstream: SideMatcher, local: SideMatcher):
-        super().__init__(local.added(), upstream.added())
+        super().__init__(local.added_items(), upstream.added_items())
         self.items, self.keys = items, keys
         self.upstream, self.local = upstream.additions(), local.additions()
 
@@ -367,7 +367,7 @@ def _match_by_position(items: Items, compare: Similarity, names: Names) -> ListM
     added.run(ADDITION_PASSES if added.new else ())
     rows: list[Row] = [Sides(x, upstream.pairs.get(x), local.pairs.get(x)) for x in local.old]
     rows += [Sides(None, added.pairs.get(k), k) for k in added.old]
-    rows += [Sides(None, j, None) for j in added.added()]
+    rows += [Sides(None, j, None) for j in added.added_items()]
     evidence: dict[tuple[int, int | None], Evidence] = {}
     for side, m in ((UPSTREAM, upstream), (LOCAL, local), (UPSTREAM, added)):
         evidence |= {(side, y): m.evidence[x] for x, y in m.pairs.items()}

@@ -26,8 +26,8 @@ from pkgupdate.references.image_fields import (
     count_images,
     field_pattern,
     image_keys,
-    joined_name,
-    overrides_image,
+    image_name_with_registry,
+    is_kustomize_images_entry,
 )
 from pkgupdate.references.image_ref import (
     OFFICIAL,
@@ -97,7 +97,9 @@ def image_field_groups(maps: Sides[dict[Value, Value]]) -> tuple[ImageFields, ..
     """
     for row in profiles.rows("images", "split"):
         name, version = row["name"], row["version"]
-        if any(name in side or version[0] in side or overrides_image(side) for side in maps):
+        if any(
+            name in side or version[0] in side or is_kustomize_images_entry(side) for side in maps
+        ):
             return _field_groups(maps, name, row["fallback"], version)
     return ()
 
@@ -123,7 +125,7 @@ def function_image_fields(functions: Sides[dict[Value, Value]]) -> ImageFields:
 def _field_groups(
     maps: Sides[dict[Value, Value]], name: str, fallback: list[str], version: list[str]
 ) -> tuple[ImageFields, ...]:
-    given = maps.map(lambda side: joined_name(side, (name, *fallback)))
+    given = maps.map(lambda side: image_name_with_registry(side, (name, *fallback)))
     names = given.map(lambda text: text or next(filter(None, given), ""))
     with_registry = maps.map(lambda side: REGISTRY in side)
     fields = frozenset({name, REGISTRY} if any(with_registry) else {name})
@@ -219,7 +221,7 @@ def has_moved(deleted: Value, before: Counter[str], after: Counter[str], key: ob
 def is_image_override(deleted: Value, key: object = "") -> bool:
     """Return whether a deleted value only overrides the name of an image that may still be used."""
     if isinstance(deleted, dict):
-        return overrides_image(deleted) or any(map(is_image_override, deleted.values()))
+        return is_kustomize_images_entry(deleted) or any(map(is_image_override, deleted.values()))
     if isinstance(deleted, list):
         return any(map(is_image_override, deleted))
     option = split_qualified(deleted)[0] if isinstance(deleted, str) else ""

@@ -15,7 +15,7 @@ from pkgupdate.merge.match.item_names import key_by_name
 from pkgupdate.merge.match.rows import items_of
 from pkgupdate.merge.slots import Slot, SlotSides, data_of
 from pkgupdate.paths import Keyed, Path
-from pkgupdate.references.items import maps_in, scalar_field
+from pkgupdate.references.items import nested_maps, scalar_field
 
 _PORT: Final = ("name", "containerPort")
 """The fields by which a container port is referenced."""
@@ -43,7 +43,9 @@ def why_mounted(sides: SlotSides, in_use: Collection[Keyed]) -> str:
 def mounts_in(value: MaybeValue) -> Iterator[Keyed]:
     """Yield the volume name of every mount."""
     keys = profiles.names("item_references", "mount_path")
-    return filter(None, (key_by_name(fields) for fields in maps_in(value) if fields.keys() & keys))
+    return filter(
+        None, (key_by_name(fields) for fields in nested_maps(value) if fields.keys() & keys)
+    )
 
 
 def why_port_used(sides: SlotSides, path: Path) -> str:
@@ -83,4 +85,4 @@ def _defined_ports(value: MaybeValue, *, is_field: bool) -> set[str]:
 
 def _used_ports(value: MaybeValue) -> Iterator[str]:
     """Yield the ports that probes and lifecycle hooks reference."""
-    return filter(None, (scalar_field(fields, "port") for fields in maps_in(value)))
+    return filter(None, (scalar_field(fields, "port") for fields in nested_maps(value)))

@@ -40,7 +40,7 @@ from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, forced_collision
 from pkgupdate.paths import Path
-from pkgupdate.references.image_fields import count_images, image_keys, overrides_image
+from pkgupdate.references.image_fields import count_images, image_keys, is_kustomize_images_entry
 
 _DERIVED: Final = Outcome(Kind.APPLIED, Rule.DERIVED, "upstream")
 _NUMBERS: Final = {"int", "float"}
@@ -229,7 +229,8 @@ def _is_image_field(sides: SlotSides, path: Path) -> bool:
     if not path or path[-1] != "name":
         return bool(path) and path[-1] in image_keys()
     return all(
-        isinstance(s, Slot) and s.collection and overrides_image(s.collection.data) for s in sides
+        isinstance(s, Slot) and s.collection and is_kustomize_images_entry(s.collection.data)
+        for s in sides
     )
 
 

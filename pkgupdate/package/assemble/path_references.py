@@ -36,7 +36,7 @@ from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.model.sources import folders_of, new_path, old_path
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
-from pkgupdate.references.files import NamedFile, entries_in, relative_path
+from pkgupdate.references.files import NamedFile, find_file_references, relative_path
 
 _ANY_FOLDER: Final = "chartHome"
 """The only field that references a directory without a kustomization."""
@@ -60,8 +60,11 @@ class Side:
             path = next((p for p in found if p in self.source.paths), path)
         with suppress(DocumentError):
             for part in Stream(self.source.text(path) or "", name=path).parts:
-                for each in entries_in(part.document.root):
-                    if (each.home, each.text) == (entry.home, entry.text):
+                for each in find_file_references(part.document.root):
+                    if (each.path_without_indexes, each.text) == (
+                        entry.path_without_indexes,
+                        entry.text,
+                    ):
                         return path, each
         return None
 
@@ -71,7 +74,7 @@ class Side:
         if found is None:
             return None
         former = old_path(found[0], self.renamed)
-        named = new_path(entry.target(former), self.renamed)
+        named = new_path(entry.package_relative_path(former), self.renamed)
         return named if self._own.has(named) else None
 
     def places(self, path: str) -> Iterator[Sequence[str]]:
@@ -127,7 +130,7 @@ class _Targets:
 
     def follow(self, part: Part, path: str, policy: Policy) -> Iterator[Decision]:
         """Decide each entry of a kustomization whose target moved or vanished."""
-        entries = [*entries_in(part.document.root)]
+        entries = [*find_file_references(part.document.root)]
         if is_kptfile(path):
             entries = [e for e in entries if e.path[3:] == ("configPath",)]
         listed = {(id(entry.collection), entry.text) for entry in entries}
@@ -159,9 +162,9 @@ class _Targets:
 
     def _new_entry_text(self, entry: NamedFile, path: str) -> tuple[str | None, str]:
         """Return an entry's new text (None if its target is gone) and a note."""
-        if text := self._renamed.get((path, entry.home, entry.text)):
+        if text := self._renamed.get((path, entry.path_without_indexes, entry.text)):
             return text, ""
-        target = entry.target(path)
+        target = entry.package_relative_path(path)
         if self._is_valid_target(target, entry):
             note = self._load_restriction_reason(entry.name, target)
             is_known = note and any(side.target_of(entry, path) for side in self._sides)
@@ -175,7 +178,7 @@ class _Targets:
             parts = f"; its content is in {', '.join(found)} now" if found else ""
             return None, f"references `{entry.name}`, which no longer exists{parts}"
         name = relative_path(found[0], posixpath.dirname(path))
-        return entry.renamed(name), self._load_restriction_reason(name, found[0])
+        return entry.with_new_path(name), self._load_restriction_reason(name, found[0])
 
     def _is_valid_target(self, path: str, entry: NamedFile) -> bool:
         """Return whether a path exists and is a valid target for the entry."""
@@ -186,7 +189,7 @@ class _Targets:
         """Return the new paths of an entry's target; None if it never had one."""
         named = ((side, side.target_of(entry, path)) for side in self._sides)
         # An entry in neither version was written by the merge, before a directory moved.
-        own = (self._local, entry.target(path))
+        own = (self._local, entry.package_relative_path(path))
         side, target = next((s, t) for s, t in chain(named, [own]) if t is not None)
         places = [*side.places(target)]
         found = (p for p in places if any(self._is_valid_target(each, entry) for each in p))

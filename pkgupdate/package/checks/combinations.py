@@ -14,8 +14,8 @@ from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.paths import Path
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import condition_holds, get, paths_of, select, values
-from pkgupdate.references.index import Manifest, labels_at
+from pkgupdate.references.fields import evaluate_condition, get, rule_field_paths, select, values
+from pkgupdate.references.index import Manifest, labels_at_path
 from pkgupdate.schema.quantity import parse_quantity
 
 
@@ -59,14 +59,19 @@ def _find_violations(manifest: Manifest, rows: Sequence[Row]) -> Iterator[tuple[
     for row in rows:
         if "within" in row:
             parents = types.get(row["within"], ())
-            found = [x for at, data in parents for p in paths_of(row) for x in select(data, p, at)]
+            found = [
+                x
+                for at, data in parents
+                for p in rule_field_paths(row)
+                for x in select(data, p, at)
+            ]
         elif manifest.is_built_in or "group" in row or "table" in row:
-            found = list(manifest.matches(row))
+            found = list(manifest.values_matching_rule(row))
         else:
             continue
         for path, data in found:
             if isinstance(data, dict) and all(
-                condition_holds(data, c) for c in row.get("when", ())
+                evaluate_condition(data, c) for c in row.get("when", ())
             ):
                 types.setdefault(row.get("type", ""), []).append((path, data))
                 yield from ((path, message) for message in _apply(row, data))
@@ -74,13 +79,13 @@ def _find_violations(manifest: Manifest, rows: Sequence[Row]) -> Iterator[tuple[
 
 def _apply(row: Row, data: Any) -> Iterator[str]:
     for group in (*row.get("unions", ()), *row.get("choices", ())):
-        present = [field for field in group if condition_holds(data, field)]
+        present = [field for field in group if evaluate_condition(data, field)]
         if len(present) > 1:
             yield f"{' and '.join(map(_quote_path, present))} exclude each other"
         elif not present and group in row.get("choices", ()):
             yield f"one of {', '.join(map(_quote_path, group))} is required"
     for group in row.get("forbidden", ()):
-        if all(condition_holds(data, condition) for condition in group):
+        if all(evaluate_condition(data, condition) for condition in group):
             context = () if "type" in row else row.get("when", ())
             facts = dict.fromkeys(
                 _describe_condition(data, condition) for condition in (*group, *context)
@@ -146,8 +151,8 @@ def _check_membership(data: Any, rule: Any) -> Iterator[str]:
 
 
 def _check_requests_within_limits(container: Any) -> Iterator[str]:
-    limits = dict(labels_at(container, "resources.limits"))
-    requests = dict(labels_at(container, "resources.requests"))
+    limits = dict(labels_at_path(container, "resources.limits"))
+    requests = dict(labels_at_path(container, "resources.requests"))
     names = {name.partition("-")[0] for name in limits | requests}
     if "hugepages" in names and names.isdisjoint(("cpu", "memory")):
         yield "huge pages need a request or limit for cpu or memory"
@@ -174,7 +179,7 @@ def _check_pod_resources(pod: Any) -> Iterator[str]:
 
 
 def _check_host_network(pod: Any) -> Iterator[str]:
-    if not condition_holds(pod, "hostNetwork"):
+    if not evaluate_condition(pod, "hostNetwork"):
         return
     for port in values(pod, "containers.*.ports.*"):
         if (host := get(port, "hostPort")) and host != get(port, "containerPort"):
@@ -184,7 +189,7 @@ def _check_host_network(pod: Any) -> Iterator[str]:
 def _check_sysctls(pod: Any) -> Iterator[str]:
     for name in values(pod, "securityContext.sysctls.*.name"):
         for row in profiles.rows("validation", "sysctls"):
-            if str(name).startswith(tuple(row["prefixes"])) and condition_holds(
+            if str(name).startswith(tuple(row["prefixes"])) and evaluate_condition(
                 pod, row["not_with"]
             ):
                 yield f"the sysctl {name} is not allowed with `{row['not_with']}`"
@@ -207,9 +212,11 @@ def _check_block_volumes(pod: Any) -> Iterator[str]:
 
 
 def _check_selector(spec: Any) -> Iterator[str]:
-    labels = dict(labels_at(spec, "template.metadata.labels"))
+    labels = dict(labels_at_path(spec, "template.metadata.labels"))
     unmet = [
-        key for key, value in labels_at(spec, "selector.matchLabels") if labels.get(key) != value
+        key
+        for key, value in labels_at_path(spec, "selector.matchLabels")
+        if labels.get(key) != value
     ]
     for term in values(spec, "selector.matchExpressions.*"):
         key, operator = str(get(term, "key")), get(term, "operator")
@@ -239,14 +246,14 @@ def _check_port_names(spec: Any) -> Iterator[str]:
 
 def _check_limit_range(limit: Any) -> Iterator[str]:
     for low, high in combinations(("min", "defaultRequest", "default", "max"), 2):
-        bounds = dict(labels_at(limit, high))
-        for name, amount in sorted(labels_at(limit, low)):
+        bounds = dict(labels_at_path(limit, high))
+        for name, amount in sorted(labels_at_path(limit, low)):
             if _quantity_exceeds(amount, bounds.get(name)):
                 yield f"`{low}.{name}` ({amount}) exceeds `{high}.{name}` ({bounds[name]})"
 
 
 def _check_data_keys(config_map: Any) -> Iterator[str]:
-    text, binary = (dict(labels_at(config_map, field)) for field in ("data", "binaryData"))
+    text, binary = (dict(labels_at_path(config_map, field)) for field in ("data", "binaryData"))
     for key in sorted(text.keys() & binary.keys()):
         yield f"the key `{key}` is in both `data` and `binaryData`"
 

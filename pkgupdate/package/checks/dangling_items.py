@@ -59,7 +59,7 @@ def _index_items(index: ReferenceIndex) -> _Items:
     found: _Items = {}
     for manifest in index.manifests:
         kinds, text_filter = _checked_items()
-        if not manifest.is_opaque and text_filter.search(manifest.text):
+        if not manifest.holds_arbitrary_data and text_filter.search(manifest.text):
             references, defined = found.setdefault(place_of(manifest), ([], set()))
             references += (ref for ref in item_references(manifest.value) if ref[1].kind in kinds)
             defined.update(defined_items(manifest.value))
@@ -97,7 +97,7 @@ def dangling_container_references(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def _mentions_containers(manifest: Manifest) -> bool:
-    return _MENTIONS_CONTAINER in manifest.text and not manifest.is_opaque
+    return _MENTIONS_CONTAINER in manifest.text and not manifest.holds_arbitrary_data
 
 
 def _containers_by_workload(manifests: Iterable[Manifest]) -> Mapping[_Workload, Set[str]]:

@@ -11,8 +11,8 @@ from pkgupdate.package.checks.dangling import ports_and_selectors
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.paths import Path
 from pkgupdate.references.fields import get, select
-from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, references_in
-from pkgupdate.references.mentions import tokens
+from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, find_references
+from pkgupdate.references.mentions import scalar_tokens
 from pkgupdate.regex import regex
 
 _KEY: Final = regex(r"(?:\n {1,4}|[{,]\s*)[\"']?([\w.-]+)[\"']?:")
@@ -23,30 +23,35 @@ _VARIABLE: Final = regex(r"\$\$|\$\(([\w.-]+)\)")
 def _references_from(ctx: CheckContext, owner: Manifest) -> Iterator[Reference]:
     for row in (*profiles.rows("references", "reference"), *ctx.rows("references")):
         if "selector" not in row:
-            yield from references_in(owner, row)
+            yield from find_references(owner, row)
 
 
 def _references_to(ctx: CheckContext, names: Set[str]) -> Iterator[tuple[Manifest, Reference]]:
     """Yield the result's references to any of the names. Parses only documents that mention one."""
-    for owner in ctx.result.mentioning(names).manifests:
+    for owner in ctx.result.restrict_to_files_with_words(names).manifests:
         if not (
-            owner.is_opaque or ctx.is_ignored(owner.file) or names.isdisjoint(tokens(owner.text))
+            owner.holds_arbitrary_data
+            or ctx.is_ignored(owner.file)
+            or names.isdisjoint(scalar_tokens(owner.text))
         ):
             yield from ((owner, ref) for ref in _references_from(ctx, owner) if ref.name in names)
 
 
 def _target_exists(ref: Reference, index: ReferenceIndex) -> bool:
     return (
-        not all(is_patch(found, index) for found in index.named(ref.kind, ref.name, ref.namespace))
-        or (ref.kind, ref.name) in index.generated
-        or index.may_hide(ref.kind, ref.name)
+        not all(
+            is_patch(found, index)
+            for found in index.find_by_name(ref.kind, ref.name, ref.namespace)
+        )
+        or (ref.kind, ref.name) in index.generated_resources
+        or index.template_may_define(ref.kind, ref.name)
         or (ref.kind, ref.name) == ("ServiceAccount", "default")  # every namespace has one
     )
 
 
 def removed_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report references to resources that the update removes or renames."""
-    generated = ctx.before.generated - ctx.result.only(ctx.changed).generated
+    generated = ctx.before.generated_resources - ctx.result.only(ctx.changed).generated_resources
     names = {old.name for old in ctx.resources.removed} | {name for _, name in generated}
     for owner, ref in _references_to(ctx, names):
         if ref.key or (ref.port and (ports_and_selectors, owner.file) in ctx.reported):
@@ -87,7 +92,7 @@ def _data_keys(manifests: Iterable[Manifest]) -> set[object]:
 
 
 def _referenced_key_exists(ref: Reference, index: ReferenceIndex) -> bool:
-    return ref.key in _data_keys(index.named(ref.kind, ref.name, ref.namespace))
+    return ref.key in _data_keys(index.find_by_name(ref.kind, ref.name, ref.namespace))
 
 
 def new_references(ctx: CheckContext) -> Iterator[Finding]:
@@ -102,13 +107,15 @@ def new_references(ctx: CheckContext) -> Iterator[Finding]:
         return
     names = {ref.name for _, ref in added}
     before, after = (
-        s.only(ctx.customized_files).mentioning(names) for s in (ctx.original, ctx.local)
+        s.only(ctx.customized_files).restrict_to_files_with_words(names)
+        for s in (ctx.original, ctx.local)
     )
     for owner, ref in added:
         # Namespaces are ignored: a fork often moves everything to its own when it renders.
         if (
-            len(before.named(ref.kind, ref.name)) > len(after.named(ref.kind, ref.name))
-            and not ctx.before.named(ref.kind, ref.name)
+            len(before.find_by_name(ref.kind, ref.name))
+            > len(after.find_by_name(ref.kind, ref.name))
+            and not ctx.before.find_by_name(ref.kind, ref.name)
             and not _target_exists(ref._replace(namespace=""), ctx.result)
         ):
             message = f"references {ref.kind} `{ref.name}`, which was removed or renamed locally"
@@ -129,7 +136,7 @@ def _added_references(
 def unexpanded_variables(ctx: CheckContext) -> Iterator[Finding]:
     """Report a `$(VAR)` that expands on every side that has it, but not in the result."""
     for new, sides in ctx.blended_resources:
-        if sides and "$(" in new.text and not new.is_opaque:
+        if sides and "$(" in new.text and not new.holds_arbitrary_data:
             for path, name, problem in _unexpanded_references(new):
                 if all(
                     name != other for side in sides for _, other, _ in _unexpanded_references(side)

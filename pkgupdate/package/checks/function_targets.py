@@ -15,8 +15,8 @@ from pkgupdate.package.model.sources import is_below
 from pkgupdate.paths import Path
 from pkgupdate.references.fields import get, select, values
 from pkgupdate.references.files import join_path
-from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at
-from pkgupdate.references.mentions import mentions
+from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at_path
+from pkgupdate.references.mentions import mentions_name
 from pkgupdate.regex import regex
 
 _ITEM_NAME: Final = regex(r"\[\w+=([\w.-]+)\]")
@@ -71,9 +71,9 @@ def _is_selected(resource: Manifest, selector: Any) -> bool:
         if wanted not in (version, version.rpartition("/")[2]):
             return False
     return all(
-        labels <= labels_at(resource.data, f"metadata.{field}")
+        labels <= labels_at_path(resource.data, f"metadata.{field}")
         for field in ("labels", "annotations")
-        if (labels := labels_at(selector, field))
+        if (labels := labels_at_path(selector, field))
     )
 
 
@@ -84,7 +84,7 @@ def _is_name_dropped_upstream(ctx: CheckContext, folder: str, name: str) -> bool
         for side in (ctx.original, ctx.upstream, ctx.result)
     )
     return (
-        not any(mentions(m.text, name) for m in upstream)
-        and any(mentions(m.text, name) for m in original)
-        and not any(mentions(m.text, name) for m in result if m.kind != "ApplyReplacements")
+        not any(mentions_name(m.text, name) for m in upstream)
+        and any(mentions_name(m.text, name) for m in original)
+        and not any(mentions_name(m.text, name) for m in result if m.kind != "ApplyReplacements")
     )

@@ -94,7 +94,7 @@ def removed_configs(ctx: CheckContext) -> Iterator[Finding]:
         for kptfile in split(path, text) if "configRef" in text else ():
             for at, ref in select(kptfile.data, "pipeline.*.*.configRef"):
                 kind, name = str(get(ref, "kind")), str(get(ref, "name"))
-                if ctx.before.named(kind, name) and not ctx.result.named(kind, name):
+                if ctx.before.find_by_name(kind, name) and not ctx.result.find_by_name(kind, name):
                     yield Finding(
                         Place(path), f"references {kind} `{name}`, which this update removes", at
                     )
@@ -105,9 +105,11 @@ def _pipeline_problems(index: ReferenceIndex, folder: str) -> set[str]:
         data = Document(index.text(path_in(folder, KPTFILE))).data
     except DocumentError:
         return set()
-    from pkgupdate.kptfile.validation import problems_of
+    from pkgupdate.kptfile.validation import kptfile_problems
 
-    return {p.message for p in problems_of(data, lambda path: path_in(folder, path) in index.paths)}
+    return {
+        p.message for p in kptfile_problems(data, lambda path: path_in(folder, path) in index.paths)
+    }
 
 
 def _target_namespace(index: ReferenceIndex, folder: str) -> str:

@@ -17,10 +17,10 @@ from pkgupdate.references.fields import values
 from pkgupdate.references.image_fields import (
     container_images,
     count_images,
-    overrides_image,
+    is_kustomize_images_entry,
     referenced_images,
 )
-from pkgupdate.references.image_ref import full_name, is_official
+from pkgupdate.references.image_ref import full_name, is_docker_official_image
 from pkgupdate.references.index import ReferenceIndex
 
 _ROUTES: Final = (Route.RESOURCES, Route.KPTFILE)
@@ -90,7 +90,7 @@ def _image_overrides(index: ReferenceIndex) -> Mapping[tuple[Place, str], Any]:
         for manifest in kustomization_index(index).manifests
         if "images" in manifest.text
         for entry in values(manifest.value, "images.*")
-        if overrides_image(entry) and isinstance(name := entry.get("name"), str)
+        if is_kustomize_images_entry(entry) and isinstance(name := entry.get("name"), str)
     }
 
 
@@ -202,7 +202,11 @@ class _Mirror(NamedTuple):
 def _file_images(path: str, text: str) -> Set[str]:
     """Return a file's images, except short function names, which kpt resolves itself."""
     images = referenced_images(text) if _file_route(path) in _ROUTES else set()
-    return {i for i in images if _file_route(path) is not Route.KPTFILE or not is_official(i)}
+    return {
+        i
+        for i in images
+        if _file_route(path) is not Route.KPTFILE or not is_docker_official_image(i)
+    }
 
 
 def _effective_images(

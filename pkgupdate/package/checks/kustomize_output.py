@@ -13,7 +13,7 @@ from pkgupdate.package.checks.unlisted import newly_unlisted
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.fields import get, values
-from pkgupdate.references.index import Labels, Manifest, ReferenceIndex, labels_at
+from pkgupdate.references.index import Labels, Manifest, ReferenceIndex, labels_at_path
 
 
 def selector_labels(ctx: CheckContext) -> Iterator[Finding]:
@@ -27,7 +27,7 @@ def selector_labels(ctx: CheckContext) -> Iterator[Finding]:
             continue
         before, after = (
             {
-                f"{m.kind} `{m.name}`": dict(labels_at(m.data, "spec.selector.matchLabels"))
+                f"{m.kind} `{m.name}`": dict(labels_at_path(m.data, "spec.selector.matchLabels"))
                 | labels
                 for m, labels in _included_resources(side, [path])
                 if m.kind in kinds
@@ -47,7 +47,7 @@ def unlisted_resources(ctx: CheckContext) -> Iterator[Finding]:
     effects = profiles.rows("lifecycle", "destructive")[0]["effects"]
     for old, _ in _included_resources(ctx.local, sorted(newly_unlisted(ctx))):
         if old.kind in effects and old.is_built_in and not is_patch(old, ctx.local):
-            files = {m.file for m in ctx.result.named(old.kind, old.name, old.namespace)}
+            files = {m.file for m in ctx.result.find_by_name(old.kind, old.name, old.namespace)}
             edited = kustomization_index(ctx.result.only(ctx.changed)).paths
             if files == {old.file} and all(
                 m.file != old.file for m, _ in _included_resources(ctx.result, edited)
@@ -63,7 +63,8 @@ def _common_labels(index: ReferenceIndex, path: str) -> Labels:
     for kustomization in index.documents(path):
         entries = (e for e in values(kustomization.data, "labels.*") if get(e, "includeSelectors"))
         found = found.union(
-            labels_at(kustomization.data, "commonLabels"), *(labels_at(e, "pairs") for e in entries)
+            labels_at_path(kustomization.data, "commonLabels"),
+            *(labels_at_path(e, "pairs") for e in entries),
         )
     return found
 

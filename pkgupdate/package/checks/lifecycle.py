@@ -13,7 +13,7 @@ from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.paths import Path, covers, parse_pattern
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import condition_holds, get, select, values
+from pkgupdate.references.fields import evaluate_condition, get, select, values
 from pkgupdate.references.index import Manifest
 from pkgupdate.schema.quantity import parse_quantity
 
@@ -26,7 +26,7 @@ def immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
     built_in, custom = profiles.rows("lifecycle", "immutable"), ctx.rows("immutable")
     for old, new in ctx.resources.edited:
         for row in (*(built_in if new.is_built_in else ()), *custom):
-            if new.kind in row["kinds"] and old.may_satisfy(row):
+            if new.kind in row["kinds"] and old.has_keys_required_by_rule(row):
                 for path, message in _immutable_field_changes(old, new, row):
                     if not _is_recreated(ctx, old, new):
                         yield Finding(place_of(new), message, path, hint=row.get("hint", ""))
@@ -37,7 +37,8 @@ def _is_recreated(ctx: CheckContext, old: Manifest, new: Manifest) -> bool:
 
     def has_listed_condition(table: str) -> bool:
         return any(
-            condition_holds(new.data, condition) for condition in profiles.names("lifecycle", table)
+            evaluate_condition(new.data, condition)
+            for condition in profiles.names("lifecycle", table)
         )
 
     ttl = get(old.data, "spec.ttlSecondsAfterFinished") if old.kind == "Job" else None
@@ -79,10 +80,10 @@ def _immutable_field_changes(old: Manifest, new: Manifest, row: Row) -> Iterator
 def _row_applies(old: Manifest, new: Manifest, row: Row) -> bool:
     return (
         bool(old.data and new.data)
-        and all(condition_holds(old.data, condition) for condition in row.get("when", ()))
-        and all(condition_holds(new.data, condition) for condition in row.get("becomes", ()))
+        and all(evaluate_condition(old.data, condition) for condition in row.get("when", ()))
+        and all(evaluate_condition(new.data, condition) for condition in row.get("becomes", ()))
         and not any(
-            condition_holds(side.data, c) for side in (old, new) for c in row.get("unless", ())
+            evaluate_condition(side.data, c) for side in (old, new) for c in row.get("unless", ())
         )
     )
 
@@ -138,10 +139,10 @@ def destructive_removals(ctx: CheckContext) -> Iterator[Finding]:
     effects = profiles.rows("lifecycle", "destructive")[0]["effects"]
     for old in ctx.resources.removed:
         if old.kind in effects and old.is_built_in and not is_patch(old, ctx.local):
-            remaining = ctx.result.named(old.kind, old.name, old.cluster_key[2])
+            remaining = ctx.result.find_by_name(old.kind, old.name, old.cluster_key[2])
             if all(
                 is_patch(manifest, ctx.result) for manifest in remaining
-            ) and not ctx.result.may_hide(old.kind, old.name):
+            ) and not ctx.result.template_may_define(old.kind, old.name):
                 yield Finding(
                     place_of(old),
                     f"the update removes or renames it; pruning it {effects[old.kind]}",

@@ -82,9 +82,11 @@ def replica_counts(ctx: CheckContext) -> Iterator[Finding]:
     """Report kustomize `replicas` entries whose workload the update removes or renames."""
     kinds = profiles.names("lifecycle", "scaled")
     removed = {old.name: old.kind for old in ctx.resources.removed if old.kind in kinds}
-    for owner in kustomization_index(ctx.result).mentioning(removed.keys()).manifests:
+    for owner in (
+        kustomization_index(ctx.result).restrict_to_files_with_words(removed.keys()).manifests
+    ):
         for name in map(str, values(owner.data, "replicas.*.name")):
-            if name in removed and not any(ctx.result.named(kind, name) for kind in kinds):
+            if name in removed and not any(ctx.result.find_by_name(kind, name) for kind in kinds):
                 message = f"references {removed[name]} `{name}`, which this update removes"
                 yield Finding(Place(owner.file), message, ("replicas",))
 

@@ -71,7 +71,7 @@ def returning_resources(ctx: CheckContext) -> Iterator[Finding]:
             related = (
                 old
                 for old in deleted[kind]
-                if not ctx.local.may_hide(kind[1], _resource_name(old))
+                if not ctx.local.template_may_define(kind[1], _resource_name(old))
                 if shares_words(_resource_name(old), _resource_name(resource))
                 or (old.path == resource.path and len(new) <= MAX_NEW_IN_FILE)
                 if _has_similar_content(old, resource)

@@ -11,7 +11,7 @@ from pkgupdate.package.checks.context import CheckContext, Finding, kustomizatio
 from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.package.model.file_types import Route, is_kustomization, route_of
 from pkgupdate.package.model.sources import ancestors
-from pkgupdate.references.files import files_named_in
+from pkgupdate.references.files import referenced_files
 from pkgupdate.references.index import ReferenceIndex
 
 NOT_LISTED: Final = "no local kustomization lists the new file {}, so it is not built"
@@ -20,7 +20,9 @@ NOT_LISTED: Final = "no local kustomization lists the new file {}, so it is not 
 def listed_by(index: ReferenceIndex) -> set[str]:
     """Return the paths that the kustomizations of an index reference."""
     return {
-        name for p in kustomization_index(index).paths for name in files_named_in(p, index.text(p))
+        name
+        for p in kustomization_index(index).paths
+        for name in referenced_files(p, index.text(p))
     }
 
 

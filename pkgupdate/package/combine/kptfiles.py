@@ -8,8 +8,8 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.errors import DocumentError, Location
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
-from pkgupdate.kptfile.merge import decide_kptfile
-from pkgupdate.kptfile.rewrite import with_fields_of
+from pkgupdate.kptfile.merge import kptfile_merge_decisions
+from pkgupdate.kptfile.rewrite import copy_fields
 from pkgupdate.merge.comments.by_line import with_comments_by_lines
 from pkgupdate.merge.comments.reconcile import confirmed_decisions, line_merge_decisions
 from pkgupdate.merge.decisions import Place, Rule
@@ -69,7 +69,7 @@ def _merge_fields(
         documents = sources.map(lambda source: _parse_document(source, path))
         moved = moved_setters(path, sources, policy)
         function = moved.function if moved else MISSING
-        decisions = decide_kptfile(
+        decisions = kptfile_merge_decisions(
             documents, Place(path, ""), policy, is_root=is_root, is_fork=is_fork, moved=function
         )
         edits = [edit for decision in decisions for edit in decision.edits]
@@ -101,7 +101,7 @@ def _with_own_fields(path: str, sources: PackageVersions) -> bytes | None:
     try:
         upstream, local = (_parse_document(source, path) for source in sources[1:])
         assert upstream and local
-        return with_fields_of(upstream, local, OWN_FIELDS).encode()
+        return copy_fields(upstream, local, OWN_FIELDS).encode()
     except DocumentError:
         return None
 

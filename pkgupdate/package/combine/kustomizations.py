@@ -24,7 +24,7 @@ from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import new_path, old_path
 from pkgupdate.paths import Path
-from pkgupdate.references.files import entries_in, relative_path
+from pkgupdate.references.files import find_file_references, relative_path
 
 _Entry: TypeAlias = tuple[Path, str]
 """A field and the path that it references."""
@@ -115,18 +115,29 @@ def _unchanged_entries(unit: Unit, names: _Names) -> Mapping[_Entry, str]:
     path = old_path(original.path, names.folders)
     if local.path != path:  # the same text would reference a different file
         return {}
-    in_local = {(e.home, e.text) for e in entries_in(local.part.document.root)}
+    in_local = {
+        (e.path_without_indexes, e.text) for e in find_file_references(local.part.document.root)
+    }
     return {
-        (entry.home, new_path(entry.target(path), names.folders)): entry.text
-        for entry in entries_in(original.part.document.root)
-        if (entry.home, entry.text) in in_local and names.now(entry.target(path)) is not None
+        (
+            entry.path_without_indexes,
+            new_path(entry.package_relative_path(path), names.folders),
+        ): entry.text
+        for entry in find_file_references(original.part.document.root)
+        if (entry.path_without_indexes, entry.text) in in_local
+        and names.now(entry.package_relative_path(path)) is not None
     }
 
 
 def _locally_added_entries(original: Resource | None, local: Resource) -> Mapping[_Entry, str]:
     """Return the entries that local added; upstream may write the same path differently."""
     old, new = (
-        {(e.home, e.target(r.path)): e.text for e in entries_in(r.part.document.root)} if r else {}
+        {
+            (e.path_without_indexes, e.package_relative_path(r.path)): e.text
+            for e in find_file_references(r.part.document.root)
+        }
+        if r
+        else {}
         for r in (original, local)
     )
     return {place: text for place, text in new.items() if place not in old}
@@ -177,16 +188,16 @@ def _rewrite_entry_paths(
     path = old_path(resource.path, names.folders)
     edits: list[Edit] = []
     listed = set()
-    for entry in entries_in(document.root):
-        target = entry.target(path)
+    for entry in find_file_references(document.root):
+        target = entry.package_relative_path(path)
         now = names.now(target)
         new = None if now is None else relative_path(now, folder)
         if target.startswith("..") or new == relative_path(target, posixpath.dirname(path)):
             new = entry.name
-        text = None if new is None else entry.renamed(new, keeps_key=new not in known)
-        fetched = untouched.get((entry.home, new_path(target, names.folders)), text)
+        text = None if new is None else entry.with_new_path(new, keeps_key=new not in known)
+        fetched = untouched.get((entry.path_without_indexes, new_path(target, names.folders)), text)
         if text and fetched and fetched != text:
-            renamed[end, entry.home, fetched] = text
+            renamed[end, entry.path_without_indexes, fetched] = text
             text = fetched
         place = id(entry.collection), text
         if text is None or (place in listed and isinstance(entry.collection, nodes.Sequence)):

@@ -20,7 +20,11 @@ from pkgupdate.document.write.edits import Edit, FromData
 from pkgupdate.document.write.intent import apply_to_data
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.functions import functions_of, is_referenced, owner_of
+from pkgupdate.kptfile.functions import (
+    matches_config_ref,
+    owning_package_directory,
+    pipeline_functions,
+)
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.judge import Case, Verdict, judge
 from pkgupdate.merge.match.item_names import key_by_name
@@ -161,11 +165,12 @@ def _referenced_configs(
     return [
         resource
         for path in source.paths
-        if route_of(path) is Route.RESOURCES and owner_of(path, source.paths) == directory
+        if route_of(path) is Route.RESOURCES
+        and owning_package_directory(path, source.paths) == directory
         if reference["name"] in (source.text(path) or "")
         for resource in resources_of(source, path)
         if resource.identity and resource.identity.name == reference["name"]
-        if is_referenced(resource.part.document.data, reference)
+        if matches_config_ref(resource.part.document.data, reference)
     ]
 
 
@@ -196,7 +201,7 @@ def _map_of_setters(document: Document) -> nodes.Mapping | None:
         keys = (
             "pipeline",
             "mutators",
-            functions_of(document.data, "mutators").index(function),
+            pipeline_functions(document.data, "mutators").index(function),
             "configMap",
         )
     node: nodes.Node | None = document.root
@@ -346,9 +351,9 @@ class PackageSetters:
         """Return the `apply-setters` entry of the merged Kptfile."""
         if documents.local is None:
             return _find_mutator(documents.upstream.data if documents.upstream else None)
-        from pkgupdate.kptfile.merge import decide_kptfile
+        from pkgupdate.kptfile.merge import kptfile_merge_decisions
 
-        decisions = decide_kptfile(
+        decisions = kptfile_merge_decisions(
             documents,
             Place(path_in(directory, KPTFILE)),
             self._policy,
@@ -426,7 +431,7 @@ def _find_mutator(kptfile: MaybeValue | None, name: str = FUNCTION) -> dict[Valu
     """Return the mutator with this name, if there is exactly one."""
     found = [
         function
-        for function in functions_of(kptfile, "mutators")
+        for function in pipeline_functions(kptfile, "mutators")
         if isinstance(function, dict)
         and isinstance(image := function.get("image", function.get("exec")), str)
         and image_name(image).rpartition("/")[2] == name

@@ -11,7 +11,7 @@ from pkgupdate.document.stream import Part
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import Kptfile, address_of, source_of
+from pkgupdate.kptfile.kptfile import Kptfile, format_upstream, normalized_source
 from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
 from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, Restriction, judge, restriction_at
 from pkgupdate.merge.policy import Policy
@@ -104,16 +104,16 @@ def _decide_repinned_by_both(
     directory: str, files: Sides[set[str]], sources: PackageVersions, policy: Policy
 ) -> _Decided | None:
     """Take ref and contents from one side if both changed the subpackage's own upstream."""
-    from pkgupdate.kptfile.merge import judge_upstream_ref
+    from pkgupdate.kptfile.merge import decide_upstream_ref
 
     kptfiles = sources.map(lambda source: kptfile_in(source, directory))
     data: Sides[MaybeValue] = kptfiles.map(lambda k: k.document.data if k else MISSING)
     place = Place(f"{directory}/{KPTFILE}")
-    verdict = judge_upstream_ref(data, place, policy)
+    verdict = decide_upstream_ref(data, place, policy)
     if verdict and verdict.winner == "upstream":
         restriction = _first_restriction(policy, files.local, sources.local)
         if restriction and restriction.rule:
-            verdict = judge_upstream_ref(
+            verdict = decide_upstream_ref(
                 data, place, policy, restriction._replace(allowed=Allowed.NOTHING)
             )
     if verdict is None:
@@ -231,9 +231,9 @@ def _package_identity(kptfile: Kptfile | None) -> tuple[str, Hashable]:
     try:
         follows = kptfile.upstream
         if follows is not None:
-            return f"{name}, which follows {address_of(follows)}", (
+            return f"{name}, which follows {format_upstream(follows)}", (
                 kptfile.name,
-                source_of(follows),
+                normalized_source(follows),
             )
     except PkgUpdateError:
         pass

@@ -128,7 +128,9 @@ class Successors:
         matcher = match_two(before, after, self._finder, original, other)
         for resource, moved in matcher.result(guesses=self._may_guess).items():
             found[resource.path].add(moved.path)
-        self.guessed_files.update(plain.guessed(), (r.path for r in matcher.guessed()))
+        self.guessed_files.update(
+            plain.heuristic_matches(), (r.path for r in matcher.heuristic_matches())
+        )
         return dict(sorted(found.items()))
 
     def share_unnamed_kind(self, old: str, new: str) -> bool:

@@ -141,7 +141,9 @@ class FileMatcher(Matcher[str]):
     def copies(self) -> list[tuple[list[str], list[str]]]:
         """Group files by content, except new paths that are `related` to an old one."""
         reserved = set(self.related.values())
-        return self.groups(self.content, lambda p: None if p in reserved else self.content(p))
+        return self.group_unmatched_items(
+            self.content, lambda p: None if p in reserved else self.content(p)
+        )
 
     def features(self, path: str) -> Features:
         """Return the lines of a text file, or the tree entry of any other file."""
@@ -187,7 +189,7 @@ def _match_by_similar_lines(m: FileMatcher) -> Pairs[str]:
         return posixpath.dirname(path), posixpath.basename(path).rpartition(".")[2]
 
     olds, kinds = (
-        [path for path in m.removed() if path in m.edited],
+        [path for path in m.removed_items() if path in m.edited],
         set(map(directory_and_suffix, m.old)),
     )
     kept = (
@@ -196,7 +198,7 @@ def _match_by_similar_lines(m: FileMatcher) -> Pairs[str]:
         if directory_and_suffix(p) in kinds
     )
     siblings = islice(chain(sorted({*m.old} - {*olds}), kept), MAX_CANDIDATES)
-    pairs = [*match_by_score(m, olds, m.added(), m.features, map(m.features, siblings))]
+    pairs = [*match_by_score(m, olds, m.added_items(), m.features, map(m.features, siblings))]
     m.variants = [pair for pair in pairs if are_variants(*pair, *m.sources)]
     return (pair for pair in pairs if pair not in m.variants)
 

@@ -40,12 +40,12 @@ def match_by_position(upstream: ResourceMatcher, local: ResourceMatcher) -> None
             agrees = twin is not None and twin.identity == new.identity
             if agrees or (is_similar and not _is_match_contradicted(m, other, old, new)):
                 pairs.append((old, new))
-        m.accept(POSITION, (pair for pair in pairs if m is local or pair[0] in local.pairs))
+        m.accept_pairs(POSITION, (pair for pair in pairs if m is local or pair[0] in local.pairs))
 
 
 def _pair_by_position(m: ResourceMatcher) -> Pairs[Resource]:
     """Pair equally many resources of one kind that follow the same matched one of that kind."""
-    if m.edited.isdisjoint(m.removed()):
+    if m.edited.isdisjoint(m.removed_items()):
         return
     slots = {}
     for side, origins in (
@@ -58,7 +58,7 @@ def _pair_by_position(m: ResourceMatcher) -> Pairs[Resource]:
                 previous[r.path, kind_of(r)] = origins[r]
             elif r.is_named:
                 slots[r] = r.path, kind_of(r), previous.get((r.path, kind_of(r)))
-    for olds, news in m.groups(slots.get):
+    for olds, news in m.group_unmatched_items(slots.get):
         if len(olds) == len(news) and len(olds) ** 2 <= MAX_RENAME_PAIRS:
             for old, new in zip(olds, news, strict=True):
                 rivals = (_content_score(old, rival) for rival in news if rival is not new)

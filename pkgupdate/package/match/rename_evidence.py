@@ -14,7 +14,7 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.surroundings import Surroundings
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.similarity import common_strings
-from pkgupdate.references.mentions import mentions
+from pkgupdate.references.mentions import mentions_name
 
 _Users: TypeAlias = Mapping[tuple[str, Identity], Resource]
 """The resources that use a name, by directory and identity."""
@@ -37,7 +37,7 @@ def confirms_rename(
     had_old, had_new = (_resources_using_name(before, name, old) for name in names)
     has_old, has_new = (_resources_using_name(after, name, new) for name in names)
     is_retired, stem = not has_old and not had_new, old.own_name or names[0]
-    if is_retired and any(mentions(text, stem) for _, text in strings):
+    if is_retired and any(mentions_name(text, stem) for _, text in strings):
         return True
     if not shares_words(stem, new.own_name or names[1]):
         return False

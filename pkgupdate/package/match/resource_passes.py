@@ -27,7 +27,7 @@ from pkgupdate.package.match.surroundings import (
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.similarity import common_strings, has_same_values, line_features
-from pkgupdate.references.files import files_named_in
+from pkgupdate.references.files import referenced_files
 
 Renames: TypeAlias = Literal["none", "references", "position", "content"]
 """The evidence accepted for a changed identity. `position` and `content` include `references`.
@@ -63,7 +63,7 @@ class ResourceMatcher(Matcher[Resource]):
         """Resources that one file holds more than once, and whether the copies were matched."""
         self._copies = [Counter((r.path, r.identity) for r in side) for side in (old, new)]
 
-    def accept(self, step: Pass[Self, Resource], proposed: Pairs[Resource]) -> None:
+    def accept_pairs(self, step: Pass[Self, Resource], proposed: Pairs[Resource]) -> None:
         """Accept pairs, except for guessed renames if those are disabled."""
         if self.renames == "none" and step.basis == "heuristic":
             proposed = (
@@ -71,9 +71,9 @@ class ResourceMatcher(Matcher[Resource]):
                 for a, b in proposed
                 if a.identity == b.identity or not (a.is_named and b.is_named)
             )
-        super().accept(step, proposed)
+        super().accept_pairs(step, proposed)
 
-    def guessed(self) -> list[Resource]:
+    def heuristic_matches(self) -> list[Resource]:
         """Return the heuristic matches, except those that the rest of the package confirms."""
 
         def is_certain(old: Resource, new: Resource) -> bool:
@@ -83,7 +83,7 @@ class ResourceMatcher(Matcher[Resource]):
                 return True
             return (is_same and self.around.is_unique(old, new)) or self.have_unique_text(old, new)
 
-        return [old for old in super().guessed() if not is_certain(old, self.pairs[old])]
+        return [old for old in super().heuristic_matches() if not is_certain(old, self.pairs[old])]
 
     def copies(self, resource: Resource) -> set[int]:
         """Count the documents with this identity in its file, in each version."""
@@ -141,14 +141,14 @@ def are_similar(old: Resource, new: Resource) -> bool:
 
 def _match_by_same_text(m: ResourceMatcher) -> Pairs[Resource]:
     """Match equal documents in a file, unless only their order can show which copy changed."""
-    for olds, news in m.groups(lambda r: (r.path, r.core)):
+    for olds, news in m.group_unmatched_items(lambda r: (r.path, r.core)):
         if len(olds) == len(news) or len(m.copies(olds[0])) > 1:
             yield from zip(olds, news, strict=False)
 
 
 def _match_by_identity(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     """Match by identity within a file, and equally many copies by their order."""
-    for olds, news in m.groups(
+    for olds, news in m.group_unmatched_items(
         lambda r: (r.path, r.identity, r.part.is_empty),
         lambda r: (r.path, identity(r), r.part.is_empty),
     ):
@@ -159,11 +159,11 @@ def _match_by_identity(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Res
 
 
 def _same_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
-    return m.by_key(lambda r: r.patterns and (r.path, kind_of(r), r.patterns))
+    return m.propose_pairs_by_key(lambda r: r.patterns and (r.path, kind_of(r), r.patterns))
 
 
 def _same_name_without_setters(m: ResourceMatcher) -> Pairs[Resource]:
-    return m.by_key(
+    return m.propose_pairs_by_key(
         lambda r: (r.path, kind_of(r), r.own_name) if r.own_name else None,
         when=lambda old, new: old.is_named_by_setters or new.is_named_by_setters,
     )
@@ -181,7 +181,9 @@ def _extended_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
         names = name_of(old), name_of(new)  # a word can mean a different object, so be strict
         return common_strings(old.features.keys(), new.features.keys(), *names) is not None
 
-    return m.by_key(lambda r: (r.path, kind_of(r)) if r.name_setters else None, when=is_extended)
+    return m.propose_pairs_by_key(
+        lambda r: (r.path, kind_of(r)) if r.name_setters else None, when=is_extended
+    )
 
 
 def _match_lone_document(m: ResourceMatcher) -> Pairs[Resource]:
@@ -197,19 +199,19 @@ def _match_lone_document(m: ResourceMatcher) -> Pairs[Resource]:
             return a.kind == b.kind and a.is_named != b.is_named
         return a.kind == b.kind or a.group == b.group
 
-    return m.by_key(lambda r: (r.path, r.part.is_empty), when=is_compatible)
+    return m.propose_pairs_by_key(lambda r: (r.path, r.part.is_empty), when=is_compatible)
 
 
 def _match_moved_function_config(m: ResourceMatcher) -> Pairs[Resource]:
     moved = m.config_paths
-    return m.by_key(
+    return m.propose_pairs_by_key(
         lambda r: (moved[r.path], kind_of(r)) if r.path in moved and r.identity else None,
         lambda r: (r.path, kind_of(r)),
     )
 
 
 def _match_in_same_directory(m: ResourceMatcher) -> Pairs[Resource]:
-    return m.by_key(lambda r: (r.directory, r.identity) if r.is_named else None)
+    return m.propose_pairs_by_key(lambda r: (r.directory, r.identity) if r.is_named else None)
 
 
 def _match_in_related_paths(
@@ -218,7 +220,9 @@ def _match_in_related_paths(
     identity: Key[Resource],
 ) -> Pairs[Resource]:
     """Propose documents with the same identity in files whose paths are related."""
-    olds, news = ([r for r in side if not r.part.is_empty] for side in (m.removed(), m.added()))
+    olds, news = (
+        [r for r in side if not r.part.is_empty] for side in (m.removed_items(), m.added_items())
+    )
     before, after = (
         group_resources(olds, lambda r: r.path),
         group_resources(news, lambda r: (r.path, identity(r))),
@@ -247,25 +251,27 @@ def _same_text_elsewhere(m: ResourceMatcher) -> Pairs[Resource]:
         is_separated = m.around.left_its_neighbours(old, new)
         return not is_separated or (old.identity is None and m.have_unique_text(old, new))
 
-    return m.by_key(lambda r: None if r.part.is_empty else (r.identity, r.core), when=is_moved)
+    return m.propose_pairs_by_key(
+        lambda r: None if r.part.is_empty else (r.identity, r.core), when=is_moved
+    )
 
 
 def _same_path_words(m: ResourceMatcher) -> Pairs[Resource]:
     """Distinguish identical non-KRM files by the words in their paths."""
-    for group in m.groups(lambda r: r.core if _is_non_krm(r) else None):
+    for group in m.group_unmatched_items(lambda r: r.core if _is_non_krm(r) else None):
         before, after = ({r.path: r for r in side} for side in group)
         yield from ((before[a], after[b]) for a, b in paths.pairs_by_words(before, after))
 
 
 def _same_file_name_words(m: ResourceMatcher) -> Pairs[Resource]:
-    return m.by_key(
+    return m.propose_pairs_by_key(
         lambda r: (r.directory, paths.words_of(r.file_name)) if _is_non_krm(r) else None,
         when=lambda old, new: has_same_values(old.features, new.features),
     )
 
 
 def _same_identity_elsewhere(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
-    return m.by_key(
+    return m.propose_pairs_by_key(
         lambda r: r.identity if r.is_named else None,
         lambda r: identity(r) if r.is_named else None,
         lambda old, new: old.directory == new.directory or m.is_moved(old, new),
@@ -281,12 +287,15 @@ def _match_in_renamed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
             return r.path, r.identity._replace(namespace=name)
         return None
 
-    if all(any(r.identity and r.identity.namespace for r in s) for s in (m.removed(), m.added())):
-        yield from m.by_key(renamed_identity, lambda r: (r.path, r.identity))
+    if all(
+        any(r.identity and r.identity.namespace for r in s)
+        for s in (m.removed_items(), m.added_items())
+    ):
+        yield from m.propose_pairs_by_key(renamed_identity, lambda r: (r.path, r.identity))
 
 
 def _match_across_api_groups(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
-    return m.by_key(partial(_identity_without_field, "group", scope), when=m.is_moved)
+    return m.propose_pairs_by_key(partial(_identity_without_field, "group", scope), when=m.is_moved)
 
 
 def _match_retired_api_group(m: ResourceMatcher) -> Pairs[Resource]:
@@ -295,7 +304,7 @@ def _match_retired_api_group(m: ResourceMatcher) -> Pairs[Resource]:
 
 
 def _match_across_namespaces(m: ResourceMatcher) -> Pairs[Resource]:
-    return m.by_key(
+    return m.propose_pairs_by_key(
         partial(_identity_without_field, "namespace", _file),
         when=lambda old, new: m.is_moved(old, new) and not m.around.is_per_tenant(old),
     )
@@ -308,7 +317,7 @@ def _identity_without_field(field: str, scope: Key[Resource], r: Resource) -> Ha
 
 def _match_confirmed_renames(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     """Match resources whose strings differ only by the name, if the package confirms a rename."""
-    for olds, news in m.groups(
+    for olds, news in m.group_unmatched_items(
         partial(_identity_without_field, "name", lambda r: (scope(r), r.role))
     ):
         size, similar = len(olds) * len(news), []
@@ -337,8 +346,8 @@ def _pair_with_names(resources: list[Resource]) -> list[tuple[Resource, str]]:
 
 def _same_listed_files(m: ResourceMatcher) -> Pairs[Resource]:
     """Match a kustomization to the one that lists the successors of most of its files."""
-    for group in m.groups(lambda r: is_kustomization(r.path) or None):
-        olds, news = ({r: {*files_named_in(r.path, r.part.text)} for r in side} for side in group)
+    for group in m.group_unmatched_items(lambda r: is_kustomization(r.path) or None):
+        olds, news = ({r: {*referenced_files(r.path, r.part.text)} for r in side} for side in group)
         successors = {old.path: m.pairs[old].path for old in m.old if old in m.pairs}
         changed = {old.path for old in m.old}
         for old, new in product(olds, news):
@@ -351,7 +360,7 @@ def _group_unnamed_by_kind(
     m: ResourceMatcher, scope: Key[Resource]
 ) -> Iterator[tuple[list[Resource], list[Resource]]]:
     """Group unnamed documents by kind. A large group is worth scoring only if it has edits."""
-    for olds, news in m.groups(
+    for olds, news in m.group_unmatched_items(
         lambda r: (scope(r), kind_of(r)) if not r.is_named and not r.part.is_empty else None
     ):
         if len(olds) * len(news) <= thresholds.MAX_RENAME_PAIRS or not m.edited.isdisjoint(olds):

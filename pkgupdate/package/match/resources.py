@@ -71,22 +71,22 @@ def match(
         ).run(NAME_PASSES)
 
     upstream, local = make_matcher(1), make_matcher(2)
-    upstream.edited = {old for old in upstream.removed() if _is_changed(old, local, setters)}
+    upstream.edited = {old for old in upstream.removed_items() if _is_changed(old, local, setters)}
     upstream.run(MOVE_PASSES)
-    local.edited = {old for old in local.removed() if _is_changed(old, upstream, _no_setters)}
-    for old in local.run(MOVE_PASSES).removed():
+    local.edited = {old for old in local.removed_items() if _is_changed(old, upstream, _no_setters)}
+    for old in local.run(MOVE_PASSES).removed_items():
         if old.is_named and (old in local.edited or upstream.pairs[old].path != old.path):
             _search_package(local, old)
     if renames == "position" and any(m.edited - m.pairs.keys() for m in (upstream, local)):
         from pkgupdate.package.match.position import match_by_position
 
         match_by_position(upstream, local)
-    arriving = [r.with_setters_substituted(setters(r.path)) for r in upstream.added()]
-    added = _match_additions(arriving, local.added(), finder)
+    arriving = [r.with_setters_substituted(setters(r.path)) for r in upstream.added_items()]
+    added = _match_additions(arriving, local.added_items(), finder)
     guesses = {
         m.pairs[old]: m.evidence[old]
         for m, other, runs in ((upstream, local, setters), (local, upstream, _no_setters))
-        for old in m.guessed()
+        for old in m.heuristic_matches()
         if _is_changed(old, other, runs)
     }
     return _build_matching(upstream, local, added)._replace(guesses=guesses)
@@ -105,9 +105,9 @@ def _match_additions(
     upstream: list[Resource], local: list[Resource], finder: Finder
 ) -> ResourceMatcher:
     added = ResourceMatcher(upstream, local, finder).run(ADDITION_PASSES)
-    for new in added.removed():
+    for new in added.removed_items():
         found = finder.find(new.identity, new.directory) if new.identity and new.is_named else []
-        added.accept(_FOUND, ((new, r) for r in found if r not in added.taken))
+        added.accept_pairs(_FOUND, ((new, r) for r in found if r not in added.taken))
     return added
 
 
@@ -132,7 +132,7 @@ def _search_package(local: ResourceMatcher, old: Resource) -> None:
         found = near or [r for r in found if are_similar(old, r)]
         if len(found) > 1:  # its patches have the same identity
             found = [r for r in found if similarity(old.features, r.features) >= SIMILAR_CONTENT]
-        local.accept(step, ((old, r) for r in found if r not in local.taken))
+        local.accept_pairs(step, ((old, r) for r in found if r not in local.taken))
 
 
 def _build_matching(
@@ -140,7 +140,7 @@ def _build_matching(
 ) -> ResourceMatching:
     units: list[Unit] = [Sides(r, upstream.pairs.get(r), local.pairs.get(r)) for r in local.old]
     units += (Sides(None, r, added.pairs.get(r)) for r in added.old)
-    units += (Sides(None, None, r) for r in added.added())
+    units += (Sides(None, None, r) for r in added.added_items())
     notes: dict[tuple[Place, Rule], Decision] = {}
     for m in (upstream, local, added):
         for resource, rule, text in _ambiguous_match_notes(m):

@@ -150,10 +150,10 @@ def _match_by_shared_features(
 ) -> Pairs[str]:
     """Propose the package with half of an old one's features, ignoring those that several have."""
     holders = defaultdict(list)
-    for new, found in features(m.tree, m.added()).items():
+    for new, found in features(m.tree, m.added_items()).items():
         for feature in found:
             holders[feature].append(new)
-    for old, found in features(m.original, m.removed() if holders else []).items():
+    for old, found in features(m.original, m.removed_items() if holders else []).items():
         own = [feature for feature in found if len(holders[feature]) < 2]
         votes = Counter(new for feature in own for new in holders[feature])
         yield from ((old, new) for new, count in votes.items() if count >= MAJORITY * len(own))

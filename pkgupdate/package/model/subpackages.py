@@ -16,7 +16,7 @@ def package_dirs(tree: Tree) -> dict[str, bool]:
     found = {}
     for directory in sorted(kptfile_dirs(tree.entries)):
         kptfile = kptfile_in(tree, directory)
-        found[directory] = kptfile is not None and kptfile.is_independent
+        found[directory] = kptfile is not None and kptfile.has_own_upstream
     return found
 
 
