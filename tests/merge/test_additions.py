@@ -377,3 +377,48 @@ def test_warning_names_both_items_in_the_merge_driver(tmp_path, monkeypatch, cap
     output = capsys.readouterr().err
     assert "possible-duplicate" in output
     assert '`sources[+2]` has `targetRevision` "v2" (local: "v1")' in output
+
+
+SETTINGS = {
+    "env": ("env", lambda name, value: [{"name": name, "value": value}]),
+    "flag": ("args", lambda name, value: [f"--{name}={value}"]),
+    "two words": ("args", lambda name, value: [f"--{name}", value]),
+}
+
+
+def pod(style: str, settings: str) -> str:
+    """Write settings such as `a1 b2` as the variables or flags of a container."""
+    field, items_of = SETTINGS[style]
+    container = {"name": "c", field: [i for word in settings.split() for i in items_of(*word)]}
+    head = "apiVersion: v1\nkind: PodTemplate\nmetadata:\n  name: p\n"
+    return head + yaml.dump({"template": {"spec": {"containers": [container]}}})
+
+
+def merge_branches(style: str, *versions: str) -> tuple[int, str]:
+    for name, settings in zip(("base", "ours", "theirs"), versions, strict=True):
+        Path(name).write_text(pod(style, settings))
+    return driver.main(["base", "ours", "theirs", "pod.yaml"]), Path("ours").read_text()
+
+
+@pytest.mark.parametrize("style", SETTINGS)
+def test_setting_that_both_branches_repeat_is_added_once(style, tmp_path, monkeypatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    merged = merge_branches(style, "a1 b1 c1 d1", "a1 b1 a1 c1 d1", "a1 b1 c1 d1 a1")
+    assert merged == (driver.CLEAN, pod(style, "a1 b1 a1 c1 d1"))
+
+
+@pytest.mark.parametrize("ours", ["a1 b1 a2 c1 d1", "a2 b1 c1 d1"], ids=["repeated", "edited"])
+@pytest.mark.parametrize("style", SETTINGS)
+def test_repeat_that_overrides_our_value_is_reported(style, ours, tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    status, _ = merge_branches(style, "a1 b1 c1 d1", ours, "a1 b1 c1 d1 a3")
+    collides = style == "env" and "a1" in ours
+    assert status == (driver.CONFLICT if collides else driver.CLEAN)
+    assert capsys.readouterr().err.count("possible-duplicate") == (0 if collides else 1)
+
+
+@pytest.mark.parametrize("style", ["flag", "two words"])
+def test_flag_that_the_original_repeats_takes_both_additions_silently(style) -> None:
+    sides = "a1 a2 b1 c1", "a1 a2 b1 c1 a3", "a1 a2 a4 b1 c1"
+    merged = Result("pod.yaml", *(pod(style, side) for side in sides))
+    assert (merged.text, merged.warnings) == (pod(style, "a1 a2 a4 b1 c1 a3"), [])

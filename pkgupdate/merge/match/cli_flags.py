@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Hashable, Iterator
+from functools import partial
 from itertools import pairwise
 from typing import Final, TypeGuard
 
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Row
+from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import freeze
 from pkgupdate.regex import regex
 
@@ -103,6 +106,14 @@ def group_with_values(flags: set[Value], items: list[Value]) -> dict[tuple[int, 
         elif (i - 1, i) not in groups:
             groups[(i,)] = item
     return groups
+
+
+def single_flags(items: Items) -> Sides[list[Hashable]]:
+    """Return the flag that each word belongs to, or '' unless the original has that flag once."""
+    groups = items.map(partial(group_with_values, flags_with_values(items)))
+    keys = groups.map(lambda side: dict(zip(side, assigned_keys([*side.values()]), strict=True)))
+    counts = Counter(keys.original.values())
+    return keys.map(lambda side: [k if counts[k] == 1 else "" for w, k in side.items() for _ in w])
 
 
 def edited_flags(items: Items, rows: list[Row]) -> Iterator[int]:

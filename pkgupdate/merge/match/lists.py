@@ -231,8 +231,11 @@ def match(
         matching = join_renamed(matching, items, sides, ["name"])
         return join_rows(matching, items, KEY_PASSES[:1], _CHANGED + _ADDED)
     matching = _match_unkeyed(sides, items, refinements) if refinements.pairs_items else None
-    has_repeats = key_of is not None and all(keys_of(side, key_of) is not None for side in items)
-    return matching and matching._replace(has_repeats=has_repeats)
+    if not matching or not key_of or any(keys_of(side, key_of) is None for side in items):
+        return matching
+    # Two additions with one merge key are one item, even if the list already has that key.
+    same_key: RowPass = Pass("item-key", "declared", lambda m: m.match_by_item_key(key_of))
+    return join_rows(matching, items, [same_key], _ADDED)._replace(has_repeats=True)
 
 
 def _follow_changed_keys(

@@ -310,6 +310,17 @@ def _match_added_flags(m: AdditionMatcher) -> Pairs[int]:
     return m.by_new_key(m.items.map(cli_flags.assigned_keys))
 
 
+def _match_repeated_flags(m: AdditionMatcher) -> Pairs[int]:
+    """Propose an existing flag that both sides repeated with the same value."""
+
+    def whole_flag(side: list[Value], i: int) -> Hashable:
+        item = side[i]
+        is_whole = cli_flags.is_flag(item) and not cli_flags.may_take_value(side, i)
+        return key_text(item) if is_whole and item in m.items.original else None
+
+    return m.by_key(partial(whole_flag, m.items.local), partial(whole_flag, m.items.upstream))
+
+
 def _added_with_longer_list(m: AdditionMatcher) -> Pairs[int]:
     """Propose maps in one gap that differ only in that one extends a list."""
     for gap, ours in m.local.items():
@@ -325,6 +336,7 @@ ADDITION_PASSES: Final[tuple[Pass[AdditionMatcher, int], ...]] = (
     Pass("item-equal", "exact", _added_in_same_gap),
     Pass("item-moved", "exact", _match_additions_across_gaps),
     Pass("item-flag", "exact", _match_added_flags),
+    Pass("item-flag", "exact", _match_repeated_flags),
     Pass("item-extended", "heuristic", _added_with_longer_list),
 )
 

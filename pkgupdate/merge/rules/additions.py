@@ -2,19 +2,24 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from itertools import islice, product
+from typing import Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.match.cli_flags import is_flag
+from pkgupdate.merge.match.cli_flags import is_flag, single_flags
 from pkgupdate.merge.match.guesses import holds_principals
-from pkgupdate.merge.match.item_names import fits_pattern
+from pkgupdate.merge.match.item_names import fits_pattern, key_by_rule
 from pkgupdate.merge.match.near_duplicates import is_near_duplicate
-from pkgupdate.merge.match.rows import ListMatching, items_of
+from pkgupdate.merge.match.rows import ListMatching, Row, items_of
 from pkgupdate.merge.rules.context import Node
+from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import is_list
-from pkgupdate.paths import format_path
+from pkgupdate.paths import Segment, format_path
+
+_OVERRIDDEN: Final = "each side changed a different copy of this setting; the last one may win"
 
 
 def is_new_indivisible_list(node: Node) -> bool:
@@ -36,14 +41,17 @@ def report_near_duplicates(node: Node, matching: ListMatching, first: int) -> No
 
     first: the number of decisions before the list was merged.
     """
+    if matching.has_keys:
+        return
+    _, upstream, local = items = node.sides.map(items_of)
+    if any(map(is_flag, local + upstream)):  # a word's meaning depends on the flag before it
+        _report_overrides(node, matching, first, single_flags(items))
+        return
+    if matching.has_repeats and (rule := node.schema.list_rule) and rule.keys:
+        _report_overrides(node, matching, first, items.map(lambda s: [*map(key_by_rule(rule), s)]))
     added = [(s, r) for s, r in zip(matching.segments, matching.rows, strict=True) if r[0] is None]
     ours = [(s, r.local) for s, r in added if r.upstream is None and r.local is not None]
     theirs = [(s, r.upstream) for s, r in added if r.local is None and r.upstream is not None]
-    if not (ours and theirs) or matching.has_keys:
-        return
-    _, upstream, local = node.sides.map(items_of)
-    if any(map(is_flag, local + upstream)):  # a word's meaning depends on the flag before it
-        return
     kinds = {(d.path, d.kind) for d in node.record.decisions[first:]}
     for (own, k), (other, j) in islice(product(ours, theirs), MAX_ITEM_PAIRS):
         path, new = (*node.path, own), (*node.path, other)
@@ -54,6 +62,27 @@ def report_near_duplicates(node: Node, matching: ListMatching, first: int) -> No
             node.record.warn_of_duplicate(
                 path, f"both sides added nearly the same item; upstream's `{name}`{difference}"
             )
+
+
+def _report_overrides(
+    node: Node, matching: ListMatching, first: int, keys: Sides[list[Hashable]]
+) -> None:
+    """Warn if one side repeats a flag or merge key that the other side repeats or edits."""
+    items, depth = node.sides.map(items_of), len(node.path)
+    applied = {
+        d.path[depth : depth + 1] for d in node.record.decisions[first:] if d.kind is Kind.APPLIED
+    }
+    ours: dict[Hashable, tuple[Segment, Row]] = {}
+    theirs: dict[Hashable, Row] = {}
+    for segment, row in zip(matching.segments, matching.rows, strict=True):
+        old, new, own = (MISSING if i is None else s[i] for s, i in zip(items, row, strict=True))
+        if row.local is not None and own not in (old, new):
+            ours[keys.local[row.local]] = segment, row
+        elif row.upstream is not None and (segment,) in applied:
+            theirs[keys.upstream[row.upstream]] = row
+    for key, (segment, row) in ours.items():
+        if key and key in theirs and None in (row.original, theirs[key].original):
+            node.record.warn_of_duplicate((*node.path, segment), _OVERRIDDEN)
 
 
 def _describe_difference(local: Value, upstream: Value, node: Node) -> str:
