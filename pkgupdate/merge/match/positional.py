@@ -318,7 +318,9 @@ def _match_repeated_flags(m: AdditionMatcher) -> Pairs[int]:
         is_whole = cli_flags.is_flag(item) and not cli_flags.may_take_value(side, i)
         return key_text(item) if is_whole and item in m.items.original else None
 
-    return m.by_key(partial(whole_flag, m.items.local), partial(whole_flag, m.items.upstream))
+    return m.propose_pairs_by_key(
+        partial(whole_flag, m.items.local), partial(whole_flag, m.items.upstream)
+    )
 
 
 def _added_with_longer_list(m: AdditionMatcher) -> Pairs[int]:
