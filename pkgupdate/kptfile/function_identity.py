@@ -7,7 +7,7 @@ from itertools import chain
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.document.values import MISSING, MaybeValue, Value
+from pkgupdate.document.values import MaybeValue, Value
 from pkgupdate.kptfile.functions import SECTIONS, is_package_variant_function, pipeline_functions
 from pkgupdate.matching.thresholds import SIMILAR_ITEM
 from pkgupdate.merge.match.item_names import KeyOf, key_by_name, keys_of
@@ -98,10 +98,32 @@ def program_and_config_key(function: Value) -> Hashable:
 
 def config_and_selector_key(function: Value) -> Hashable:
     """Return the config location and the selection, which distinguish two runs of one program."""
-    config = function.get("configMap", MISSING) if isinstance(function, dict) else MISSING
+    return _select_fields(function, (*_CONFIG_LOCATION, *_SELECTION)), _inline_selection(function)
+
+
+def may_be_replacement(old: Value, new: Value, original: list[Value]) -> bool:
+    """Heuristic: return whether `new` may be a different step that took the place of `old`."""
+    if program_name(old).split()[:1] != program_name(new).split()[:1]:
+        return True
+    if key_by_name(old) and key_by_name(new):
+        return key_by_name(old) != key_by_name(new)
+    has_other_file = program_and_config_key(old) != program_and_config_key(new)
+    if is_config_driven_function(old):
+        return has_other_file or _inline_selection(old) != _inline_selection(new)
+    before, after = _inline_config(old), _inline_config(new)
+    if [*map(program_name, original)].count(program_name(old)) > 1:
+        return has_other_file or before != after
+    return bool(before and after) and before.keys().isdisjoint(after)
+
+
+def _inline_config(function: Value) -> dict[Value, Value]:
+    config = function.get("configMap") if isinstance(function, dict) else None
+    return config if isinstance(config, dict) else {}
+
+
+def _inline_selection(function: Value) -> Hashable:
     selecting = (row["selecting"] for row in _config_driven_function_rules(function))
-    inline = _select_fields(config, chain.from_iterable(selecting))
-    return _select_fields(function, (*_CONFIG_LOCATION, *_SELECTION)), inline
+    return _select_fields(_inline_config(function), chain.from_iterable(selecting))
 
 
 def is_config_driven_function(function: Value) -> bool:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Hashable
 from enum import StrEnum
-from itertools import permutations
+from itertools import permutations, product
 from typing import Final
 
 from pkgupdate.document.values import MISSING, Value
@@ -19,18 +19,19 @@ from pkgupdate.kptfile.function_identity import (
     function_similarity,
     is_config_driven_function,
     key_by_image,
+    may_be_replacement,
     program_and_config_key,
     program_name,
     unversioned_function_key,
 )
 from pkgupdate.kptfile.functions import is_package_variant_function
 from pkgupdate.kptfile.replacement import replace_function_list
-from pkgupdate.matching.engine import Pass
+from pkgupdate.matching.engine import Evidence, Pass
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.judge import Allowed, Restriction, note_decision
 from pkgupdate.merge.match.item_names import KeyOf, key_by_name
 from pkgupdate.merge.match.lists import RowPass, join_renamed, join_rows, match_by_key
-from pkgupdate.merge.match.rows import Items, ListMatching, Row, items_of
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row, items_of
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.unions import FUNCTION
@@ -82,15 +83,22 @@ def merge_function_list(
     """Merge the mutators or the validators. `key_of` is the result of `choose_key`."""
     restriction = merge.record.restriction_at(path, is_leaf=False)
     is_protected = restriction == Restriction(Allowed.PART, Rule.PROTECTED)
-    strategy = choose_strategy(key_of, sides.map(items_of), merge.policy, is_protected)
+    items, policy = sides.map(items_of), merge.policy
+    by_config = (
+        policy.refinements.pairs_items
+        and policy.pipeline_fallback != "align"
+        and changed_functions_are_identifiable(_without_local_variant_functions(items))
+    )
+    strategy = choose_strategy(key_of, items, policy, can_align=is_protected or by_config)
+    matching = _match_functions(strategy, sides, policy, by_config=by_config)
     decisions = merge.record.decisions
     first = len(decisions)
-    merge_functions(strategy, merge, sides, path)
+    merge_functions(strategy, matching, merge, sides, path)
     decisions[first:] = (d._replace(pipeline_strategy=strategy.value) for d in decisions[first:])
 
 
 def choose_strategy(
-    key_of: KeyOf | None, items: Items, policy: Policy, is_protected: bool
+    key_of: KeyOf | None, items: Items, policy: Policy, *, can_align: bool
 ) -> PipelineStrategy:
     """Return the first strategy that applies to three function lists."""
     if key_of is not None:
@@ -101,7 +109,7 @@ def choose_strategy(
         shared = _without_local_variant_functions(items)
         if _keeps_function_order(shared):
             return PipelineStrategy.BY_POSITION
-        if is_protected or any(reason(shared) for reason in _REASONS_TO_ALIGN):
+        if can_align or any(reason(shared) for reason in _REASONS_TO_ALIGN):
             return PipelineStrategy.ALIGN
     original, upstream, local = items
     both_changed = upstream != local and original not in (upstream, local)
@@ -109,11 +117,14 @@ def choose_strategy(
 
 
 def merge_functions(
-    strategy: PipelineStrategy, merge: DocumentMerge, sides: SlotSides, path: Path
+    strategy: PipelineStrategy,
+    matching: ListMatching,
+    merge: DocumentMerge,
+    sides: SlotSides,
+    path: Path,
 ) -> None:
     """Merge one function list with a strategy, and record the decisions."""
     items, record = sides.map(items_of), merge.record
-    matching = _match_functions(strategy, sides, merge.policy)
     is_refined = merge.policy.refinements.pairs_items
     if strategy is PipelineStrategy.REPLACE:
         replace_function_list(
@@ -127,6 +138,7 @@ def merge_functions(
     first = len(record.decisions)
     if is_refined:
         matching = _separate_unrelated_additions(merge, matching, items, path)
+        matching = _mark_replacements_as_guesses(merge, matching, items, path)
         _report_functions_added_twice(record, matching, items, path)
     merge.merge_items(sides, path, FUNCTIONS, matching, lambda f: key_by_name(f) or key_by_image(f))
     names = dict(
@@ -199,11 +211,7 @@ def changed_functions_are_identifiable(items: Items) -> bool:
     )
 
 
-_REASONS_TO_ALIGN: Final = (
-    upstream_edited_no_function,
-    local_only_moved_or_changed_images,
-    changed_functions_are_identifiable,
-)
+_REASONS_TO_ALIGN: Final = (upstream_edited_no_function, local_only_moved_or_changed_images)
 """The cases in which aligning cannot put one side's edit into the wrong function."""
 
 
@@ -215,7 +223,9 @@ def _has_swapped_function_keys(
     return not {name for name, _ in old - new}.isdisjoint(name for name, _ in new - old)
 
 
-def _match_functions(strategy: PipelineStrategy, sides: SlotSides, policy: Policy) -> ListMatching:
+def _match_functions(
+    strategy: PipelineStrategy, sides: SlotSides, policy: Policy, *, by_config: bool
+) -> ListMatching:
     """Return the functions that correspond. A replacement needs them for its report."""
     items, refinements = sides.map(items_of), policy.refinements
     if strategy is PipelineStrategy.BY_NAME and (named := match_by_key(items, key_by_name)):
@@ -226,12 +236,8 @@ def _match_functions(strategy: PipelineStrategy, sides: SlotSides, policy: Polic
         return join_rows(found, items, IMAGE_PASSES[: 2 if refinements.splits_images else 1])
     if strategy is PipelineStrategy.BY_POSITION:
         return _match_by_position(items)
-    by_step = refinements.pairs_items and policy.pipeline_fallback != "align"
     return _align_functions(
-        items,
-        program_and_config_key
-        if by_step and changed_functions_are_identifiable(items)
-        else unversioned_function_key,
+        items, program_and_config_key if by_config else unversioned_function_key
     )
 
 
@@ -249,6 +255,29 @@ def _align_functions(items: Items, key: Callable[[Value], Hashable]) -> ListMatc
 
     names = items.map(lambda side: {i: key_by_name(f) or key(f) for i, f in enumerate(side)})
     return match_items(items, function_similarity, names)
+
+
+def _mark_replacements_as_guesses(
+    merge: DocumentMerge, matching: ListMatching, items: Items, path: Path
+) -> ListMatching:
+    """Mark a match as a guess if it may carry one side's edit into the other side's new step.
+
+    A new registry or version suits any step of that program, so it does not count as an edit.
+    """
+    evidence, key = dict(matching.evidence), unversioned_function_key
+    rows = zip(matching.segments, matching.rows, strict=True)
+    for (segment, row), (side, other) in product(rows, permutations((UPSTREAM, LOCAL))):
+        functions = [None if i is None else s[i] for s, i in zip(items, row, strict=True)]
+        old, new, edited = functions[0], functions[side], functions[other]
+        if old is None or new is None or not may_be_replacement(old, new, items.original):
+            continue
+        if edited is not None and key(edited) in (key(old), key(new)):
+            continue
+        if key_by_name(old) and not merge.policy.guesses:  # two steps cannot share a name
+            merge.treat_as_atomic((*path, segment))
+        else:
+            evidence[side, row[side]] = Evidence("function-replaced", "heuristic")
+    return matching._replace(evidence=evidence)
 
 
 def _separate_unrelated_additions(

@@ -62,6 +62,60 @@ def test_swapped_steps_are_not_merged_by_position(edit):
     assert "position" not in {decision.pipeline_strategy for decision in merged.decisions}
 
 
+def labels(**config):
+    return {"image": "set-labels:v1", "configMap": config}
+
+
+def replacements(path):
+    return {"image": "apply-replacements:v1", "configPath": path}
+
+
+SERVICES = {"selectors": [{"kind": "Service"}]}
+NAMED = labels(a="1") | {"name": "n"}
+
+
+@pytest.mark.parametrize("is_upstream", [True, False])
+@pytest.mark.parametrize(
+    ("old", "new", "others"),
+    [
+        (replace_step("a", "1"), replace_step("z", "1"), [replace_step("b", "2")]),
+        (replace_step("a", "1"), replace_step("z", "1"), []),
+        (replacements("a.yaml"), replacements("c.yaml"), [replacements("b.yaml")]),
+        (labels(a="1", b="1"), labels(a="2", b="1"), [labels(c="3")]),
+        (labels(a="1"), labels(z="1"), []),
+        (NAMED, NAMED | {"image": "set-annotations:v1"}, []),
+    ],
+)
+def test_edit_of_a_step_that_was_replaced_in_place_is_reported(old, new, others, is_upstream):
+    configs = dict.fromkeys("abc", CONFIG)
+    steps = (old, new, old | SERVICES) if is_upstream else (old, old | SERVICES, new)
+    sides = [package(step, *others, **configs) for step in steps]
+    assert "heuristic-match" in [warning.check for warning in merge_package(*sides).warnings]
+    exact = merge_package(*sides, policy=Policy(matching="exact"))
+    assert Kind.COLLISION in {decision.kind for decision in exact.decisions}
+    names = [function["name"] for function in mutators_after(sides, exact) if "name" in function]
+    assert len(names) == len(set(names))
+
+
+def mutators_after(sides, merged):
+    files = sides[2] | {change.path: change.after.content for change in merged.changes}
+    return parsed(files)["Kptfile"][0]["pipeline"]["mutators"]
+
+
+@pytest.mark.parametrize(
+    "steps",
+    [
+        (replace_step("a", "1"), replace_step("z", "1"), replace_step("a", "1", tag="v2")),
+        (replace_step("a", "1"), replace_step("a", "2"), replace_step("a", "1", **SERVICES)),
+        (labels(a="1"), labels(a="2"), labels(a="1", b="1")),
+    ],
+)
+def test_two_edits_of_one_step_merge_without_a_warning(steps):
+    merged = merge_package(*(package(step, replace_step("b", "2")) for step in steps))
+    assert not merged.warnings
+    assert Kind.COLLISION not in {decision.kind for decision in merged.decisions}
+
+
 def test_kpt_compat_replaces_instead_of_merging_by_position():
     a, b = replace_step("a", "1"), replace_step("b", "2")
     sides = package(a, b), package(a, replace_step("b", "3")), package(replace_step("a", "5"), b)
@@ -183,10 +237,12 @@ def test_every_local_function_and_edit_is_kept_or_collides():
         }
         collisions = [d for d in merged.decisions if d.kind is Kind.COLLISION]
         reported = local_marks([to_plain(d.local) for d in collisions if d.local])
-        # A step that upstream replaced in place cannot be distinguished from an edited one.
+        # A step that upstream replaced in place looks edited, so it may get only a warning.
         replaced = {f["configMap"]["id"] for f in versions[0]} - {
             f["configMap"]["id"] for f in versions[1]
         }
+        if "heuristic-match" not in {warning.check for warning in merged.warnings}:
+            replaced = set()
         for function in versions[2]:
             identifier = function["configMap"]["id"]
             kept = local_marks(files if identifier in replaced else result.get(identifier))
