@@ -18,6 +18,7 @@ REFERENCE: Final = r"\$\(\w+\)|\$\{[^}]*\}|\{\{|\(hidden"
 """The start of a variable reference, a template expression or an already hidden value."""
 
 _SHORTEST: Final = len("u:p@h")
+_LONG_TEXT: Final = 4096
 
 
 class Credential(NamedTuple):
@@ -41,8 +42,7 @@ def credentials_in(text: str) -> list[Credential]:
     lower, table = _lower_same_length(text), _detectors_by_keyword()
     searches = {
         (detector, (0, len(text)) if detector.is_multiline else line)
-        for keyword in table
-        if keyword in lower
+        for keyword in _keywords_in(lower, table)
         for line in _lines_with_keyword(keyword, lower)
         for detector in table[keyword]
     }
@@ -89,7 +89,7 @@ def may_have_password_flag(text: str) -> bool:
     pattern = regex(rf"(?m)[\s'\"\[,]{_password_flag_pattern()}['\"]?[ \t\r]{{0,99}}(?:[,#]|$)")
     return any(
         pattern.search(lower, *line)
-        for keyword in _credential_name_search()[0]
+        for keyword in _keywords_in(lower, _credential_name_search()[0])
         for line in _lines_with_keyword(keyword, lower)
     )
 
@@ -105,8 +105,7 @@ def may_name_credential(text: str) -> bool:
     # The end of a name may be followed by its `:` or `value` on the next line.
     return any(
         pattern.search(lower, start, end + 120)
-        for keyword in keywords
-        if keyword in lower
+        for keyword in _keywords_in(lower, keywords)
         for start, end in _lines_with_keyword(keyword, lower)
     )
 
@@ -169,6 +168,20 @@ def _lower_same_length(text: str) -> str:
     for letter, plain in zip("\u0130\u0131\u017f\u212a", "iisk", strict=True):  # as `(?i)` does
         text = text.replace(letter, plain)
     return text.encode("ascii", "replace").decode().lower()
+
+
+def _keywords_in(text: str, keywords: Iterable[str]) -> list[str]:
+    """Return the keywords that a text may contain."""
+    if len(text) <= _LONG_TEXT:
+        return [keyword for keyword in keywords if keyword in text]
+    words = _distinct_words(text)
+    return [keyword for keyword in keywords if keyword.split()[0] in words]
+
+
+@lru_cache(maxsize=2)  # several searches of one text follow each other
+def _distinct_words(text: str) -> str:
+    """Drop whitespace and repeated words, which are nearly all of a dashboard."""
+    return " ".join({*text.split()})
 
 
 def _lines_with_keyword(keyword: str, text: str) -> Iterator[tuple[int, int]]:

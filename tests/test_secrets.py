@@ -36,3 +36,19 @@ def test_numeric_password_is_hidden(password):
 def test_json_pointer_index_leads_to_a_secret_in_a_list():
     places = secret_places([{"kind": "List", "items": [{"kind": "Secret"}]}])
     assert hide_secrets("pearl", ("items", "0", "data", "a"), places) == HIDDEN
+
+
+@pytest.mark.parametrize(
+    "secret",
+    [
+        "password: pearl",
+        "args: [--password, pearl]",
+        "run: curl -u me:pearl",
+        "header: Bearer pearl1234",
+        "key: '-----BEGIN PRIVATE KEY----- pearl -----END PRIVATE KEY-----'",
+    ],
+)
+def test_credential_is_hidden_in_a_long_text(secret):
+    filler = "".join(f"line{number}: value\n" for number in range(1000))
+    masked = Mask().text(f"{filler}{secret}\n")
+    assert masked.startswith(filler) and "pearl" not in masked

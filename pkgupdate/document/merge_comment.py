@@ -59,3 +59,8 @@ def drop_merge_comment(text: str) -> str:
 def strip_merge_comment(text: str, *, count: int = 1) -> str:
     """Remove the merge comment, even if it is malformed. count: 0 for every document of a file."""
     return _ANY.sub(r"\1", text, count=count) if MERGE_MARK in text else text
+
+
+def is_fetched_copy(text: str, upstream: str) -> bool:
+    """Return whether a file equals upstream's, except for the merge comments that `get` adds."""
+    return text == upstream or strip_merge_comment(text, count=0) == upstream

@@ -11,7 +11,7 @@ from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
-from itertools import pairwise
+from itertools import accumulate, pairwise
 
 from pkgupdate.document.document import BOM, Document, close_block_scalar, last_block_scalar
 from pkgupdate.document.parse import MAX_DEPTH, parse_tree
@@ -31,6 +31,9 @@ _NOTHING = regex(r"[ \t]*(?:#[^\n]*)?\r?\n")
 _DIRECTIVES = regex(r"(?:[ \t]*(?:#[^\n]*)?\r?\n)*+%")
 _ALIAS = regex(r"\*(?<=[\s,:\[{]\*)[\w-]")
 _ANCHOR = regex(r"&(?<=[\s,:\[{]&)[\w-]")
+_STRIDE = 8
+_PAIRS = (b"[]", b"{}")
+_NOT_BRACKETS = bytes(range(256)).translate(None, b"".join(_PAIRS))
 _NO_CONTENT_TO_END = regex(
     r"(?:[ \t]*(?:#[^\n]*)?\r?(?:\n|\Z))*+(?:\Z|^\.\.\.(?:[ \t][^\n]*)?\r?(?:\n|\Z))", re.MULTILINE
 )
@@ -131,8 +134,8 @@ class Stream:
         self.parts: list[Part] = []
         line = first_line
         for piece in _split_documents(text):
+            line += self.parts[-1].text.count("\n") if self.parts else 0
             self.parts.append(Part(piece, name, line))
-            line += piece.count("\n")
 
     def within_limits(self) -> Stream:
         """Check the size limits and return self. Call this before copying unparsed documents.
@@ -265,23 +268,20 @@ def _may_be_too_large(text: str) -> bool:
     half = MAX_DEPTH // 2
     if len(text) > min(LIMITS.max_yaml_size, 2 * LIMITS.max_values):
         return True
-    if " " * half in text or "- " * (half // 2) in text:
+    may_be_indented = " " * (half // _STRIDE) in text[::_STRIDE]  # ten times faster to search
+    if (may_be_indented and " " * half in text) or "- " * (half // 2) in text:
         return True
     if "&" in text and "*" in text and _ALIAS.search(text) and _ANCHOR.search(text):
         return True
-    if text.count("[") + text.count("{") < half:
-        return False
-    return _bracket_depth(text, "[", "]") + _bracket_depth(text, "{", "}") >= half
+    brackets = text.encode(errors="replace").translate(None, _NOT_BRACKETS)
+    return len(brackets) >= half and sum(_bracket_depth(brackets, pair) for pair in _PAIRS) >= half
 
 
-def _bracket_depth(text: str, opening: str, closing: str) -> int:
+def _bracket_depth(brackets: bytes, pair: bytes) -> int:
     """Return the maximum bracket depth, counting brackets in strings and comments too."""
-    depth = deepest = 0
-    for piece in text.split(closing):
-        depth += piece.count(opening)
-        deepest = max(deepest, depth)
-        depth -= 1
-    return deepest
+    others = b"".join(_PAIRS).replace(pair, b"")
+    steps = brackets.translate(bytes.maketrans(pair, b"\x01\xff"), others)  # signed: 1 and -1
+    return max(accumulate(memoryview(steps).cast("b"), initial=0))
 
 
 def _prelude_end(text: str, start: int = 0) -> int:

@@ -38,6 +38,8 @@ if TYPE_CHECKING:
 
 _WORD: Final = regex(r"[A-Za-z][a-z]*(?:[A-Z_-][a-z]+)*")
 """A key made of ordinary words, which is unlikely to be secret."""
+_LONG_TEXT: Final = 100_000
+"""In a longer document, searching the data for Secrets is cheaper than filtering the text."""
 
 
 EditFilter: TypeAlias = Callable[[MaybeValue, Value], Value]
@@ -212,9 +214,10 @@ class Record:
         """The locations of Secrets in the documents."""
         from pkgupdate.secrets import may_have_places, secret_places
 
-        if not any(may_have_places(document.text) for document in self.present):
+        documents = {id(document): document for document in self.present}.values()
+        if not any(len(d.text) > _LONG_TEXT or may_have_places(d.text) for d in documents):
             return {}
-        return secret_places(document.data for document in self.present)
+        return secret_places(document.data for document in documents)
 
 
 def _masked_match(decision: Decision) -> MatchedBy | None:

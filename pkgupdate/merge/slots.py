@@ -194,6 +194,8 @@ def in_local_style(content: Content | None, sides: SlotSides) -> Content | None:
     """Restyle upstream's string if local changed only its quoting or indentation."""
     if not isinstance(content, FromEntry) or data_of(sides.original) != data_of(sides.local):
         return content
+    if sides.original == sides.local:  # an unedited document is parsed only once
+        return content
     before, new, now = map(string_formatting, sides)
     if not (before and new and now) or now.is_like(before) or new.style != before.style:
         return content

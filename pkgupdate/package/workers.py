@@ -4,8 +4,8 @@ Workers inherit the parent's state, so they start at once and only results are p
 redoes whatever a worker fails to do, so results and errors equal those of a single process. A
 worker writes nothing, runs no exit handlers, and ends when the parent is gone.
 
-This is used for the resources of a large package, for its report, and for whole packages. A worker
-that plans a package opens its own files and may fork workers itself.
+This is used for the resources, checks and report of a large package, and for whole packages. A
+worker that plans a package opens its own files and may fork workers itself.
 """
 
 from __future__ import annotations
@@ -83,6 +83,24 @@ def shared_out(
         for results in pool.results():
             done |= results
     return done
+
+
+@contextmanager
+def in_background(work: Callable[[], R]) -> Iterator[Callable[[], R]]:
+    """Start work in a worker, and yield a function that returns its result.
+
+    That function does the work itself if there is no second CPU or the worker fails.
+    """
+    with _Workers() as pool:
+        if processes() > 1:
+            with suppress(OSError):
+                pool.start(lambda: (work() for _ in range(1)), is_apart=False)
+
+        def wait_for_result() -> R:
+            delivered: list[R] = list(pool.results())
+            return delivered[0] if delivered else work()
+
+        yield wait_for_result
 
 
 def _process_batch(work: Callable[[T], R], batch: Sequence[T]) -> dict[T, R]:

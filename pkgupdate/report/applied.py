@@ -49,6 +49,8 @@ _MAX_PER_RESOURCE: Final = 10
 _LONG_TEXT: Final = 200
 """Edits to a string with more lines, such as a dashboard, are routine."""
 _MAX_FIELDS: Final = 3
+_NOT_DESCRIBED: Final = Change(CHANGED, "")
+"""Stands for a routine change until it is listed: comparing long texts is slow."""
 
 
 class Topic(StrEnum):
@@ -88,13 +90,20 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
     """
     names = Names(report.items)
     by_topic: dict[Topic, list[_Entry]] = {topic: [] for topic in Topic}
+    routine: list[Item] = []
     for item in report.of_kind(Kind.APPLIED):
         entry = _make_entry(item, names)
         by_topic[entry.topic].append(entry)
+        routine += [item] if entry.topic is Topic.ROUTINE else []
     for topic in (Topic.REMOVED, Topic.ADDED):
         by_topic[topic].sort(key=lambda entry: entry.name)
     by_topic[Topic.RULES].sort(key=lambda entry: entry.change.sign == CHANGED)
     lines = {topic: list(_group_entries(entries)) for topic, entries in by_topic.items()}
+    lines[Topic.ROUTINE] = []
+    if limit is None or sum(map(len, lines.values())) <= _LONG:  # otherwise they are only counted
+        entries = zip(by_topic[Topic.ROUTINE], routine, strict=True)
+        described = (entry._replace(change=change_of(item)) for entry, item in entries)
+        lines[Topic.ROUTINE] = list(_group_entries(described))
     length = sum(map(len, lines.values()))
     if length <= _SHORT:
         sections = [_make_section("", list(chain(*lines.values())))]
@@ -131,7 +140,9 @@ def _make_entry(item: Item, names: Names) -> _Entry:
         return _Entry(topic, name, Change(sign, what), decision)
     if _is_move(decision):
         return _Entry(Topic.MOVED, name, _directory_move(decision) or change_of(item), decision)
-    topic, change = _classify_change(decision, sign), change_of(item)
+    if (topic := _classify_change(decision, sign)) is Topic.ROUTINE:
+        return _Entry(topic, name, _NOT_DESCRIBED, decision)
+    change = change_of(item)
     if topic is Topic.PERMISSIONS:
         change = change._replace(what=change.what.replace("securityContext.", ""))
     return _Entry(topic, name, change, decision)

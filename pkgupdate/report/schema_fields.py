@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from contextlib import suppress
-from enum import Enum, auto
+from functools import lru_cache
 from sys import maxsize
 from typing import Final
 
-from pkgupdate.lines import bare_lines
 from pkgupdate.regex import regex
 
 FieldPath = tuple[str, ...]
@@ -17,28 +17,29 @@ Fields = Mapping[str, set[FieldPath]]
 """The fields of each version of the resource."""
 Limits = dict[tuple[str, FieldPath], dict[str, list[str]]]
 """The validation keywords of each version and field, with their values."""
+_Keywords = dict[FieldPath, dict[str, list[str]]]
+"""The same for one version."""
 
 _BOUNDS: Final = {"minimum": 1, "minLength": 1, "minItems": 1} | dict.fromkeys(
     ("maximum", "maxLength", "maxItems"), -1
 )
 """The direction in which each bound gets stricter."""
 _LIMITS: Final = {"required", "enum", "type", "pattern", *_BOUNDS}
-_KEY: Final = regex(r"(\"[^\"]*\"|'[^']*'|[^\s#\"'{}\[\]-][^\s:]*):(?: +(.*)|\Z)")
+_LINE: Final = regex(
+    r"\n( *+)(?:description: [^\s{&].*(?:\n+\1 .*)*"
+    r"""|(- +|)(?:("[^"\n]*"|'[^'\n]*'|[^\s#"'{}\[\]-][^\s:]*+):(?: +|$))?(.*))""",
+    re.MULTILINE,
+)
+"""A line's indentation, dash, key and remainder. Descriptions, most of a CRD, are skipped."""
 _SCHEMA: Final = "openAPIV3Schema"
-_INNER: Final = ("items", "additionalProperties")
-"""Keywords that introduce a nested schema."""
+_NESTING: Final = frozenset(("properties", "items", "additionalProperties"))
+"""Keywords that introduce nested schemas."""
 _FLOW: Final = regex(r"properties\"?: *\{ *[^\s}]")
+_Line = tuple[str, str, str, str]
+"""The groups of `_LINE`."""
 
 
-class _Holds(Enum):
-    """The meaning of the keys nested under a line."""
-
-    OTHER = auto()
-    SCHEMA = auto()
-    FIELDS = auto()
-
-
-def schema_fields(text: str, limits: Limits | None = None) -> Fields:  # noqa: C901
+def schema_fields(text: str, limits: Limits | None = None) -> Fields:
     """Return the fields of a CRD; none if it uses flow style.
 
     Schemas are too large to parse for a report, so this scans the indentation. Only keys under
@@ -47,52 +48,62 @@ def schema_fields(text: str, limits: Limits | None = None) -> Fields:  # noqa: C
     if _FLOW.search(text):
         return {}
     found: dict[str, set[FieldPath]] = {}
-    fields: set[FieldPath] = set()
+    lines: list[_Line] = _LINE.findall("\n" + text.replace("\r\n", "\n"))
     names: dict[int, str] = {}  # the last `name` in each column: that beside `schema` is a version
-    beside, version = 0, ""
-    limits = {} if limits is None else limits
-    values: list[str] | None = None  # of the validation keyword that is being read
-    levels: list[tuple[int, FieldPath, _Holds]] = [(-1, (), _Holds.OTHER)]
-    skipped = maxsize  # deeper lines cannot define fields
-    for line in bare_lines(text):
-        bare = line.lstrip(" ")
-        column = len(line) - len(bare)
-        if values is not None and column >= skipped and bare.startswith("- "):
-            values.append(bare[2:].strip("\"' "))
-        if column > skipped:
-            continue
-        if len(levels) == 1 and bare.startswith("- "):
-            bare = bare[2:].lstrip(" ")
-            column = len(line) - len(bare)
-        if not (key := _KEY.match(bare)):
-            continue
-        skipped, values = maxsize, None
-        while column <= levels[-1][0]:
-            levels.pop()
-        _, path, holds = levels[-1]
-        name = key[1].strip("\"'")
-        if holds is _Holds.FIELDS:
-            path = (*path, name)
-            fields.add(path)
-            levels.append((column, path, _Holds.SCHEMA))
-        elif holds is _Holds.SCHEMA and name == "properties":
-            levels.append((column, path, _Holds.FIELDS))
-        elif holds is _Holds.SCHEMA and name in _INNER:
-            levels.append((column, path, _Holds.SCHEMA))
-        elif holds is _Holds.SCHEMA:
-            skipped = column
-            if name in _LIMITS:
-                values = limits.setdefault((version, path), {}).setdefault(name, [])
-                inline = (key[2] or "").strip("[]").split(",")
-                values += filter(None, (value.strip("\"' ") for value in inline))
-        elif name == _SCHEMA:
-            fields = found.setdefault(version := names.get(beside, ""), set())
-            levels.append((column, (), _Holds.SCHEMA))
-        elif name == "name":
-            names[column] = key[2] or ""
-        elif name == "schema":
-            beside = column
+    schema_column = position = 0
+    while position < len(lines):
+        indent, dash, key, value = lines[position]
+        column, key = len(indent) + len(dash), key.strip("\"'")
+        position += 1
+        if key == "name":
+            names[column] = value
+        elif key == "schema":
+            schema_column = column
+        elif key == _SCHEMA:
+            version = names.get(schema_column, "")
+            fields = found.setdefault(version, set())
+            keywords: _Keywords = {}
+            position = _read_schema(lines, position, column, fields, keywords)
+            if limits is not None:
+                limits |= {(version, path): known for path, known in keywords.items()}
     return found
+
+
+def _read_schema(
+    lines: list[_Line], start: int, column: int, fields: set[FieldPath], keywords: _Keywords
+) -> int:
+    """Record the fields and validation keywords below `column`. Return the next line's index."""
+    levels: list[tuple[int, FieldPath, bool]] = [(column, (), False)]  # True below `properties`
+    values: list[str] | None = None  # of the validation keyword that is being read
+    skipped = maxsize  # deeper lines cannot define fields
+    for position in range(start, len(lines)):
+        indent, dash, key, value = lines[position]
+        depth = len(indent)
+        if dash and depth >= skipped and values is not None:
+            values.append((f"{key}: {value}" if key else value).strip("\"' "))
+        if depth > skipped or not key or (dash and depth > column):
+            continue
+        if depth <= column:
+            return position
+        while depth <= levels[-1][0]:
+            levels.pop()
+        _, path, is_field = levels[-1]
+        name, skipped, values = key.strip("\"'"), maxsize, None
+        if is_field:
+            fields.add(path := (*path, name))
+        if is_field or name in _NESTING:
+            levels.append((depth, path, not is_field and name == "properties"))
+            continue
+        skipped = depth
+        if name in _LIMITS:
+            values = keywords.setdefault(path, {}).setdefault(name, [])
+            values += _inline_values(value)
+    return len(lines)
+
+
+@lru_cache(maxsize=256)  # nearly all are type names
+def _inline_values(text: str) -> tuple[str, ...]:
+    return tuple(filter(None, (value.strip("\"' ") for value in text.strip("[]").split(","))))
 
 
 def new_fields(before: Fields, after: Fields) -> list[str]:
@@ -123,7 +134,7 @@ def narrowed_fields(before: Limits, after: Limits) -> list[str]:
     """Return the fields that are newly required, or that reject values they used to accept."""
     found: list[str] = []
     for place, keywords in after.items():
-        if old := before.get(place):
+        if (old := before.get(place)) and old != keywords:
             found += (n for n in keywords.get("required", ()) if n not in old.get("required", ()))
             if any(_is_stricter(name, old.get(name), new) for name, new in keywords.items()):
                 found += place[1][-1:]

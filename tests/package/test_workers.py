@@ -18,11 +18,13 @@ from hypothesis import HealthCheck, example, given, settings
 
 from pkgupdate.document.values import MISSING, NULL
 from pkgupdate.package import workers
+from pkgupdate.package.checks import crds, preconditions
 from pkgupdate.package.combine import parallel as units
 from pkgupdate.package.combine.resources import Merged, UnitMerger
 from pkgupdate.package.package_merge import PackageMerge
 from pkgupdate.package.workers import processes, shared_out
 from pkgupdate.report import detail
+from tests.package.checks.test_crds import OLD, crd, database
 from tests.package.support import Files, merge, resource
 from tests.package.test_properties import packages
 from tests.support.rendezvous import FORK, rendezvous
@@ -63,6 +65,7 @@ def with_workers(number: int = 2) -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(units, "MIN_PARALLEL_CHARACTERS", 0)
         patch.setattr(detail, "MIN_PARALLEL_CHARACTERS", 0)
+        patch.setattr(preconditions, "MIN_PARALLEL_CHARACTERS", 0)
         patch.setattr(workers, "processes", lambda: number)
         yield
 
@@ -171,6 +174,26 @@ def test_workers_give_the_same_report(worker_pids: list[int]) -> None:
     with with_workers():
         assert detail.expand_to_fields(result.decisions, result.changes) == alone
     assert worker_pids and all(decision.path for decision in alone)
+
+
+@pytest.mark.parametrize("worker_fails", [False, True])
+def test_schema_check_in_a_worker_gives_the_same_warnings(monkeypatch, worker_pids, worker_fails):
+    local = {"crd.yaml": OLD, "a.yaml": database("{mode: a}")}
+    package = {"crd.yaml": OLD}, {"crd.yaml": crd("{size: {type: integer}}")}, local
+    alone = merge(*package).warnings
+    check, runs_in_parent = crds.schema_violations, []
+
+    def recorded_check(ctx):
+        if in_worker() and worker_fails:
+            raise OSError
+        runs_in_parent.append(True)
+        return check(ctx)
+
+    monkeypatch.setattr(crds, "schema_violations", recorded_check)
+    with with_workers():
+        assert merge(*package).warnings == alone
+    assert [warning.check for warning in alone] == ["schema-violation"]
+    assert worker_pids and bool(runs_in_parent) is worker_fails
 
 
 def test_workers_handle_unmergeable_files(worker_pids: list[int]) -> None:

@@ -4,6 +4,7 @@ import pytest
 
 from pkgupdate import credentials
 from pkgupdate.printable import redact
+from pkgupdate.report import applied
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.report import make_report
 from pkgupdate.report.styled import Text
@@ -86,6 +87,44 @@ def test_file_with_only_merge_comments_is_not_merged_by_line(monkeypatch):
     result = merge(original, upstream, local)
     assert texts(local, result) == {"crd.yaml": local["crd.yaml"].replace("Old.", "New.")}
     assert (line_merges, result.stats.documents_parsed) == ([], 0)
+
+
+@pytest.mark.parametrize(("old", "new"), [("---\n", ""), ("", "---\n")])
+def test_new_separator_below_the_header_needs_no_line_merge(monkeypatch, old, new):
+    line_merges = []
+    monkeypatch.setattr(
+        "pkgupdate.package.assemble.layout.with_comments_by_lines", lambda *a: line_merges.append(a)
+    )
+    original, upstream, local = (
+        {"crd.yaml": f"# Licence\n{separator}{side['crd.yaml']}"}
+        for side, separator in zip(with_crd_fields(3), (old, new, old), strict=True)
+    )
+    assert "Old." not in texts(local, merge(original, upstream, local))["crd.yaml"]
+    assert line_merges == []
+
+
+def test_crd_that_no_resource_uses_is_not_parsed(monkeypatch):
+    parsed = []
+    monkeypatch.setattr("pkgupdate.package.checks.crds._parse_crd", parsed.append)
+    gadget = {"a.yaml": "apiVersion: example.org/v1\nkind: Gadget\nmetadata:\n  name: a\n"}
+    result = merge(*(side | gadget for side in with_crd_fields(3)))
+    assert (len(result.changes), parsed) == (1, [])
+
+
+@pytest.mark.parametrize(("other_changes", "is_listed"), [(1, True), (50, False)])
+def test_routine_changes_are_described_only_if_listed(monkeypatch, other_changes, is_listed):
+    def config_map(value):
+        data = "".join(f"  key{n}: {value}{n}\n" for n in range(other_changes))
+        dashboard = f"    {value}\n" * 300
+        return {"c.yaml": resource("c", f"data:\n{data}  dashboard: |\n{dashboard}")}
+
+    described = []
+    change_of = applied.change_of
+    monkeypatch.setattr(applied, "change_of", lambda i: described.append(i) or change_of(i))
+    result = merge(config_map("a"), config_map("b"), config_map("a"))
+    text = render_text(make_report("merge", result.decisions, result.changes))
+    assert ("+300 -300 lines" in text) is is_listed
+    assert any(item.decision.path[-1] == "dashboard" for item in described) is is_listed
 
 
 def test_wrapping_is_linear_in_the_number_of_styled_words(calls):

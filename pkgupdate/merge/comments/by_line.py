@@ -54,7 +54,7 @@ def has_comments_to_place(texts: Sides[str], merged: str) -> bool:
     Usually it cannot, which is much cheaper to test than to merge.
     """
     texts, bare = texts.map(lambda text: text.removeprefix(BOM)), merged.removeprefix(BOM)
-    return any(map(COMMENT_LINE.search, texts)) or _has_odd_spacing(texts, bare)
+    return any(map(COMMENT_LINE.search, texts)) or has_unexplained_spacing(texts, bare)
 
 
 def has_unchanged_comments(*texts: str) -> bool:
@@ -63,7 +63,7 @@ def has_unchanged_comments(*texts: str) -> bool:
     return all(gaps == first for gaps in others)
 
 
-def _has_odd_spacing(texts: Sides[str], merged: str) -> bool:
+def has_unexplained_spacing(texts: Sides[str], merged: str) -> bool:
     """Return whether `merged` has more or fewer blank lines than the versions account for."""
     original, upstream, local = texts.map(_count_blank_lines)
     usual = (original, upstream, local, upstream + local - original)
@@ -117,7 +117,7 @@ def _merged_by_lines(
     """Return the best line-merged candidate that has the same data as `merged`, or None."""
     mark = BOM if merged.startswith(BOM) else ""
     texts, merged = texts.map(lambda text: text.removeprefix(BOM)), merged.removeprefix(BOM)
-    has_odd_spacing = _has_odd_spacing(texts, merged)
+    has_odd_spacing = has_unexplained_spacing(texts, merged)
     if any(map(_constrains_comments, decisions)):
         return None
     lines = merge_lines(*texts, on_conflict=OnConflict.LOCAL)

@@ -15,8 +15,12 @@ from itertools import dropwhile
 from typing import Final, NamedTuple
 
 from pkgupdate.document.document import BOM
-from pkgupdate.document.merge_comment import read_merge_comment, strip_merge_comment
-from pkgupdate.document.stream import Stream, below_header, without_marker
+from pkgupdate.document.merge_comment import (
+    is_fetched_copy,
+    read_merge_comment,
+    strip_merge_comment,
+)
+from pkgupdate.document.stream import Stream, below_header, cut_header, without_marker
 from pkgupdate.document.write.joined_check import check_text, documents_after
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.lines import lines_of, newline_of, with_line_ends_of
@@ -25,6 +29,7 @@ from pkgupdate.merge.comments.attachment import became_json
 from pkgupdate.merge.comments.by_line import (
     has_comments_to_place,
     has_unchanged_comments,
+    has_unexplained_spacing,
     with_comments_by_lines,
 )
 from pkgupdate.merge.comments.by_node import merge_comment, removed_comments_note
@@ -95,6 +100,8 @@ def _follow_file_rename(item: Merged, renamed: Mapping[str, str], policy: Policy
 _LICENCE: Final = regex(r"(?i)copyright|licen[cs]e|SPDX")
 """Marks a comment that describes the file rather than its content."""
 
+_COMMENT_LINE: Final = regex(r"\n(?:[ \t]*+|---[ \t]+|\.\.\.[ \t]+)(#.*)")
+
 
 class Joined(NamedTuple):
     """A file's text, the documents that it must contain, and the decisions on its header."""
@@ -105,9 +112,12 @@ class Joined(NamedTuple):
 
 
 def lay_out(
-    merged: Sequence[Merged], sources: PackageVersions, policy: Policy
+    merged: Sequence[Merged], sources: PackageVersions, policy: Policy, *, writes: bool
 ) -> dict[str, Joined | None]:
-    """Build every file that gains or loses documents. None marks a deleted file."""
+    """Build every file that gains or loses documents. None marks a deleted file.
+
+    writes: the text is used. Otherwise, only steps that can change a decision run.
+    """
     by_path: dict[str, list[Merged]] = defaultdict(list)
     occupied = {item.path for item in merged if item.text is not None}
     for item in (_with_local_header(item, occupied, sources) for item in merged):
@@ -126,6 +136,7 @@ def lay_out(
             joined = _render_new_file(path, _with_local_line_endings(path, upstream, items), items)
         if joined:
             joined = _prepend_header(path, joined, items, sources, policy)
+        if joined and (writes or not _has_same_comment_lines(path, sources)):
             joined = _with_upstream_layout(path, joined, items, sources)
             joined = _place_comments(path, joined, items, sources, policy)
         files[path] = joined
@@ -196,9 +207,26 @@ def _place_comments(
 
 
 def _is_upstream_copy(texts: Sides[str], merged: str) -> bool:
-    """Return whether an unedited file became upstream's, except for the merge comments of `get`."""
-    pairs = (texts.local, texts.original), (merged, texts.upstream)
-    return all(strip_merge_comment(own, count=0) == fetched for own, fetched in pairs)
+    """Return whether an unedited file became upstream's, so that its comments are in place.
+
+    The merge comments of `get` and the separator below the header do not count.
+    """
+    if not is_fetched_copy(texts.local, texts.original):
+        return False
+    if is_fetched_copy(merged, texts.upstream):
+        return True
+    (header, body), (upstream_header, upstream_body) = map(cut_header, (merged, texts.upstream))
+    return (
+        comment_lines(header) == comment_lines(upstream_header)
+        and is_fetched_copy(without_marker(body), without_marker(upstream_body))
+        and not has_unexplained_spacing(texts, merged)
+    )
+
+
+def _has_same_comment_lines(path: str, sources: PackageVersions) -> bool:
+    """Return whether all versions of a file have the same comment lines, in any position."""
+    texts = {source.text(path) or "" for source in sources}
+    return len({tuple(sorted(_COMMENT_LINE.findall(f"\n{text}"))) for text in texts}) == 1
 
 
 def _drops_moved_comments(texts: Sides[str], merged: str, by_lines: str) -> bool:

@@ -87,7 +87,7 @@ def _lay_out_resources(loaded: Loaded, draft: Draft) -> None:
     sources, policy, merged = loaded.sources, loaded.policy, draft.resources
     if policy.refinements.follows_files:
         merged = follow_files(merged, sources, policy)
-    files = lay_out(merged, sources, policy)
+    files = lay_out(merged, sources, policy, writes=loaded.options.writes)
     draft.resources[:] = with_confirmed_comments(merged, files, sources)
     draft.decisions.extend(decision for item in draft.resources for decision in item.decisions)
     for path, file in files.items():

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.document.template import indent_of, is_trivia
 from pkgupdate.document.template_tags import TAG, nesting
 from pkgupdate.lines import lines_of
@@ -32,11 +33,13 @@ def partly_updated_entries(ctx: CheckContext) -> Iterator[Finding]:
     for path, before, after in ((c.path, c.before, c.after) for c in ctx.changes):
         if not before or not after or path in reported or not _has_template_tags(before.content):
             continue
+        upstream, result = ctx.sources.upstream.text(path) or "", lenient_text(after.content)
+        if is_fetched_copy(result, upstream):
+            continue
         if not _blocks(old := lines_of(lenient_text(before.content))):
             continue
-        new = lines_of(lenient_text(after.content))
-        stale = ", ".join(str(start + 1) for start in _unchanged_copies(old, new))
-        if stale and not _blocks(lines_of(ctx.sources.upstream.text(path) or "")):
+        stale = ", ".join(str(start + 1) for start in _unchanged_copies(old, lines_of(result)))
+        if stale and not _blocks(lines_of(upstream)):
             problem = "upstream's change reached only one branch of several with the same entry"
             yield Finding(Place(path), f"{problem}; unchanged at line {stale}")
 

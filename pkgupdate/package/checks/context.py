@@ -11,6 +11,7 @@ from re import Pattern
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.document.encoding import decode
+from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.merge.decisions import Decision, Place
 from pkgupdate.package.checks.excerpts import (
@@ -26,6 +27,7 @@ from pkgupdate.paths import Path
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import values
 from pkgupdate.references.index import Manifest, ReferenceIndex
+from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.merge.policy import Policy
@@ -37,6 +39,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.model.sources import PackageVersions
     from pkgupdate.package.tree import FileState
 
+_LIST = regex(r"""kind["']? *:\s+["']?\w*List\b""")
 MAX_VERSIONS = 8
 """Compare a resource with at most this many candidates per side."""
 
@@ -119,8 +122,13 @@ class CheckContext:
 
     @cached_property
     def combined(self) -> Sequence[str]:
-        """The changed files whose result also differs from upstream's version."""
-        return [p for p in self.changed if self.result.text(p) not in ("", self.upstream.text(p))]
+        """The changed files whose result differs from upstream's in more than merge comments."""
+        return [
+            path
+            for path in self.changed
+            if (text := self.result.text(path))
+            if not is_fetched_copy(text, self.upstream.text(path))
+        ]
 
     @cached_property
     def resources(self) -> ResourceChanges:
@@ -190,7 +198,7 @@ def split(path: str, text: str) -> Sequence[Manifest]:
     """Return the documents of a YAML file. A `List` is followed by its items."""
     found = []
     for part in Stream(text, name=path).parts:
-        blocks = list_items(part.text) if "List" in part.text else None
+        blocks = list_items(part.text) if _LIST.search(part.text) else None
         head = Part(part.text.replace(excerpt(part.text, "items"), ""), path, 1) if blocks else part
         manifest = Manifest(part, identity_of_part(head))
         found.append(manifest)

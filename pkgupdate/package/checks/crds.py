@@ -9,7 +9,9 @@ from functools import lru_cache
 from typing import Any, Final
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
+from pkgupdate.document.stream import Part
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split
+from pkgupdate.package.checks.excerpts import abridge_manifest, without_descriptions
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.paths import Path
@@ -18,7 +20,7 @@ from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
 CRD: Final = "CustomResourceDefinition"
-_DESCRIPTION: Final = regex(r"\n( ++)description: [^\s{&].*(?:\n+\1 .*)*")
+_KIND: Final = regex(r"kind(?=\W+([\w-]+))")
 _NOT_PYTHON: Final = regex(r"\[:\^?\w+:\]|\\[pPQz]")
 """RE2 syntax that Python's regular expressions lack or read differently."""
 _META: Final = ("apiVersion", "kind", "metadata")
@@ -60,29 +62,40 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
 
 def _crds_by_name(paths: set[str], text_of: Callable[[str], str]) -> dict[str, Manifest]:
     texts = ((path, text_of(path)) for path in sorted(paths) if path.endswith(_ENDINGS))
-    return {crd.name: crd for path, text in texts if CRD in text for crd in _parse_crds(path, text)}
+    return {crd.name: crd for path, text in texts if CRD in text for crd in _find_crds(path, text)}
 
 
 @lru_cache(maxsize=64)  # several builds have the same CRDs
-def _parse_crds(path: str, text: str) -> list[Manifest]:
-    """Return a file's CRDs without descriptions, which are most of the text to parse."""
-    found = split(path, _DESCRIPTION.sub(r"\n\1description: ''", text))
-    return [m for m in found if m.kind == CRD and "openAPIV3Schema" in m.text]
+def _find_crds(path: str, text: str) -> list[Manifest]:
+    return [m for m in split(path, text) if m.kind == CRD and "openAPIV3Schema" in m.text]
+
+
+@lru_cache(maxsize=128)
+def _parse_crd(crd: Manifest) -> Any:
+    """Return a CRD's data without descriptions, which are most of the text to parse."""
+    return Manifest(Part(without_descriptions(crd.text), crd.file, 1), crd.key).data
+
+
+@lru_cache(maxsize=1024)
+def _mentioned_kinds(crd: Manifest) -> set[str]:
+    """Return the kinds that a CRD may define, without parsing its schemas."""
+    return {*_KIND.findall(abridge_manifest(crd.text))}
 
 
 def _defines_resource(crd: Manifest, resource: Manifest) -> bool:
     return (
         crd.name.partition(".")[2] == resource.group
-        and bool(re.search(rf"kind\W+{re.escape(resource.kind)}\b", crd.text))
-        and get(crd.data, "spec.names.kind") == resource.kind
+        and resource.kind in _mentioned_kinds(crd)
+        and get(_parse_crd(crd), "spec.names.kind") == resource.kind
     )
 
 
 def _find_violations(resource: Manifest, crd: Manifest) -> Violations:
     data, version = kubernetes_data(resource.value), str(get(resource.data, "apiVersion"))
-    served = [v for v in values(crd.data, "spec.versions.*") if get(v, "served")]
+    definition = _parse_crd(crd)
+    served = [v for v in values(definition, "spec.versions.*") if get(v, "served")]
     entry = next((v for v in served if version.endswith(f"/{get(v, 'name')}")), None)
-    if not isinstance(data, dict) or get(crd.data, "apiVersion") != "apiextensions.k8s.io/v1":
+    if not isinstance(data, dict) or get(definition, "apiVersion") != "apiextensions.k8s.io/v1":
         return {}
     if entry is None:
         return {(("apiVersion",), version): f"the CRD does not serve {version}"} if served else {}
@@ -94,14 +107,11 @@ def _find_violations(resource: Manifest, crd: Manifest) -> Violations:
     # The server refuses a malformed schema, which jsonschema reports with arbitrary errors.
     with suppress(Exception):
         for error in _validator_class()(schema).iter_errors(stored) if stored else ():
-            if (
-                error.instance is not None
-            ):  # `_prune_and_default` leaves only the nulls that are allowed
+            if error.instance is not None:  # pruning leaves only the nulls that are allowed
                 at = _path_with_item_names(stored, list(error.absolute_path))
                 is_missing = error.validator == "required"
-                found[at, error.message if is_missing else error.validator] = _describe_violation(
-                    error
-                )
+                keyword = error.message if is_missing else error.validator
+                found[at, keyword] = _describe_violation(error)
     return found
 
 

@@ -17,10 +17,10 @@ MAX_EMBEDDED_JSON: Final = 4096
 _KEY_START: Final = regex(r"\n( +)[\w.-]*")
 _FIRST_KEY: Final = regex(r"(?:[ \t\r]*(?:#.*)?\n(?:---)?)++( *)\w")
 _ALIAS: Final = regex(r"[-:,\[] *+\*\w")
-_ODD_KEY: Final = regex(r"""\n *+(?:["']\w++["']|\w++ ++):""")
-"""A key that a search for `key:` would miss."""
+_ANCHOR: Final = regex(r"&(?<![^\s,:\[{]&)\w")
 _SIGNIFICANT_METADATA: Final = regex(r"&|/ingress\.class")
 """An anchor, or an annotation that a cross-field rule reads."""
+_DESCRIPTION: Final = regex(r"\n( ++)description: [^\s{&].*(?:\n+\1 .*)*")
 _INERT: Final = regex(r"(image|replicas): .*")
 
 
@@ -31,7 +31,7 @@ def _block_end(text: str, start: int, indent: int) -> int:
 
 def excerpt(text: str, path: str) -> str:
     """Return a part of the text that determines the value at a path."""
-    if _has_alias_or_complex_key(text):
+    if _has_alias(text):
         return text
     text = f"\n{text}"
     for key in parse_pattern(path):
@@ -46,17 +46,20 @@ def excerpt(text: str, path: str) -> str:
 
 
 @lru_cache(maxsize=2)  # checks compare many fields of the same two versions
-def _has_alias_or_complex_key(text: str) -> bool:
-    return bool(_ODD_KEY.search(text) or ("*" in text and _ALIAS.search(text)))
+def _has_alias(text: str) -> bool:
+    return "*" in text and bool(_ANCHOR.search(text) and _ALIAS.search(text))
 
 
 @lru_cache(maxsize=16)
 def _text_below_key(text: str, key: str) -> str | None:
-    """Return the text below a key; None if the text is not a block map."""
+    """Return the text below a key; None if finding it takes a parser."""
     if not (first := _FIRST_KEY.match(text)):
         return None
     _, found, rest = text.partition(f"\n{first[1]}{key}:")
-    return rest[: _block_end(rest, 0, len(first[1]))] if found else ""
+    if found:
+        return rest[: _block_end(rest, 0, len(first[1]))]
+    is_odd = any(f"\n{first[1]}{start}" in text for start in (f"{key} ", f'"{key}"', f"'{key}'"))
+    return None if is_odd else ""
 
 
 def list_items(text: str) -> list[str] | None:
@@ -75,6 +78,11 @@ def abridge_manifest(text: str) -> str:
     """
     text = _replace_blocks(text, "openAPIV3Schema:", lambda _: "")
     return _replace_blocks(text, ".json:", _hash_long_json)
+
+
+def without_descriptions(crd: str) -> str:
+    """Empty the descriptions in a CRD, which are most of its text."""
+    return _DESCRIPTION.sub(r"\n\1description: ''", crd)
 
 
 def _hash_long_json(block: str) -> str:

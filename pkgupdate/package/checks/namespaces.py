@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Final
 
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.model.sources import folders_of, path_in
 from pkgupdate.references.index import ReferenceIndex
@@ -16,7 +16,7 @@ _NAMESPACE: Final = regex(
     r"namespace[\"']?: *[\"']?([\w-]+)"
     r"|--[\w.-]*namespaces?(?:[= ]|[\"']?(?:,|\r?\n *-) *)[\"']?(\w[\w,-]*)"
     r"|NAMESPACES?[\"']?(?::|,? *\r?\n? *value:) *[\"']?(\w[\w,-]*)"
-    r"|\w\.([\w-]+)\.svc\b"
+    r"|\.(?<=\w\.)([\w-]+)\.svc\b"  # `re` is fast if every branch begins with a literal
 )
 """A namespace in a field, a flag, an environment variable or the DNS name of a Service."""
 
@@ -34,6 +34,8 @@ def vacated_namespaces(ctx: CheckContext) -> Iterator[Finding]:
 
 def placeholder_namespaces(ctx: CheckContext) -> Iterator[Finding]:
     """Report additions that stay in upstream's namespace until `set-namespace` runs again."""
+    if not any("set-namespace" in ctx.result.text(p) for p in filter(is_kptfile, ctx.result.paths)):
+        return
     for finding, is_field in _uses_of_vacated_namespaces(ctx):
         if is_field and _pipeline_sets_namespace(finding.place.file, ctx.result):
             yield finding._replace(message=f"{finding.message}, until you render the package")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from pkgupdate.kptfile import is_kptfile
+from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.package.checks.context import CheckContext, kustomization_index
 from pkgupdate.package.checks.excerpts import excerpt
@@ -161,3 +162,9 @@ def involves_crds(ctx: CheckContext) -> bool:
     return any(not new.is_built_in for _, new in ctx.resources.written) or any(
         "openAPIV3Schema" in ctx.full_text(change.path) for change in ctx.changes
     )
+
+
+def has_large_crds(ctx: CheckContext) -> bool:
+    """Require enough text in changed files with CRD schemas to be worth a worker."""
+    texts = (ctx.full_text(change.path) for change in ctx.changes)
+    return sum(len(text) for text in texts if "openAPIV3Schema" in text) >= MIN_PARALLEL_CHARACTERS

@@ -48,11 +48,16 @@ class Note(NamedTuple):
 
 
 class Probe(NamedTuple):
-    """A detector, and a cheap precondition that avoids parsing when it can find nothing."""
+    """A detector, and a cheap precondition that avoids parsing when it can find nothing.
+
+    is_slow: when to run the detector in a worker. Its findings then cannot explain a decision, and
+        other detectors cannot see them.
+    """
 
     detect: Detector
     when: Precondition
     note: Note | None = None
+    is_slow: Precondition | None = None
 
 
 # Few merges need these two modules, so they load on first use.
@@ -88,7 +93,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(kustomize_output.unlisted_resources, when.changes_kustomization),
     ],
     "invalid-combination": [Probe(combinations.invalid_combinations, when.blends_resources)],
-    "schema-violation": [Probe(_check_schemas, when.involves_crds)],
+    "schema-violation": [Probe(_check_schemas, when.involves_crds, is_slow=when.has_large_crds)],
     "removed-api": [Probe(refusals.removed_apis, when.changes("beta"))],
     "too-large-to-apply": [Probe(refusals.oversized_resources, when.always)],
     "dangling-reference": [

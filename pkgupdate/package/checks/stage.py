@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from contextlib import ExitStack
+from functools import partial
+
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.warnings import MergeWarning, is_ignored_everywhere, under_policy
@@ -11,8 +15,29 @@ from pkgupdate.package.checks.registry import CHECKS, Probe
 from pkgupdate.package.load.links import outside_links
 
 
-def _run_check(probe: Probe, ctx: CheckContext) -> list[Finding]:
-    return list(probe.detect(ctx)) if (ctx.is_complete or probe.note) and probe.when(ctx) else []
+def _detect(probe: Probe, ctx: CheckContext) -> list[Finding]:
+    found = list(probe.detect(ctx))
+    ctx.reported.update((probe.detect, finding.place.file) for finding in found)
+    return found
+
+
+def _run_probes(ctx: CheckContext) -> list[tuple[str, Probe, Finding]]:
+    """Return each finding with its check and probe, in the order of the registry."""
+    checks = (check for check in CHECKS if not is_ignored_everywhere(check, ctx.policy))
+    probes = [(check, probe) for check in checks for probe in CHECKS[check]]
+    results: list[tuple[str, Probe, Callable[[], list[Finding]]]] = []
+    with ExitStack() as workers:
+        for check, probe in probes if ctx.results or ctx.merged else ():
+            if not (ctx.is_complete or probe.note) or not probe.when(ctx):
+                continue
+            if probe.is_slow and probe.is_slow(ctx):
+                from pkgupdate.package.workers import in_background
+
+                result = workers.enter_context(in_background(partial(_detect, probe, ctx)))
+            else:
+                result = _detect(probe, ctx).copy
+            results.append((check, probe, result))
+        return [(check, probe, found) for check, probe, get in results for found in get()]
 
 
 def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
@@ -23,29 +48,17 @@ def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
     warnings = [
         MergeWarning(d.check, d.file, d.resource, d.path, d.note) for d in ctx.decisions if d.check
     ]
-    checks = (check for check in CHECKS if not is_ignored_everywhere(check, ctx.policy))
-    probes = [(check, probe) for check in checks for probe in CHECKS[check]]
-    for check, probe in probes if ctx.results or ctx.merged else ():
-        for finding in _run_check(probe, ctx):
-            ctx.reported.add((probe.detect, finding.place.file))
-            about, place = finding.decision, finding.place
-            if not about or about.kind is not Kind.COLLISION:
-                warnings.append(
-                    MergeWarning(
-                        check,
-                        place.file,
-                        place.resource,
-                        finding.path,
-                        finding.message,
-                        finding.hint,
-                    )
-                )
-            if about:
-                notes[id(about)] = "; ".join(filter(None, (about.note, finding.message)))
-            elif (note := probe.note) and getattr(ctx.policy.refinements, note.feature):
-                case = Case(finding.place, finding.path, note.subject)
-                decision = note_decision(case, note.rule, finding.message)._replace(check=check)
-                (leading if note.leads else trailing).append(decision)
+    for check, probe, finding in _run_probes(ctx):
+        about, place, message = finding.decision, finding.place, finding.message
+        if not about or about.kind is not Kind.COLLISION:
+            location = place.file, place.resource, finding.path
+            warnings.append(MergeWarning(check, *location, message, finding.hint))
+        if about:
+            notes[id(about)] = "; ".join(filter(None, (about.note, message)))
+        elif (note := probe.note) and getattr(ctx.policy.refinements, note.feature):
+            case = Case(place, finding.path, note.subject)
+            decision = note_decision(case, note.rule, message)._replace(check=check)
+            (leading if note.leads else trailing).append(decision)
     own = (d._replace(note=notes[id(d)]) if id(d) in notes else d for d in ctx.decisions)
     decisions = [*leading, *own, *trailing, *outside_links(ctx.changes)]
     decisions.sort(key=lambda decision: (decision.file, decision.resource))

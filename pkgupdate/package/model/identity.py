@@ -108,6 +108,8 @@ _SCALAR = r"""(?:"(?P<{0}_d>[^"\\\n]*)"|'(?P<{0}_s>[^'\n]*)'|(?P<{0}_p>[A-Za-z][
 _END = r"[ \t]*(?:[ \t]#[^\n]*)?\r?$"
 _TOP = regex(rf"\n(?P<key>apiVersion|kind):[ \t]+{_SCALAR.format('v')}{_END}", re.MULTILINE)
 _METADATA = regex(rf"\nmetadata:{_END}\n(?P<body>(?:(?:[ \t]+[^\n]*|#[^\n]*|\r?)\n)*+)", re.M)
+_ODD_TOP_KEY = regex(r"\n(?:metadata|[\"'?&!*<{,\ufeff])")
+"""A top-level line that may define `metadata` in a form that `_METADATA` does not read."""
 _FIELD = regex(rf"(?P<key>name|namespace|generateName):[ \t]+{_SCALAR.format('v')}{_END}")
 
 
@@ -145,7 +147,7 @@ def _scan_metadata(lines: str) -> Mapping[str, str] | None:
     """Return the naming fields, or None if they are not plain `key: value` lines."""
     match = _METADATA.search(lines)
     if match is None:
-        return None if "metadata" in lines else {}
+        return None if "metadata" in lines and _ODD_TOP_KEY.search(lines) else {}
     return _naming_fields(match["body"])
 
 

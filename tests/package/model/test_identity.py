@@ -34,6 +34,15 @@ SECRET = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: NAME\n"
         (USUAL.replace("name: web", "name: >-\n    web"), WEB, True),
         (USUAL.replace("name: web", '"name": web'), WEB, True),
         ("apiVersion: v1\nkind: List\nitems: []\n", Identity("", "List"), False),
+        (
+            "apiVersion: v1\nkind: List\nitems:\n- metadata: {name: a}\n",
+            Identity("", "List"),
+            False,
+        ),
+        *(
+            (f"{key}: {{name: a}}\napiVersion: v1\nkind: X\n", Identity("", "X", "", "a"), True)
+            for key in ("metadata", '"metadata"', "\ufeffmetadata", "&key metadata")
+        ),
         (JOB, Identity("batch", "Job", "", "run-"), False),
         (SECRET.replace("NAME", "123"), Identity("", "Secret", "", "123"), True),
         (SECRET.replace("NAME", "true"), Identity("", "Secret", "", "true"), True),

@@ -1,0 +1,34 @@
+"""Text inspection finds a block without a parser, or returns more text than was asked for."""
+
+import pytest
+
+from pkgupdate.package.checks.excerpts import excerpt, list_items
+
+DASHBOARD = """\
+data:
+  a.json: |
+    {
+      "items": "x, *y",
+      "url": "/d?a=1&b=2"
+    }
+"""
+
+
+def test_list_with_embedded_json_is_split_as_text():
+    item = DASHBOARD.replace("\n", "\n  ").rstrip()
+    assert list_items(f"kind: List\nitems:\n- {item}\n- a: 1\n") == [DASHBOARD, "a: 1\n"]
+
+
+@pytest.mark.parametrize("key", ['"selector"', "'selector'", "selector "])
+def test_unusually_written_key_stays_in_the_excerpt(key):
+    assert "app: web" in excerpt(f"kind: Service\nspec:\n  {key}:\n    app: web\n", "spec.selector")
+
+
+@pytest.mark.parametrize("anchored", ["base: &labels {app: web}", "base: [&labels {app: web}]"])
+def test_excerpt_of_a_document_with_an_alias_is_the_whole_text(anchored):
+    text = f"{anchored}\nspec:\n  selector: *labels\n"
+    assert excerpt(text, "spec.selector") == text
+
+
+def test_excerpt_of_a_missing_key_is_empty():
+    assert excerpt("kind: Service\nspec:\n  type: NodePort\n", "spec.selector") == ""
