@@ -18,6 +18,7 @@ from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.markers import MARK, read_conflicts
+from pkgupdate.git.merge_search import UncheckedMerge
 from pkgupdate.git.repair import find_stale_version_files
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.function_identity import function_short_name
@@ -26,7 +27,7 @@ from pkgupdate.kptfile.kptfile import Kptfile, complete_porch_directory, git_sec
 from pkgupdate.kptfile.lock import pinned_upstream
 from pkgupdate.kptfile.validation import kptfile_problems
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.merge.warnings import MergeWarning, under_policy
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import Identity, identity_of_part, identity_when_fetched
 from pkgupdate.package.model.krmignore import Ignore
@@ -280,15 +281,40 @@ def find_packages(paths: Iterable[Path]) -> list[Path]:
     return list(roots)
 
 
-def check_packages(roots: Iterable[Path], start: Path) -> list[PackageProblem]:
-    """Check packages, with paths relative to `start`. Raises PackageError `unreadable`."""
+def check_packages(
+    roots: Iterable[Path],
+    start: Path,
+    *,
+    warnings: list[MergeWarning] | None = None,
+    fail: bool | None = None,
+) -> list[PackageProblem]:
+    """Check packages, with paths relative to `start`. Raises PackageError `unreadable`.
+
+    warnings: receives those of `check_leftovers`. fail: `--fail-on-warning`.
+    """
     found: list[PackageProblem] = []
+    warnings = [] if warnings is None else warnings
     for root in roots:
         with convert_read_errors(root):
             tree, directory = _package_own_files(root, start)
             problems = prefix_paths(check_package(tree), directory)
-            found += problems or find_stale_version_files(root, directory)
+            if not problems:
+                problems, unchecked = check_leftovers(root, directory, fail=fail)
+                warnings += unchecked
+            found += problems
     return found
+
+
+def check_leftovers(
+    root: Path, directory: str, staged: Tree | None = None, *, fail: bool | None = None
+) -> tuple[list[PackageProblem], list[MergeWarning]]:
+    """Return the files that mix two upstream versions, or a warning if that cannot be checked."""
+    try:
+        return list(find_stale_version_files(root, directory, staged)), []
+    except UncheckedMerge as error:
+        warning = MergeWarning("unchecked-merge", KPTFILE, "", (), str(error))
+        kept = under_policy([warning], config_after_merge(root, fail).policy())
+        return [], [each.below(directory) for each in kept]
 
 
 def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWarning]:

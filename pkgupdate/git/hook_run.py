@@ -7,12 +7,17 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from pkgupdate.errors import Location, PkgUpdateError
-from pkgupdate.git.checks import check_merge, config_after_merge, merge_warnings, prefix_paths
+from pkgupdate.git.checks import (
+    check_leftovers,
+    check_merge,
+    config_after_merge,
+    merge_warnings,
+    prefix_paths,
+)
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.merge_builds import check_merged_builds
 from pkgupdate.git.merge_state import MergeState, read_merge_state
 from pkgupdate.git.process import Git, work_tree_root
-from pkgupdate.git.repair import find_stale_version_files
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -60,7 +65,9 @@ def run_hook(
             _remerge_and_stage(git, root, state, package, inner)
             outcome.fixed.append(package)
         staged = state.index.subtree(package, without=inner)
-        findings = findings or list(find_stale_version_files(root / package, package, staged))
+        if not findings:
+            findings, unchecked = check_leftovers(root / package, package, staged)
+            outcome.warnings += unchecked
         outcome.findings += findings
         if not findings and len(state.theirs) == 1:
             trees = (state.index, state.base, state.theirs[0], state.ours)

@@ -5,39 +5,34 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator
 from contextlib import suppress
-from itertools import pairwise
 from pathlib import Path
 from shlex import quote
-from typing import Final
 
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.leftovers import (
-    both_branches_updated,
     locked_commit,
     locked_upstream_trees,
     merge_versions,
     mixed_upstream_tree,
 )
-from pkgupdate.git.merge_state import commits_being_merged, tree_of_commit
+from pkgupdate.git.merge_search import MergeSearch, UncheckedMerge
+from pkgupdate.git.merge_state import commits_being_merged
 from pkgupdate.git.process import Git
-from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import kptfile_in
-from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree, Tree, state_in
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, state_in
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.policy_guard import keep_local_policy
 from pkgupdate.planning.views import local_view
 from pkgupdate.printable import printable
 from pkgupdate.repository import find_repository
 from pkgupdate.settings.config import load_config
-
-MAX_MERGES: Final = 20
-"""How many merge commits since the lock last changed are searched for two updates."""
 
 
 def repair_command(package: str) -> str:
@@ -51,6 +46,7 @@ def find_stale_version_files(
     """Report the files that keep changes of a version that the lock does not record.
 
     staged: a hook's files, which replace the work tree. A hook fetches nothing.
+    Raises UncheckedMerge.
     """
     for change in _leftover_file_changes(root, staged):
         yield PackageProblem(
@@ -67,8 +63,10 @@ def repair_package(root: Path) -> list[str]:
     from pkgupdate.journal.journal import apply_changes
     from pkgupdate.planning.plan import exclusive
 
-    base = _restore_stored_base(root)
-    if not (changes := [*base, *_leftover_file_changes(root)]):
+    changes = _restore_stored_base(root)
+    with suppress(UncheckedMerge):  # the check that follows reports it
+        changes += _leftover_file_changes(root)
+    if not changes:
         return []
     with exclusive(root):
         apply_changes(root, changes)
@@ -83,14 +81,16 @@ def _leftover_file_changes(root: Path, staged: Tree | None = None) -> list[FileC
     checkout = Checkout(root)
     local = staged or DiskTree(root)
     kptfile = kptfile_in(local)
-    packages = _find_merged_updates(root, locked_commit(kptfile), in_history=staged is None)
-    versions = packages and locked_upstream_trees(
-        packages, [local, *packages], offline=bool(staged)
-    )
+    if not (kptfile and (lock := locked_commit(kptfile)) and (found := find_repository(root))):
+        return []
+    search = MergeSearch(Git(found[0]), _repository_relative_path(root, found[0]), lock)
+    if not (packages := search.merged_updates(in_history=staged is None)):
+        return []
+    if not (versions := locked_upstream_trees(packages, [local, *packages], offline=bool(staged))):
+        missing = "not cached" if staged and not kptfile.stores_base else "unavailable"
+        raise UncheckedMerge(f"two branches updated the package, and one version is {missing}")
     # The dropped version wins, because a conflict that was resolved its way is a leftover too.
-    if not (
-        kptfile and versions and (mixed := mixed_upstream_tree(*versions, OnConflict.UPSTREAM))
-    ):
+    if not (mixed := mixed_upstream_tree(*versions, OnConflict.UPSTREAM)):
         return []
     locked = versions.local
     sides = Sides(mixed, locked, local_view(staged or checkout.files, kptfile, mixed, locked))
@@ -105,53 +105,6 @@ def _leftover_file_changes(root: Path, staged: Tree | None = None) -> list[FileC
 
         changes = [c for c in changes if not (c.after and find_placeholders({c.path: c.after}))]
     return changes if staged else checkout.on_disk(changes)
-
-
-def _find_merged_updates(root: Path, commit: str, *, in_history: bool) -> Sides[Tree] | None:
-    """Find the merge of two updates that led to the locked commit.
-
-    Returns the package at the merge base, on the side whose lock lost, and on the side that won.
-    """
-    if not commit or not (found := find_repository(root)):
-        return None
-    git, folder = Git(found[0]), _repository_relative_path(root, found[0])
-    path = path_in(folder, KPTFILE)
-    for merge in _recent_merges(git, path, commit, in_history=in_history):
-        blobs = git.read_blobs(f"{side}:{path}" for side in merge)
-        texts = (blobs.get(f"{side}:{path}", b"") for side in merge)
-        kptfiles = Sides(*(kptfile_in(MemoryTree({KPTFILE: text})) for text in texts))
-        locks = kptfiles.map(locked_commit)
-        if both_branches_updated(kptfiles) and commit in locks[1:]:
-            base, *sides = merge
-            ordered = sides if locks.local == commit else sides[::-1]
-            return Sides(*(tree_of_commit(git, side).subtree(folder) for side in (base, *ordered)))
-    return None
-
-
-def _recent_merges(git: Git, path: str, commit: str, *, in_history: bool) -> Iterator[Sides[str]]:
-    """Yield the merge in progress, the merge commits since `commit` was locked, then rebases."""
-    if merging := commits_being_merged(git):
-        yield merging
-    log = ("--literal-pathspecs", "log", "--no-show-signature", "--no-follow")
-    since = git.run(*log, "-1", "--format=%H", f"-S{commit}", "--", path).text if in_history else ""
-    if since:
-        merges = ("--merges", "--full-history", "--reverse", "--format=%P")
-        for line in git.run(*log, *merges, f"{since}..", "--", path).text.split("\n")[:MAX_MERGES]:
-            ours, theirs, *_ = (*line.split(), "", "")
-            if theirs and (base := git.run("merge-base", ours, theirs).text):
-                yield Sides(base, theirs, ours)
-        yield from _recent_rebases(git)
-
-
-def _recent_rebases(git: Git) -> Iterator[Sides[str]]:
-    """Yield the recent rebases of this branch as merges. Only the reflog has their old commits."""
-    log = git.run("log", "--walk-reflogs", "--no-show-signature", "--format=%H %gs", "-200").text
-    for entry, previous in pairwise(log.split("\n")):
-        onto, theirs = entry.partition(" ")[0], previous.partition(" ")[0]
-        if "(start): checkout" not in entry or git.run("merge-base", onto, "HEAD").text != onto:
-            continue
-        if base := git.run("merge-base", onto, theirs).text:
-            yield Sides(base, theirs, onto)
 
 
 def _restore_stored_base(root: Path) -> list[FileChange]:

@@ -38,6 +38,7 @@ HINTS: Final = {
     "unlisted-file": "List it in a kustomization, or delete it.",
     "version-downgrade": "Keep the local value, or use --prefer-newer.",
     "render-pending": "Run `pkgupdate render` and review the result.",
+    "unchecked-merge": "Run `pkgupdate check` online, or look for leftovers in `pkgupdate diff`.",
 }
 """The name of every check, with its default remedy. Reports list warnings in this order."""
 

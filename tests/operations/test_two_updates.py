@@ -138,6 +138,76 @@ def test_check_finds_leftovers_of_a_finished_rebase(fork, kind, rebased, onto):
     fork.ok("check")
 
 
+def squash(package, *, other, main):
+    """Squash a branch into main, keeping the newer lock and Git's default message."""
+    fork = package.fork
+    package.diverge(other, main)
+    try_git("merge", "--squash", "other")
+    files = ["p/Kptfile", *[f"p/{BASE}"] * (package.kind != "git")]
+    git(fork.local, "checkout", "other" if other > main else "main", *files)
+    return try_git("commit", "--no-edit")
+
+
+def switch_to_clone(fork, monkeypatch, *options):
+    clone = fork.local.parent / "clone"
+    git(fork.local, "clone", "-q", "--single-branch", *options, f"file://{fork.local}", str(clone))
+    fork.local = clone
+    monkeypatch.chdir(clone)
+    monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(clone.parent / "empty"))
+
+
+@kinds
+@pytest.mark.parametrize("is_cloned", [False, True])
+@pytest.mark.parametrize(("other", "main"), [(2, 3), (3, 2)])
+def test_check_finds_leftovers_of_a_squash(fork, kind, other, main, is_cloned, monkeypatch):
+    package = withdrawn(fork, kind)
+    assert squash(package, other=other, main=main).returncode == 0
+    if is_cloned:
+        switch_to_clone(fork, monkeypatch)
+    found = fork.run("check", "--fail-on-warning")
+    if is_cloned and kind == "generator" and other == 2:  # no commit has the base of version 2
+        assert found.code == 3 and "unchecked-merge" in found.out
+    else:
+        assert found.code == 1 and "merge-leftover" in found.out
+        fork.ok("check", "--fix", "--fail-on-warning")
+        assert package.data() == ONLY_IN_2[3]
+
+
+@kinds
+def test_squash_of_successive_updates_has_no_leftovers(fork, kind):
+    package = withdrawn(fork, kind)
+    git(fork.local, "switch", "-qc", "other")
+    assert package.update(2).code == package.update(3).code == 0
+    fork.edit({"binding.yaml": config_map("binding", role="admin")})
+    git(fork.local, "switch", "-q", "main")
+    git(fork.local, "merge", "--squash", "other")
+    git(fork.local, "commit", "--no-edit")
+    fork.ok("check", "--fail-on-warning")
+
+
+def test_hook_warns_if_a_version_is_not_cached(fork, tmp_path, monkeypatch):
+    package = withdrawn(fork, "git")
+    package.enable()
+    package.diverge(2, 3)
+    monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "empty"))
+    try_git("merge", "--no-commit", "other")
+    keep_lock(fork, "main")
+    assert "warning: unchecked-merge" in try_git("commit", "--no-edit").stderr
+    assert "merge-leftover" in fork.run("check").out
+
+
+def test_check_says_when_it_cannot_search_the_history(fork, monkeypatch):
+    package = withdrawn(fork, "git")
+    package.diverge(2, 3)
+    try_git("merge", "other")
+    keep_lock(fork, "main")
+    fork.edit({})
+    monkeypatch.setattr("pkgupdate.git.merge_search.MAX_MERGES", 0)
+    assert "warning: unchecked-merge" in fork.run("check").out
+    switch_to_clone(fork, monkeypatch, "--depth=1")
+    assert "this clone is shallow" in fork.run("check").err
+
+
 @kinds
 def test_conflict_resolved_for_the_dropped_version_is_a_leftover(fork, kind):
     versions = {1: {"a": {"k": "a"}, "b": {"k": "a"}}, 2: {"a": {"k": "b"}, "b": {"k": "b"}}}

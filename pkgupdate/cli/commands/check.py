@@ -46,8 +46,9 @@ def check(
     """
     from pkgupdate.git import findings
     from pkgupdate.git.checks import check_packages, find_packages, package_warnings
+    from pkgupdate.git.process import Git
     from pkgupdate.git.repair import repair_package
-    from pkgupdate.merge.warnings import warning_refusal
+    from pkgupdate.merge.warnings import MergeWarning, warning_refusal
     from pkgupdate.report.display import count
     from pkgupdate.repository import find_repository
     from pkgupdate.settings.config import load_config
@@ -63,9 +64,10 @@ def check(
         find_repository(Path()) if form in (CheckFormat.GITHUB, CheckFormat.SARIF) else None
     )
     start = repository[0] if repository else Path()
-    found = check_packages(roots, start)
+    warnings: list[MergeWarning] = []
+    found = check_packages(roots, start, warnings=warnings, fail=fail_on_warning)
     broken = {finding.file for finding in found}
-    warnings = [
+    warnings += [
         w
         for root in roots
         for w in package_warnings(root, start, fail_on_warning)
@@ -82,6 +84,8 @@ def check(
     if not roots:
         console.print_note("no package found: there is no Kptfile")
         return 1 if exit_code else 0
+    if Git(roots[0]).run("rev-parse", "--is-shallow-repository").text == "true":
+        console.print_note("this clone is shallow, so earlier merges were not checked")
     console.print_note(f"checked {count(len(roots), 'package')}")
     if not found and (error := warning_refusal(warnings)):
         raise error

@@ -1,0 +1,134 @@
+"""Search a repository for the merge, rebase or squash that combined two updates of a package."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from functools import cached_property
+from itertools import chain, pairwise, product
+from typing import Final
+
+from pkgupdate.git.leftovers import both_branches_updated, locked_commit
+from pkgupdate.git.merge_state import commits_being_merged, tree_of_commit
+from pkgupdate.git.process import Git
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.subpackages import kptfile_in
+from pkgupdate.package.tree import MemoryTree, Tree
+
+MAX_MERGES: Final = 20
+"""How many merge commits since the lock last changed are searched for two updates."""
+_LOG: Final = ("--literal-pathspecs", "log", "--no-show-signature", "--no-follow")
+_SQUASHED_HEAD: Final = r"(?m)^commit ([0-9a-f]{40,64})$"
+_UPDATE: Final = r"Update (?:\S*/)?(\S+) .*\(([0-9a-f]{7}) → ([0-9a-f]{7}), "
+"""The line that `update --commit` writes for a package: its name, and the two locks."""
+
+
+class UncheckedMerge(Exception):
+    """Two updates may have been combined, but cannot be compared. The argument says why."""
+
+
+class MergeSearch:
+    """The search for one package. folder: relative to the repository; lock: the current one."""
+
+    def __init__(self, git: Git, folder: str, lock: str) -> None:
+        self._git, self._folder, self._lock = git, folder, lock
+        self._path = path_in(folder, KPTFILE)
+
+    def merged_updates(self, *, in_history: bool) -> Sides[Tree] | None:
+        """Return the package at the merge base, on the side whose lock lost, and on the other.
+
+        Raises UncheckedMerge.
+        """
+        merges = chain([commits_being_merged(self._git)], self._past_merges() if in_history else ())
+        for merge in filter(None, merges):
+            kptfiles = Sides(*self._kptfiles_at(*merge))
+            locks = kptfiles.map(locked_commit)
+            if both_branches_updated(kptfiles) and self._lock in locks[1:]:
+                base, *sides = merge
+                ordered = sides if locks.local == self._lock else sides[::-1]
+                return Sides(*map(self._package_at, (base, *ordered)))
+        found = next(self._replayed_updates(), None) if in_history else None
+        if in_history and not found and len(self._merge_parents) > MAX_MERGES:
+            raise UncheckedMerge(f"only {MAX_MERGES} merges since the last update were searched")
+        return found
+
+    def _past_merges(self) -> Iterator[Sides[str]]:
+        """Yield the merge commits since the lock changed, then squashes and rebases."""
+        squashes = [
+            [parent, head]
+            for _, parent, message in self._single_parent_commits
+            for head in re.findall(_SQUASHED_HEAD, message)[:1]
+        ]
+        for ours, theirs in self._merge_parents[:MAX_MERGES] + squashes:
+            if base := self._git.run("merge-base", ours, theirs).text:
+                yield Sides(base, theirs, ours)
+        yield from _recent_rebases(self._git) if self._since else ()
+
+    def _replayed_updates(self) -> Iterator[Sides[Tree]]:
+        """Yield the updates whose message shows that they were made from an earlier lock.
+
+        A host's squash, and a rebase in a different clone, keep the message but not the commit.
+        """
+        for commit, parent, message in self._single_parent_commits:
+            [kptfile] = self._kptfiles_at(parent)
+            if not kptfile or not (before := locked_commit(kptfile)):
+                continue
+            names = kptfile.name, self._folder.rpartition("/")[2]
+            steps = {old: new for name, old, new in re.findall(_UPDATE, message) if name in names}
+            if before[:7] in (*steps, *steps.values()):
+                continue
+            for old, new in product(steps.keys() - steps.values(), {*steps.values()} - {*steps}):
+                if not (replaced := self._commit_that_changed(old, parent)):
+                    continue
+                base, ours = self._package_at(f"{replaced}^"), self._package_at(parent)
+                if self._lock.startswith(new):
+                    yield Sides(base, ours, self._package_at(commit))
+                elif self._lock == before:  # only the message has the lock that lost
+                    text = kptfile.document.text.replace(before, new)
+                    yield Sides(base, MemoryTree({KPTFILE: text.encode()}), ours)
+
+    @cached_property
+    def _merge_parents(self) -> list[list[str]]:
+        options = ("--merges", "--full-history", "--reverse", "--format=%P")
+        return [line.split()[:2] for line in self._log_since_lock(self._path, *options)]
+
+    @cached_property
+    def _single_parent_commits(self) -> list[list[str]]:
+        """The id, parent and message of the package's squashes and updates."""
+        options = ("--min-parents=1", "--no-merges", "--encoding=UTF-8", "--format=%H %P %B")
+        found = self._log_since_lock(self._folder or ".", *options, "--grep=→", "--grep=^commit ")
+        return [entry.split(" ", 2) for entry in found]
+
+    def _log_since_lock(self, path: str, *options: str) -> list[str]:
+        """List the commits to a path from the one that set the lock."""
+        span = ("HEAD", "--not", f"{self._since}^@")
+        return self._git.run(*_LOG, "-z", *options, *span, "--", path).names if self._since else []
+
+    @cached_property
+    def _since(self) -> str:
+        return self._commit_that_changed(self._lock, "HEAD")
+
+    def _commit_that_changed(self, lock: str, head: str) -> str:
+        """Return the latest commit that set or replaced a lock; empty if there is none."""
+        return self._git.run(*_LOG, "-1", "--format=%H", f"-S{lock}", head, "--", self._path).text
+
+    def _kptfiles_at(self, *commits: str) -> list[Kptfile | None]:
+        blobs = self._git.read_blobs(names := [f"{commit}:{self._path}" for commit in commits])
+        return [kptfile_in(MemoryTree({KPTFILE: blobs.get(name, b"")})) for name in names]
+
+    def _package_at(self, commit: str) -> Tree:
+        return tree_of_commit(self._git, commit).subtree(self._folder)
+
+
+def _recent_rebases(git: Git) -> Iterator[Sides[str]]:
+    """Yield the recent rebases of this branch as merges. Only the reflog has their old commits."""
+    log = git.run("log", "--walk-reflogs", "--no-show-signature", "--format=%H %gs", "-200").text
+    for entry, previous in pairwise(log.split("\n")):
+        onto, theirs = entry.partition(" ")[0], previous.partition(" ")[0]
+        if "(start): checkout" not in entry or git.run("merge-base", onto, "HEAD").text != onto:
+            continue
+        if base := git.run("merge-base", onto, theirs).text:
+            yield Sides(base, theirs, onto)
