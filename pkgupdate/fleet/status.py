@@ -30,6 +30,7 @@ class ForkVersion(NamedTuple):
 
     newest: their target.
     behind: the number of upstream commits that touch the package; None if unknown.
+    pending_files: see `Fork`.
     """
 
     upstream: str
@@ -37,6 +38,12 @@ class ForkVersion(NamedTuple):
     newest: str
     behind: int | None
     forks: tuple[str, ...]
+    pending_files: tuple[str, ...] = ()
+
+    @property
+    def is_current(self) -> bool:
+        """Whether an update would bring nothing."""
+        return self.behind == 0 and not self.pending_files
 
 
 class Standing(NamedTuple):
@@ -68,9 +75,8 @@ def fleet_status(
             continue
         target = package.target.commit if package.target else ""
         at = (lock.ref, lock.commit) if lock else ("", "")
-        groups.setdefault(
-            (normalized_source(follows), *at, target, package.fork.selected), []
-        ).append(package)
+        files = package.fork.selected, package.fork.pending_files
+        groups.setdefault((normalized_source(follows), *at, target, *files), []).append(package)
     fetch_histories((first for first, *_ in groups.values()), repositories)
     versions = [_fork_version(members, short, repositories) for members in groups.values()]
     versions.sort(key=lambda v: (v.upstream, v.behind is None, v.behind, v.ref))
@@ -96,6 +102,7 @@ def _fork_version(
         first.target.ref if first.target else "",
         _count_commits_behind(first, repositories),
         tuple(_package_label(member, short) for member in members),
+        first.fork.pending_files,
     )
 
 
@@ -125,14 +132,20 @@ def status_rows(standing: Standing, *, all_names: bool = False) -> list[tuple[st
                 version.upstream if is_first else "",
                 version_text(version.ref),
                 str(len(version.forks)),
-                "?" if version.behind is None else format_commits_behind(version.behind),
-                abbreviate_names(version.forks, everybody=all_names) if version.behind != 0 else "",
+                _format_behind(version),
+                "" if version.is_current else abbreviate_names(version.forks, everybody=all_names),
             )
         )
     if untracked := standing.without_upstream:
         names = abbreviate_names(untracked, everybody=all_names, most=_MAX_UNTRACKED)
         rows.append(("no upstream", "-", str(len(untracked)), "-", names))
     return rows
+
+
+def _format_behind(version: ForkVersion) -> str:
+    if version.behind == 0 and version.pending_files:
+        return count(len(version.pending_files), "pending file")
+    return "?" if version.behind is None else format_commits_behind(version.behind)
 
 
 def format_commits_behind(commits: int) -> str:
@@ -153,7 +166,7 @@ def _text_blocks(standing: Standing, width: int | None, *, verbose: bool) -> Ite
 
 def status_summary(standing: Standing) -> str:
     """Return a line such as `3 forks, 1 behind.`"""
-    behind = sum(len(v.forks) for v in standing.versions if v.newest and v.behind != 0)
+    behind = sum(len(v.forks) for v in standing.versions if v.newest and not v.is_current)
     failed = f", {count(len(standing.errors), 'error')}" if standing.errors else ""
     return f"{count(standing.package_count, 'fork')}, {behind} behind{failed}."
 
@@ -170,6 +183,7 @@ def status_json(standing: Standing) -> dict[str, Any]:
                 "newest": version.newest,
                 "commitsBehind": version.behind,
                 "forks": list(version.forks),
+                **({"pendingFiles": [*version.pending_files]} if version.pending_files else {}),
             }
             for version in standing.versions
         ],

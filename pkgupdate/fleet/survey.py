@@ -25,6 +25,7 @@ from pkgupdate.fleet.requests import (
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, LockSection, UpstreamSection, read_kptfile
 from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.planning.pending_files import pending_files
 from pkgupdate.planning.selected_files import SelectedFile, selected_files
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
@@ -50,6 +51,7 @@ class Fork:
     error, text: the Kptfile's error, and its text if it is unreadable.
     selected: its upstream files, if it tracks only some files of a repository.
     policies: the contents of the policy files that apply to it, nearest first.
+    pending_files: the files that the KRM function skipped when it advanced the lock.
     """
 
     directory: str
@@ -63,6 +65,7 @@ class Fork:
     text: str = ""
     selected: tuple[SelectedFile, ...] = ()
     policies: tuple[bytes, ...] = ()
+    pending_files: tuple[str, ...] = ()
 
     @property
     def trailer_directory(self) -> str:
@@ -216,9 +219,10 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
             kptfile.lock,
             tuple(sorted({*inner.get(place, ())})),
             content_id,
-            _lock_error(kptfile),
+            error := _lock_error(kptfile),
             selected=_selected_files(kptfile),
             policies=tuple(map(repository.read_one, (*own, *inherited))),
+            pending_files=() if error else tuple(pending_files(kptfile)),
         )
 
 
@@ -286,6 +290,7 @@ def _lock_error(kptfile: Kptfile) -> PkgUpdateError | None:
     try:
         if kptfile.upstream:
             kptfile.require_lock()
+        pending_files(kptfile)
         if kptfile.source_type == GIT_FILES:
             selected_files(kptfile.tracking)
     except PkgUpdateError as error:

@@ -60,14 +60,14 @@ class Package(NamedTuple):
 
     @property
     def is_at_target_version(self) -> bool:
-        """Whether it is locked at its target."""
+        """Whether all its files are at its target."""
         lock, follows = self.fork.lock, self.fork.follows
         return (
             lock is not None
             and follows is not None
             and self.target is not None
             and self.target.commit.startswith(lock.commit)
-            and not self.has_older_files
+            and not (self.has_older_files or self.fork.pending_files)
             and same_repo(lock.repo, follows.repo)
             and normal_directory(lock.directory) == normal_directory(follows.directory)
         )

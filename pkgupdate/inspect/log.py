@@ -4,13 +4,19 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
+from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile
 from pkgupdate.planning.packages import LocalPackage, open_package
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.selected_files import has_own_bases, pending_commits
+from pkgupdate.planning.selected_files import (
+    SelectedFile,
+    has_own_bases,
+    pending_commits,
+    selected_files,
+)
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import clean, printable, redact
 from pkgupdate.report.as_json import API_VERSION
@@ -19,7 +25,9 @@ from pkgupdate.report.markdown import escape
 from pkgupdate.secrets import hide_secrets
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.commits import Commit
+from pkgupdate.upstream.moves import AmbiguousMove
 from pkgupdate.upstream.refs import ResolvedRef
+from pkgupdate.upstream.repository import Upstream
 
 KIND: Final = "PackageLog"
 _COMMIT = 7
@@ -36,6 +44,7 @@ class PackageLog:
     target: ResolvedRef
     commits: list[Commit]
     is_backward: bool
+    warnings: list[str] = field(default_factory=list)
 
 
 def package_log(root: Path, ref: str | None, options: UpdateOptions) -> PackageLog:
@@ -58,7 +67,19 @@ def package_log(root: Path, ref: str | None, options: UpdateOptions) -> PackageL
         is_backward = not commits
         if is_backward:
             commits = upstream.history(target.commit, lock.commit, directory)
-        return PackageLog(package, target, commits, is_backward and bool(commits))
+        warnings = [*_unclear_moves(upstream, package.kptfile, target.commit)]
+        return PackageLog(package, target, commits, is_backward and bool(commits), warnings)
+
+
+def _unclear_moves(upstream: Upstream, kptfile: Kptfile, target: str) -> Iterator[str]:
+    """Describe each path whose history cannot be followed up to `target`."""
+    lock = kptfile.require_lock()
+    whole = [SelectedFile("", normal_directory(lock.directory), lock.commit)]
+    for file in selected_files(kptfile.tracking) if kptfile.source_type == GIT_FILES else whole:
+        try:
+            upstream.path_at(target, file.path, file.commit)
+        except AmbiguousMove as error:
+            yield f"the log is incomplete: {error.what}; {error.hint}"
 
 
 def render_log(log: PackageLog, *, oneline: bool = False, style: Style = unstyled) -> str:

@@ -137,6 +137,14 @@ def test_an_ambiguous_move_lists_the_candidates(single):
     assert "tan" in single.ok("choose", "p")
 
 
+def test_log_warns_that_it_ends_at_an_ambiguous_move(single):
+    variants = {f"{name}.yaml": resource("a", step=name) for name in ("red", "tan")}
+    single.release({"app.yaml": None} | variants, "v2")
+    done = single.run("log", "p")
+    assert done.code == 0 and "1 commit" in done.out
+    assert "the log is incomplete" in done.err and "--moved /p/app.yaml=CANDIDATE" in done.err
+
+
 def test_the_successor_of_another_file_is_no_candidate(single):
     same = resource("a", step="two")
     removed = dict.fromkeys(["app.yaml", "app-ha.yaml"])

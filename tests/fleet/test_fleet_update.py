@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import yaml
 from synthetic_fleet import inventory
 
 from pkgupdate.cli import main
@@ -15,7 +16,7 @@ from pkgupdate.fleet import rollout
 from pkgupdate.fleet.engine import Engine
 from pkgupdate.fleet.outcome import PackageOutcome
 from pkgupdate.fleet.rollout import Rollout
-from tests.fleet.small_fleet import BASE, Fleet
+from tests.fleet.small_fleet import BASE, Fleet, validated_json
 from tests.support.program import Run
 from tests.support.terminal import at_a_terminal
 
@@ -477,3 +478,22 @@ def test_a_package_may_be_the_whole_repository_and_follow_a_branch(
     assert "1 handed in" in run("update").out
     assert set(fleet.branches("top")) == {"shop-main"}
     assert "pdb.yaml\n" in fleet.git("top", "diff", "--name-only", "trunk", "pkgupdate/shop-main")
+
+
+def test_files_that_the_krm_function_skipped_are_still_due(fleet: Fleet, run: Run) -> None:
+    fleet.commit("catalog", "main", "shop/NOTES.md", "new")
+    fleet.git("catalog", "tag", "shop/v1.2.0", "main")
+    old, new = (fleet.git("catalog", "rev-parse", f"shop/v1.{n}.0^0").strip() for n in (0, 2))
+    kptfile = yaml.safe_load(fleet.git("team-0", "show", "main:apps/shop/Kptfile"))
+    kptfile["upstream"]["git"]["ref"] = "shop/v1.2.0"
+    kptfile["upstreamLock"]["git"] |= {"ref": "shop/v1.2.0", "commit": new}
+    pending = [{"commit": old, "path": "/shop", "files": ["NOTES.md"]}]
+    kptfile["metadata"]["annotations"] = {"pkgupdate.dev/pending": json.dumps(pending)}
+    fleet.commit("team-0", "main", "apps/shop/Kptfile", yaml.dump(kptfile))
+    fleet.file.write_text(inventory([f"{BASE}/team-0.git"]))
+    shown = run("status").out
+    assert "1 pending file" in shown and "2 forks, 2 behind." in shown
+    versions = validated_json(run("status", "--format", "json").out)["versions"]
+    assert [version.get("pendingFiles") for version in versions] == [["NOTES.md"], None]
+    assert "2 packages: 2 handed in." in run("update").out
+    assert fleet.git("team-0", "show", "pkgupdate/apps/shop-v1.2.0:apps/shop/NOTES.md") == "new"

@@ -55,3 +55,5 @@ def log(
         if console.is_quiet():
             text = text.partition("\n")[0] + "\n"
         console.result(text, paged=True)
+    for warning in found.warnings:
+        console.print_message(f"warning: {warning}")
