@@ -76,7 +76,7 @@ class FoundBase:
     """The result of a search. The first candidate is the base.
 
     files: see `Ranking`. parts: the copied files, if only those of a folder are to be tracked.
-    is_first: the path has no older version than the base, although the project has releases.
+    is_first: the project has releases before the base, but the path is newer than those.
     named: the releases that the copy or the address names.
     """
 
@@ -141,6 +141,8 @@ class BaseFinder:
         is_first = releases is not None and ranking.best[0].revision is revisions[0]
         parents = self._upstream.parents([first]).get(first, ()) if is_first else ()
         is_first = any(map(self._upstream.nearest_tag, parents))
+        if releases and (previous := candidates[0].nearest_tag):  # a base between two releases
+            is_first = is_first or releases.lacks_path(previous)
         found = FoundBase(candidates, ranking.files, ranking.has_same_names, is_first)
         found.named = [version.tag for version in releases.named] if releases else []
         return found, ranking

@@ -49,6 +49,11 @@ class Releases:
         """
         return self._releases_by_content.get(self._content_ids(revision.commit, revision.path), [])
 
+    def lacks_path(self, tag: str) -> bool:
+        """Return whether a tag has the path under none of its names."""
+        commit = self._upstream.refs().tags[tag]
+        return not any(any(self._content_ids(commit, path)) for path in self._paths)
+
     def revisions_in_referenced_releases(self, revisions: Iterable[Revision]) -> list[Revision]:
         """Return the revisions that a named release contains."""
         found = (each for each in revisions if self.named and self.containing_revision(each))

@@ -173,7 +173,7 @@ def _reasons_to_review(
         )
     if found.is_first and base.explained < 1:
         yield (
-            "this is the first version of the path. If the copy is older, "
+            "no release before the base has this path. If the copy is older, "
             "upstream's earlier changes look like yours and will not be applied"
         )
 

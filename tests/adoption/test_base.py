@@ -87,7 +87,18 @@ def test_a_copy_that_may_be_older_than_its_path_gets_a_notice(fork):
     fork.release({"a.yaml": resource("a", step="two")}, "v2")
     fork.edit({"a.yaml": resource("a", step="one")})
     (note,) = pkgupdate.adopt("p", f"{fork.address}/a.yaml").notes
-    assert "first version of the path" in note
+    assert "no release before the base has this path" in note
+
+
+@pytest.mark.parametrize("tags", [[], ["v2"]])
+def test_base_before_the_first_release_of_its_path_gets_a_notice(fork, tags):
+    fork.release({"template.txt": "generated elsewhere\n"}, "v1")
+    fork.release({"a.yaml": resource("a", step="two")}, *tags)
+    backported = fork.release({"a.yaml": resource("a", step="two", fix="backported")})
+    fork.edit({"a.yaml": resource("a", step="one", fix="backported")})
+    adoption = pkgupdate.adopt("p", f"{fork.address}/a.yaml")
+    assert adoption.base.commit == backported
+    assert sum("If the copy is older" in note for note in adoption.notes) == (not tags)
 
 
 def test_candidates_say_how_they_differ(fork):
