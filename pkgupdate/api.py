@@ -18,7 +18,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.tree import EMPTY_TREE, DiskTree, MemoryTree, Tree, state_in
+from pkgupdate.package.tree import EMPTY_TREE, DiskTree, MemoryTree, Tree, read_file_state
 
 if TYPE_CHECKING:
     from pkgupdate.operations.adopt_copy import Adoption
@@ -58,7 +58,7 @@ def merge_yaml(
         lambda text: {} if text is None else {name: text.encode("utf-8")}
     )
     merged = merge_package(*files, policy=policy, schema=schema)
-    state = merged.result(name, state_in(MemoryTree(files.local), name))
+    state = merged.result(name, read_file_state(MemoryTree(files.local), name))
     return MergeResult(
         state.content.decode("utf-8") if state else None, merged.decisions, warnings=merged.warnings
     )
@@ -186,7 +186,7 @@ def adopt(
     return adopt_package(
         Path(package),
         source_address(address, chart, ui.source) or address,
-        ui.options(ui.load_config(None)),
+        ui.update_options(ui.load_config(None)),
         dry_run=dry_run,
         whole_folder=whole_folder,
     )

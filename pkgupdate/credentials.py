@@ -35,7 +35,7 @@ class _Detector(NamedTuple):
     is_userinfo: bool = False
 
 
-def credentials_in(text: str) -> list[Credential]:
+def find_credentials(text: str) -> list[Credential]:
     """Return the credentials in a text, in order. Overlapping ones are joined."""
     if len(text) < _SHORTEST:
         return []
@@ -63,7 +63,7 @@ def credentials_in(text: str) -> list[Credential]:
 def is_credential(name: str, value: str, siblings: Container[object] = ()) -> bool:
     """Return whether a named value is a credential. siblings: the other keys of its map."""
     return (
-        any(re.match(row.get("value", ""), value) for row in _profile_rows_for(name))
+        any(re.match(row.get("value", ""), value) for row in _rules_for_field_name(name))
         and not re.match(rf"{REFERENCE}|\Z", value)
         and not any(
             row["name"] == name and row["beside"] in siblings
@@ -95,7 +95,7 @@ def may_have_password_flag(text: str) -> bool:
 
 
 def _password_flag_pattern() -> str:
-    return rf"-[\w.-]{{0,99}}{password_names()}"
+    return rf"-[\w.-]{{0,99}}{password_name_pattern()}"
 
 
 def may_name_credential(text: str) -> bool:
@@ -111,7 +111,7 @@ def may_name_credential(text: str) -> bool:
 
 
 @cache
-def password_names() -> str:
+def password_name_pattern() -> str:
     """Return a pattern for the lowercase name suffixes that always mark a credential."""
     return _suffix_pattern(row for row in rows("credentials", "name") if "value" not in row)
 
@@ -121,7 +121,7 @@ def _suffix_pattern(names: Iterable[Row]) -> str:
 
 
 @lru_cache(1 << 12)
-def _profile_rows_for(name: str) -> tuple[Row, ...]:
+def _rules_for_field_name(name: str) -> tuple[Row, ...]:
     lower = name.lower()
     return tuple(
         row
@@ -135,7 +135,7 @@ def _profile_rows_for(name: str) -> tuple[Row, ...]:
 def _credential_name_search() -> tuple[set[str], re.Pattern[str]]:
     names = rows("credentials", "name")
     return {keyword for row in names for keyword in row["keywords"]}, regex(
-        rf"{password_names()}['\"\\]{{0,9}}\s{{0,9}}(?:[:,}}\n]|\Z)"
+        rf"{password_name_pattern()}['\"\\]{{0,9}}\s{{0,9}}(?:[:,}}\n]|\Z)"
         rf"|{_suffix_pattern(names)}['\"]?[\s,]{{1,99}}['\"]?value['\"]?:"
     )
 
@@ -153,7 +153,7 @@ def _detectors_by_keyword() -> dict[str, list[_Detector]]:
             table.setdefault(keyword, []).append(detector)
     names = [row for row in rows("credentials", "name") if "value" not in row]
     for row in rows("credentials", "pattern"):
-        source = row["regex"].replace("NAME", password_names())
+        source = row["regex"].replace("NAME", password_name_pattern())
         pattern = regex(source.replace("LITERAL", rf"(?!['\"]?(?:{REFERENCE}))"))
         detector = _Detector(pattern, row.get("multiline", False), row.get("userinfo", False))
         for keyword in row.get("keywords", {word for name in names for word in name["keywords"]}):

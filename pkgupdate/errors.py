@@ -120,7 +120,7 @@ def _unpickle_error(
     return error
 
 
-def newer_format(what: str, file: str, version: object) -> ApplyError:
+def newer_format_error(what: str, file: str, version: object) -> ApplyError:
     """Return the error for stored state whose format version this release does not know."""
     return ApplyError(
         "format-too-new",

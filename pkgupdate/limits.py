@@ -43,11 +43,11 @@ LIMITS = Limits()
 def read_limited(file: BinaryIO, name: str) -> bytes:
     """Read a file or pipe. Raises PkgUpdateError `too-large` as soon as it exceeds the limit."""
     content = file.read(LIMITS.max_file_size + 1)
-    check_size(len(content), name)
+    check_size_limit(len(content), name)
     return content
 
 
-def check_lines(content: bytes, name: str) -> None:
+def check_line_limit(content: bytes, name: str) -> None:
     """Raise PkgUpdateError `too-large` if a file has too many lines. Each costs memory to merge."""
     if len(content) > LIMITS.max_lines and content.count(b"\n") > LIMITS.max_lines:
         raise PkgUpdateError(
@@ -59,7 +59,7 @@ def check_lines(content: bytes, name: str) -> None:
         )
 
 
-def check_size(size: int, name: str) -> None:
+def check_size_limit(size: int, name: str) -> None:
     """Raise PkgUpdateError `too-large` if a file is over the limit."""
     if size > LIMITS.max_file_size:
         raise PkgUpdateError(

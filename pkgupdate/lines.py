@@ -12,7 +12,7 @@ lines_of = re.compile(r"[^\n]*\n|[^\n]+").findall
 """Split a text into lines, keeping the line endings."""
 
 
-def bare_lines(text: str) -> list[str]:
+def plain_lines(text: str) -> list[str]:
     """Return the lines of a text without their ends (LF or CRLF)."""
     lines = text.split("\n")
     if not lines[-1]:
@@ -20,13 +20,13 @@ def bare_lines(text: str) -> list[str]:
     return [line.removesuffix("\r") for line in lines] if "\r" in text else lines
 
 
-def newline_of(text: str) -> str:
+def detect_newline(text: str) -> str:
     """Return CRLF if any line ends with it, otherwise LF."""
     return "\r\n" if "\r\n" in text else "\n"
 
 
-def with_line_ends_of(other: str, text: str) -> str:
+def match_line_endings(other: str, text: str) -> str:
     """Convert `text` to the line endings of `other`; mixed endings stay if both contain CRLF."""
-    if newline_of(text) == newline_of(other):
+    if detect_newline(text) == detect_newline(other):
         return text
-    return text.replace("\r\n", "\n").replace("\n", newline_of(other))
+    return text.replace("\r\n", "\n").replace("\n", detect_newline(other))

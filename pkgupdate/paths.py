@@ -53,7 +53,7 @@ Path: TypeAlias = "tuple[Segment, ...]"
 Pattern: TypeAlias = "tuple[Segment | Wildcard, ...]"
 
 
-def positions_in(path: Path | Pattern) -> list[int]:
+def positional_segments(path: Path | Pattern) -> list[int]:
     """Return the indices of the segments that address a list item by position."""
     return [place for place, segment in enumerate(path) if isinstance(segment, int | Foreign)]
 
@@ -155,12 +155,12 @@ def _syntax_error(text: str, pos: int) -> UsageError:
     )
 
 
-def matches(pattern: Pattern, path: Path) -> bool:
+def matches_path(pattern: Pattern, path: Path) -> bool:
     """Return whether `pattern` matches exactly `path`."""
     return len(pattern) in _reachable_positions(pattern, path)[-1]
 
 
-def covers(pattern: Pattern, path: Path) -> bool:
+def covers_path(pattern: Pattern, path: Path) -> bool:
     """Return whether `pattern` matches `path` or one of its ancestors."""
     return not pattern or any(len(pattern) in each for each in _reachable_positions(pattern, path))
 
@@ -209,7 +209,7 @@ def _reachable_positions(pattern: Pattern, path: Path) -> list[set[int]]:
     return found
 
 
-def may_cover_below(pattern: Pattern, path: Path) -> bool:
+def may_match_descendant(pattern: Pattern, path: Path) -> bool:
     """Return whether `pattern` could match a descendant of `path`."""
     for i, want in enumerate(pattern):
         if want is ANY_DEPTH:

@@ -10,8 +10,8 @@ import os
 import re
 from collections.abc import Callable, Iterable
 
-from pkgupdate.credentials import credentials_in
-from pkgupdate.lines import bare_lines
+from pkgupdate.credentials import find_credentials
+from pkgupdate.lines import plain_lines
 
 # Patterns are compiled at first use: most runs need none of them.
 
@@ -60,7 +60,7 @@ def redact(
     for secret in sorted(_with_url_decoded(secrets), key=len, reverse=True):
         text = text.replace(secret, "***")
     pieces, position = list[str](), 0
-    for start, end, is_userinfo in credentials_in(text):
+    for start, end, is_userinfo in find_credentials(text):
         label = mark(text[start:end])
         pieces += (text[position:start], label or ("" if is_userinfo else "***"))
         position = end + (is_userinfo and not label)  # without a label, the `@` goes too
@@ -76,15 +76,15 @@ def _with_url_decoded(secrets: Iterable[str]) -> set[str]:
     return found
 
 
-def clean(text: str, secrets: Iterable[str] = ()) -> str:
+def sanitize_lines(text: str, secrets: Iterable[str] = ()) -> str:
     """Return several lines of a program's output, redacted and printable, blank lines dropped."""
-    lines = bare_lines(redact(text, secrets).replace("\r", "\n"))
+    lines = plain_lines(redact(text, secrets).replace("\r", "\n"))
     return "\n".join(printable(line.expandtabs(2).rstrip()) for line in lines if line.strip())
 
 
 def sanitize_program_output(text: str) -> str:
     """Sanitize the output of an external program that may print its own credentials."""
-    text = clean(text, environment_secrets())
+    text = sanitize_lines(text, environment_secrets())
     return re.sub(_SECRET, lambda match: f"{match[1] or ''}***", text)
 
 
@@ -97,7 +97,7 @@ def environment_secrets() -> list[str]:
     ]
 
 
-def without_commands(text: str, number: str = r"\u0023", colon: str = r"\u003a") -> str:
+def escape_ci_commands(text: str, number: str = r"\u0023", colon: str = r"\u003a") -> str:
     """Disable CI workflow commands in `text` by escaping their `#` or `:`."""
     return re.sub(
         _COMMAND,
@@ -112,7 +112,7 @@ def escape_controls(text: str) -> str:
     Callers apply `printable` to each value; this catches sequences that only appear in whole lines.
     The escapes used for commands are valid in JSON and YAML.
     """
-    text = without_commands(text)
+    text = escape_ci_commands(text)
     if text.isascii() and text.translate(_LAYOUT).isprintable():
         return text
     pieces = re.split(_KEPT, text)

@@ -15,7 +15,7 @@ def find_repository(root: Path) -> tuple[Path, Path] | None:
     return None
 
 
-def place_in_repository(root: Path) -> str:
+def path_in_repository(root: Path) -> str:
     """Return `root` relative to its repository; empty at the top level or outside a repository."""
     found = find_repository(root)
     below = root.resolve().relative_to(found[0]).as_posix() if found else "."

@@ -23,7 +23,7 @@ from pkgupdate.credentials import (
     is_flag_credential,
     may_have_password_flag,
     may_name_credential,
-    password_names,
+    password_name_pattern,
 )
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Alias, Collection, Entry, Node, Scalar, key_data
@@ -106,24 +106,26 @@ def hide_secrets(value: Any, path: Path = (), places: Places = _NOWHERE) -> Any:
     """
     if isinstance(value, Missing):
         return value
-    part, steps = _context_at(path, places)
+    part, steps = _context_at_path(path, places)
     name = (
         _value_name(path[-1], _merge_key_fields(path[-2]) if len(path) > 1 else {})
         if path
         else None
     )
-    if _is_password(name, value) or (places and _flag_place(steps, value) in places):
+    if _is_password(name, value) or (places and _flag_location(steps, value) in places):
         part = _Context.HIDDEN
-    return _Redactor(lambda _: HIDDEN).value(value, part, steps, places)
+    return _Redactor(lambda _: HIDDEN).redact_value(value, part, steps, places)
 
 
-def is_hidden(path: Path, places: Places, values: Iterable[Any] = ()) -> bool:
+def is_secret_value(path: Path, places: Places, values: Iterable[Any] = ()) -> bool:
     """Return whether the path leads to a Secret's value, or one of its values follows a flag."""
-    part, steps = _context_at(path, places)
-    return part is _Context.HIDDEN or any(_flag_place(steps, value) in places for value in values)
+    part, steps = _context_at_path(path, places)
+    return part is _Context.HIDDEN or any(
+        _flag_location(steps, value) in places for value in values
+    )
 
 
-def _flag_place(steps: _Steps, value: Any) -> _Steps:
+def _flag_location(steps: _Steps, value: Any) -> _Steps:
     return steps, str(_unwrap_typed_value(value)) if not isinstance(value, dict | list) else None
 
 
@@ -137,19 +139,19 @@ def _item_contexts(part: _Context, items: Iterable[Any]) -> Iterator[_Context]:
         yield _Context.HIDDEN if is_flag_credential(before, item) else _child_context(part, None)
 
 
-def secret_places(versions: Iterable[Any]) -> Places:
+def secret_locations(versions: Iterable[Any]) -> Places:
     """Find the Secrets in any version of a resource, without parsing embedded documents.
 
     versions: canonical or plain data.
     """
     found: dict[_Steps, _Context] = {}
     for version in versions:
-        _find(version, (), found)
+        _collect_secret_locations(version, (), found)
     return found
 
 
-def places_of_kind(*kinds: str) -> Places:
-    """Return `secret_places` for a resource of which only the kind is known."""
+def secret_locations_of_kind(*kinds: str) -> Places:
+    """Return `secret_locations` for a resource of which only the kind is known."""
     part = _map_context(_Context.ORDINARY, kinds)
     return {} if part is _Context.ORDINARY else {(): part}
 
@@ -171,14 +173,14 @@ def may_hold_secret(text: str) -> bool:
     return _mentions_secret_kind(_unescape_text(text))
 
 
-def may_have_places(text: str) -> bool:
-    """Check cheaply whether `secret_places` could find anything in a document."""
+def may_have_secret_fields(text: str) -> bool:
+    """Check cheaply whether `secret_locations` could find anything in a document."""
     return may_hold_secret(text) or may_have_password_flag(text)
 
 
 def holds_secret(text: str) -> bool:
     """Return whether the text contains a Secret, or appears to if it cannot be parsed."""
-    return (may_hold_secret(text) or looks_secret(text)) and Mask().text(text) != text
+    return (may_hold_secret(text) or looks_secret(text)) and Mask().mask_text(text) != text
 
 
 def secret_spans(text: str, *, is_example: bool = False) -> list[tuple[int, int]] | None:
@@ -186,7 +188,7 @@ def secret_spans(text: str, *, is_example: bool = False) -> list[tuple[int, int]
 
     is_example: the text is a template or documentation, which a Secret does not hide entirely.
     """
-    shown = _Redactor(lambda _: HIDDEN, is_example=is_example).text(text)
+    shown = _Redactor(lambda _: HIDDEN, is_example=is_example).redact_text(text)
     if shown == text:
         return []
     first, *pieces = re.split(_LABEL, shown)
@@ -210,9 +212,9 @@ class Mask:
     def __init__(self) -> None:
         self._labels: dict[str, str] = {}
 
-    def text(self, text: str) -> str:
+    def mask_text(self, text: str) -> str:
         """Return the text with a label for everything secret in it."""
-        return _Redactor(self._label).text(text)
+        return _Redactor(self._label).redact_text(text)
 
     def _label(self, value: Value) -> str:
         return self._labels.setdefault(repr(value), f"(hidden {len(self._labels) + 1})")
@@ -226,17 +228,17 @@ class _Redactor:
         self._is_example = is_example
         self._depth = 0
 
-    def value(self, value: Any, part: _Context, steps: _Steps, places: Places) -> Any:
+    def redact_value(self, value: Any, part: _Context, steps: _Steps, places: Places) -> Any:
         """Return the value with its secrets replaced by labels."""
         if isinstance(value, Typed) and isinstance(value.value, dict | list):
-            shown = self.value(value.value, part, steps, places)
+            shown = self.redact_value(value.value, part, steps, places)
             return value if shown is value.value else value._replace(value=shown, text="")
         if _may_nest_secret(part):
             kinds = list(_declared_kinds(value.items())) if isinstance(value, dict) else []
             part = _map_context(part, kinds) if kinds else places.get(steps, part)
         if isinstance(value, dict):
             shown = {
-                self._redact_key(key): self.value(
+                self._redact_key(key): self.redact_value(
                     item, _map_value_context(part, key, value), (*steps, _segment_key(key)), places
                 )
                 for key, item in value.items()
@@ -246,10 +248,12 @@ class _Redactor:
             return value if value in _NULLS else self._label(value)
         if isinstance(value, list):
             contexts = zip(value, _item_contexts(part, value), strict=True)
-            items = [self.value(item, inner, (*steps, None), places) for item, inner in contexts]
+            items = [
+                self.redact_value(item, inner, (*steps, None), places) for item, inner in contexts
+            ]
             return value if all(a is b for a, b in zip(value, items, strict=True)) else items
         if isinstance(value, str):
-            return self.text(value)
+            return self.redact_text(value)
         return self._redact_key(value)
 
     def _redact_key(self, key: Any) -> Any:
@@ -258,11 +262,11 @@ class _Redactor:
             return self._without_credentials(key)
         if not isinstance(key, Typed) or type(key.value) is not str:
             return key
-        shown = self.text(key.value)
-        is_open = shown == key.value and self.text(key.text) == key.text
+        shown = self.redact_text(key.value)
+        is_open = shown == key.value and self.redact_text(key.text) == key.text
         return key if is_open else Typed(key.tag, shown)
 
-    def text(self, text: str) -> str:
+    def redact_text(self, text: str) -> str:
         """Return the text with its secrets replaced by labels."""
         if text.startswith(_PACKED):
             return self._label(text)
@@ -271,7 +275,7 @@ class _Redactor:
                 return self._label(text)
             self._depth += 1
             try:
-                text = self._read(text)
+                text = self._redact_parsed_text(text)
             except RecursionError:
                 return self._label(text)
             finally:
@@ -292,7 +296,7 @@ class _Redactor:
     def _without_credentials(self, text: str) -> str:
         return redact(text, mark=self._label)
 
-    def _read(self, text: str) -> str:
+    def _redact_parsed_text(self, text: str) -> str:
         parts = Stream(text).parts
         reads = [self._needs_parsing(part.text) for part in parts]
         if not all(_is_yaml(part) for part, is_read in zip(parts, reads, strict=True) if is_read):
@@ -322,9 +326,9 @@ class _Redactor:
         root, text = document.root, document.text
         if root is None or (isinstance(root, Scalar) and root.text == text.strip()):
             return self._redact_unparsed(text, text)  # comments or prose
-        spans = _Spans(text, self._label, self.text, self._without_credentials)
+        spans = _Spans(text, self._label, self.redact_text, self._without_credentials)
         spans.visit(root, _Context.ORDINARY, len(text))
-        shown = spans.applied(document.all_comments)
+        shown = spans.text_with_labels(document.all_comments)
         return BOM + shown if document.bom else shown
 
 
@@ -394,7 +398,7 @@ class _Spans:
             label = self._label(node.data)
         self._labels[node.start, node.end] = label
 
-    def applied(self, comments: Iterable[tuple[int, str]]) -> str:
+    def text_with_labels(self, comments: Iterable[tuple[int, str]]) -> str:
         """Return the text with labels in place of secrets and of the comments among them."""
         labels = dict(self._labels)
         closed = sorted(self._closed)
@@ -438,7 +442,7 @@ def _entries_with_ends(collection: Collection, end: int) -> Iterator[tuple[Entry
     return zip(collection.entries, [*starts, end][1:], strict=True)
 
 
-def _find(value: Any, steps: _Steps, found: dict[_Steps, _Context]) -> None:
+def _collect_secret_locations(value: Any, steps: _Steps, found: dict[_Steps, _Context]) -> None:
     value = _unwrap_typed_value(value)
     if isinstance(value, dict):
         part = _map_context(_Context.ORDINARY, _declared_kinds(value.items()))
@@ -446,15 +450,15 @@ def _find(value: Any, steps: _Steps, found: dict[_Steps, _Context]) -> None:
             found[steps] = part
             return
         for key, item in value.items():
-            _find(item, (*steps, _segment_key(key)), found)
+            _collect_secret_locations(item, (*steps, _segment_key(key)), found)
     elif isinstance(value, list):
         for item, part in zip(value, _item_contexts(_Context.ORDINARY, value), strict=True):
             if part is _Context.HIDDEN:
-                found[_flag_place((*steps, None), item)] = part
-            _find(item, (*steps, None), found)
+                found[_flag_location((*steps, None), item)] = part
+            _collect_secret_locations(item, (*steps, None), found)
 
 
-def _context_at(path: Path, places: Places) -> tuple[_Context, _Steps]:
+def _context_at_path(path: Path, places: Places) -> tuple[_Context, _Steps]:
     part = _Context.ORDINARY
     steps: _Steps = ()
     kind = None
@@ -529,7 +533,7 @@ def _is_password(name: Any, value: Any, siblings: Container[object] = ()) -> boo
 
 def _expand_name_pattern(pattern: str) -> str:
     """Replace NAME in a pattern by the names of credentials."""
-    return pattern.replace("NAME", password_names())
+    return pattern.replace("NAME", password_name_pattern())
 
 
 def _declared_kinds(entries: Iterable[tuple[Any, Any]]) -> Iterator[str]:

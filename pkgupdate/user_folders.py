@@ -8,7 +8,7 @@ from typing import Literal
 from pkgupdate.errors import PkgUpdateError
 
 
-def no_home() -> PkgUpdateError:
+def no_home_error() -> PkgUpdateError:
     """Return the error for a user without a home folder, as in a container that has no
     /etc/passwd.
     """
@@ -27,4 +27,4 @@ def user_folder(kind: Literal["cache", "config", "state"]) -> Path:
     try:
         return getattr(platformdirs, f"user_{kind}_path")("pkgupdate")  # type: ignore[no-any-return]
     except RuntimeError as error:
-        raise no_home() from error
+        raise no_home_error() from error

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.lines import bare_lines, lines_of, with_line_ends_of
+from pkgupdate.lines import lines_of, match_line_endings, plain_lines
 
 PROGRAM = Path(__file__).parents[1] / "pkgupdate"
 
@@ -13,15 +13,15 @@ PROGRAM = Path(__file__).parents[1] / "pkgupdate"
 def test_a_line_ends_at_a_line_feed_alone() -> None:
     text = "a\fb\u2028c\x85\r\n\nd\re"
     assert lines_of(text) == ["a\fb\u2028c\x85\r\n", "\n", "d\re"]
-    assert bare_lines(text) == ["a\fb\u2028c\x85", "", "d\re"]
-    assert lines_of("") == bare_lines("") == []
+    assert plain_lines(text) == ["a\fb\u2028c\x85", "", "d\re"]
+    assert lines_of("") == plain_lines("") == []
 
 
 def test_mixed_line_endings_are_kept_if_the_reference_text_is_mixed() -> None:
     mixed = "a\r\nb\n"
-    assert with_line_ends_of(mixed, mixed) == mixed
-    assert with_line_ends_of("x\n", mixed) == "a\nb\n"
-    assert with_line_ends_of(mixed, "a\nb\n") == "a\r\nb\r\n"
+    assert match_line_endings(mixed, mixed) == mixed
+    assert match_line_endings("x\n", mixed) == "a\nb\n"
+    assert match_line_endings(mixed, "a\nb\n") == "a\r\nb\r\n"
 
 
 @pytest.mark.slow

@@ -15,10 +15,10 @@ from pkgupdate.paths import (
     Path,
     Pattern,
     Wildcard,
-    covers,
+    covers_path,
     format_path,
-    matches,
-    may_cover_below,
+    matches_path,
+    may_match_descendant,
     parse_pattern,
 )
 
@@ -82,11 +82,11 @@ def test_formatted_paths_parse_back(path: Pattern) -> None:
 
 @given(st.lists(segments.filter(lambda s: not isinstance(s, Wildcard)), max_size=5).map(tuple))
 def test_a_path_matches_itself_and_its_wildcards(path: Path) -> None:
-    assert matches(path, path)
-    assert matches((ANY_DEPTH,), path)
-    assert matches((ANY,) * len(path), path)
-    assert covers((), path)
-    assert not matches((*path, "more"), path)
+    assert matches_path(path, path)
+    assert matches_path((ANY_DEPTH,), path)
+    assert matches_path((ANY,) * len(path), path)
+    assert covers_path((), path)
+    assert not matches_path((*path, "more"), path)
 
 
 @pytest.mark.parametrize(
@@ -105,7 +105,7 @@ def test_a_path_matches_itself_and_its_wildcards(path: Path) -> None:
 def test_pattern_covers_matching_paths_and_their_children(
     pattern: str, path: str, result: bool
 ) -> None:
-    assert covers(parse_pattern(pattern), parse_pattern(path)) is result  # type: ignore[arg-type]
+    assert covers_path(parse_pattern(pattern), parse_pattern(path)) is result  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize(
@@ -119,5 +119,5 @@ def test_pattern_covers_matching_paths_and_their_children(
     ],
 )
 def test_pattern_may_cover_descendants_of_a_path(pattern: str, path: str, result: bool) -> None:
-    found = may_cover_below(parse_pattern(pattern), parse_pattern(path))  # type: ignore[arg-type]
+    found = may_match_descendant(parse_pattern(pattern), parse_pattern(path))  # type: ignore[arg-type]
     assert found is result

@@ -4,7 +4,7 @@ from textwrap import indent
 
 import pytest
 
-from pkgupdate.secrets import HIDDEN, Mask, hide_secrets, secret_places
+from pkgupdate.secrets import HIDDEN, Mask, hide_secrets, secret_locations
 
 SECRET = "kind: Secret\ndata:\n  a: pearl\n"
 
@@ -14,7 +14,7 @@ def test_secret_in_nested_strings_is_hidden_at_any_depth(depth):
     text = SECRET
     for _ in range(depth):
         text = f"embedded: |\n{indent(text, '  ')}"
-    assert "pearl" not in Mask().text(text)
+    assert "pearl" not in Mask().mask_text(text)
 
 
 def test_encrypted_data_of_a_sealed_secret_is_hidden():
@@ -25,7 +25,7 @@ def test_encrypted_data_of_a_sealed_secret_is_hidden():
 @pytest.mark.parametrize("merged", ["*base", "[*base]"])
 def test_secret_that_inherits_its_kind_from_an_anchor_is_hidden(merged):
     text = f"base: &base {{kind: Secret}}\nitem:\n  <<: {merged}\n  data: {{a: pearl}}\n"
-    assert "pearl" not in Mask().text(text)
+    assert "pearl" not in Mask().mask_text(text)
 
 
 @pytest.mark.parametrize("password", [48151623, 4815.1623])
@@ -34,7 +34,7 @@ def test_numeric_password_is_hidden(password):
 
 
 def test_json_pointer_index_leads_to_a_secret_in_a_list():
-    places = secret_places([{"kind": "List", "items": [{"kind": "Secret"}]}])
+    places = secret_locations([{"kind": "List", "items": [{"kind": "Secret"}]}])
     assert hide_secrets("pearl", ("items", "0", "data", "a"), places) == HIDDEN
 
 
@@ -50,5 +50,5 @@ def test_json_pointer_index_leads_to_a_secret_in_a_list():
 )
 def test_credential_is_hidden_in_a_long_text(secret):
     filler = "".join(f"line{number}: value\n" for number in range(1000))
-    masked = Mask().text(f"{filler}{secret}\n")
+    masked = Mask().mask_text(f"{filler}{secret}\n")
     assert masked.startswith(filler) and "pearl" not in masked

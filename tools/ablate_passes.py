@@ -109,7 +109,7 @@ def outcome(versions: list[Files], without: str = "") -> tuple[str, set[str], bo
     original, upstream, local, expected = versions
     with (
         patch.object(Matcher, "accept_pairs", observe),
-        patch("pkgupdate.package.workers.processes", lambda: 1),
+        patch("pkgupdate.package.workers.worker_count", lambda: 1),
     ):
         result = merge_package(original, upstream, local)
     if any(decision.kind == "collision" for decision in result.decisions):

@@ -103,7 +103,7 @@ def made_our_own(files: Files) -> Files:
 def collisions_without(rules: Iterable[Rule], sides: Sides[Files]) -> tuple[int, Counter[Rule]]:
     """How many collisions a merge without some rules leaves, and how often each rule decided."""
     refinements = policy.Refinements(**{RULES[rule]: False for rule in rules if RULES[rule]})
-    joins_replaced = patch.object(positional, "replaces_all", return_value=False)
+    joins_replaced = patch.object(positional, "replaces_all_items", return_value=False)
     with (
         patch.object(policy, "_REFINED", refinements),
         joins_replaced if Rule.LIST_REPLACED in rules else nullcontext(),

@@ -51,7 +51,7 @@ def check_document(*texts: str) -> None:
                 node = pending.pop()
                 if isinstance(node, Mapping | Sequence):
                     for index, entry in enumerate(node.entries):
-                        document.comments(node, index)
+                        document.entry_comments(node, index)
                         pending.append(entry.value)
         assert all(Document(part.text).data == part.document.data for part in stream.parts)
 
@@ -114,7 +114,7 @@ def check_package(original: str, upstream: str, local: str) -> None:
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.package_merge import merge_trees
     from pkgupdate.package.tree import MemoryTree
-    from pkgupdate.report.message import message
+    from pkgupdate.report.message import decision_message
 
     def tree(text: str) -> MemoryTree:
         content = text.encode("utf-8", "surrogatepass")
@@ -123,7 +123,7 @@ def check_package(original: str, upstream: str, local: str) -> None:
     sides = Sides(tree(original), tree(upstream), tree(local))
     result = merge_trees(sides, policy=Policy(), merge_comments=True)
     for decision in result.decisions:
-        line = message(decision, "upstream")
+        line = decision_message(decision, "upstream")
         assert line.isprintable(), line
     files = {path: sides.local.read(path) for path in sides.local.entries}
     for change in result.changes:

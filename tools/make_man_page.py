@@ -64,7 +64,7 @@ def man_page() -> str:
     for parameter in (p for p in command.get_params(context) if _COMMON & set(p.opts)):
         lines += _entry(format_parameter(parameter, context), parameter.help)
     settings = {
-        setting.variable: f"As --{setting.name.replace('_', '-')}."
+        setting.env_variable: f"As --{setting.name.replace('_', '-')}."
         if setting.has_flag
         else f"The setting {setting.key}; see the page on settings."
         for setting in SETTINGS

@@ -90,11 +90,11 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ),
     ("merge/match/same_item.py", f"{MERGE} tests/merge/match/test_renamed_keys.py"): (
         ("return {} if is_pair else rest", "return rest"),
-        ("return not is_edited and", "return"),
+        ("not is_edited\n", "True\n"),
     ),
     ("merge/match/item_names.py", MERGE): (("elif key in rule.defaults:", "elif False:"),),
     ("merge/match/lists.py", MERGE): (
-        ("if is_distinctive(rest) else None", ""),
+        ("if has_distinctive_fields(rest) else None", ""),
         ("if len(found[-1]) < len(side):", "if False:"),
         ('if rule.kind == "set":', "if False:"),
         ('rule.kind == "atomic"', 'rule.kind == "never"'),
@@ -123,7 +123,10 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("namesakes_followed and", ""),
         ("and not _users_with_name({**had_new, **has_new}, names[1])", ""),
         ("and is_own", ""),
-        ("if now and common_strings(user.strings, now.strings, old, new) is not None", "if now"),
+        (
+            "if now and common_strings(user.key_strings, now.key_strings, old, new) is not None",
+            "if now",
+        ),
     ),
     ("matching/scores.py", MATCH): (
         ("if (one == old) != (new == best)", "if one == old and new != best"),
@@ -132,8 +135,8 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ),
     ("package/load/resource_index.py", MATCH): (
         ("and identity not in self._original_identities(resource.path)", ""),
-        ("and not self._ignore.covers(path)", ""),
-        ("{resource.fetched, resource.identity}", "{resource.identity}"),
+        ("and not self._ignore.is_ignored(path)", ""),
+        ("{resource.fetched_identity, resource.identity}", "{resource.identity}"),
     ),
     ("package/assemble/layout.py", MATCH): (
         ("while after + 1 in local_only:", "while False:"),
@@ -142,22 +145,22 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ),
     ("package/match/directories.py", "tests/package/combine/test_files.py"): (
         ("> MAJORITY * len(m.names)", ">= MAJORITY * len(m.names)"),
-        ("folders_of(paths) - folders_of(self.other.paths)", "folders_of(paths)"),
+        ("parent_folders(paths) - parent_folders(self.other.paths)", "parent_folders(paths)"),
     ),
     ("package/combine/resources.py", "tests/package/load/test_normalize.py"): (
         (
             "is_unchanged(_up_to_metadata_end(original).part, _up_to_metadata_end(local).part)",
             "True",
         ),
-        ("cut_metadata(original.core)[1] != cut_metadata(local.core)[1]", "False"),
+        ("split_after_metadata(original.bare_text)[1] != ", "False and "),
     ),
     ("document/write/splice.py", SPLICE): (
-        ("if index or place is None or geometry.on_own_line(collection, 0):", "if index:"),
+        ("if index or place is None or geometry.is_on_own_line(collection, 0):", "if index:"),
         ("if cut_off is not None:", "if False:"),
-        ("or self.intent.is_removed(alias.target)", ""),
+        ("or self.intent.is_anchor_removed(alias.target)", ""),
         ("if index + 1 < count:", "if False:"),
-        ("if expectation.holds(text)", "if True"),
-        ("if not self.intent.is_covered(changes.collection):", "if True:"),
+        ("if expectation.is_met_by_text(text)", "if True"),
+        ("if not self.intent.is_overwritten(changes.collection):", "if True:"),
     ),
     ("journal/journal.py", JOURNAL): (
         ("if not _is_in_recorded_state(found[e.path], e)]", "if False]"),

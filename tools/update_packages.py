@@ -25,10 +25,10 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.operations.target import split_at_ref_separator
-from pkgupdate.planning.version_range import KPTFILE_REF, ref_within
+from pkgupdate.planning.version_range import KPTFILE_REF, range_to_constraint
 from pkgupdate.settings.config import load_config
 from pkgupdate.sources.base_file import parse_base
-from pkgupdate.upstream.refs import may_be_locked_as
+from pkgupdate.upstream.refs import may_resolve_to_lock
 from pkgupdate.upstream.versions import parse_version
 
 BODY_LIMIT = 65_536  # characters of a pull request's body on GitHub
@@ -166,7 +166,7 @@ def find_packages(wanted: list[str], versions: str) -> list[Package]:
         ref = refs[max(parents, key=len)] if parents else ""
         locked = (status["lock"] or {}).get("ref", "")
         if not ref and newest.get("kind") == "tag" and newest["ref"] != locked:
-            ref = ref_within(allowed, locked)
+            ref = range_to_constraint(allowed, locked)
         found.append(Package(folder, ref))
     return found
 
@@ -188,7 +188,7 @@ def _is_selected(status: dict[str, Any], versions: str) -> bool:
         return parse_version(ref) is not None  # the update does nothing at the locked commit
     if (base := Path(status["directory"], BASE_FILE)).is_file():
         return bool(ref != parse_base(base.read_text(encoding="utf-8")).version)
-    return bool(ref) and not may_be_locked_as(ref, locked, status["upstreamDirectory"])
+    return bool(ref) and not may_resolve_to_lock(ref, locked, status["upstreamDirectory"])
 
 
 def shorten(text: str, limit: int) -> str:

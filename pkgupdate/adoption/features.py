@@ -16,7 +16,7 @@ from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.errors import DocumentError
-from pkgupdate.package.model.file_types import Route, is_kustomization, route_of
+from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
 from pkgupdate.package.tree import Tree
 
 _SEPARATOR = re.compile(r"\n---[^\n]*")
@@ -98,7 +98,7 @@ def resource_keys(tree: Tree, paths: Iterable[str]) -> set[Key]:
 
 def is_manifest(path: str) -> bool:
     """Return whether a file is YAML that can be applied, judged by its name."""
-    return route_of(path) is Route.RESOURCES and not is_kustomization(path)
+    return file_type(path) is Route.RESOURCES and not is_kustomization(path)
 
 
 def _normalize_line(raw: str) -> tuple[str, str, str]:

@@ -62,7 +62,7 @@ class PathSearch:
 
     def sample_commits(self, until: float, ref: str) -> list[str]:
         """Choose the releases that the copy names, the default branch of its time, and others."""
-        self._upstream.ensure_all_history()
+        self._upstream.cache_all_history()
         refs = self._upstream.refs()
         named = releases_referenced_by_copy(self._upstream, "/", self._contents.values(), ref)
         spread = package_versions(refs, "/", "")

@@ -66,7 +66,7 @@ def default_branch_commit_at_time(upstream: Upstream, time: float) -> str:
     """Return the commit of the default branch at a time; empty if it is younger."""
     limit = [] if time == float("inf") else [f"--min-age={int(time)}"]
     head = upstream.resolve("", "/").commit
-    return upstream.query("rev-list", "-1", "--first-parent", *limit, head).strip()
+    return upstream.run_query("rev-list", "-1", "--first-parent", *limit, head).strip()
 
 
 def read_revision(upstream: Upstream, commit: str, path: str, time: int = 0) -> Revision:

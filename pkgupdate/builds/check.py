@@ -22,8 +22,8 @@ from pkgupdate.builds.resources import (
 )
 from pkgupdate.builds.usage import Reader
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.warnings import MergeWarning, under_policy
-from pkgupdate.package.checks.unlisted import NOT_LISTED, never_listed
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.package.checks.unlisted import NOT_LISTED, new_files_not_listed
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import Tree
 from pkgupdate.printable import printable
@@ -248,11 +248,11 @@ class _BuildCheck:
         # A Git merge can also edit an overlay. The change of an override is then deliberate.
         is_edited = any(old[path] != new[path] for path in old.keys() & new.keys())
         found = [] if is_edited else list(comparison.override_warnings())
-        if comparison.changed or self._changed_crds[1]:
+        if comparison.changed_resource_count or self._changed_crds[1]:
             base = self._without_local_overlays(target, before)
             found += comparison.resource_warnings(base, self._changed_crds, self._policy)
         self._add_new_findings(found, target)
-        return comparison.changed
+        return comparison.changed_resource_count
 
     def _is_customized(self, target: _Target) -> bool:
         """Return whether a kustomization or patch of the build is local, or was edited locally."""
@@ -323,7 +323,7 @@ class _BuildCheck:
             and not update.before(full)
             and _read_resources(update.after, full)
         ]
-        for path in never_listed(added, update.files.entries.keys(), listed):
+        for path in new_files_not_listed(added, update.files.entries.keys(), listed):
             yield MergeWarning("unlisted-file", paths[path], "", (), NOT_LISTED.format(path))
 
     def _add_new_findings(
@@ -343,7 +343,7 @@ class _BuildCheck:
                 builds and target and not any(b.folder in target.inputs[1].folders for b in builds)
             ):
                 builds.append(target)
-        new = under_policy(new, self._policy)
+        new = apply_warning_rules(new, self._policy)
         self._report.warnings += new
         if target:
             self._drop_predicted_warnings(target, new)

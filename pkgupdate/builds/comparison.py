@@ -13,13 +13,13 @@ from pkgupdate.builds.resources import Layers, match_previous_resources
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import MergeWarning, only_checks
+from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.paths import Path
 from pkgupdate.references.index import Manifest
 
-_RESOURCE_CHECKS: Final = only_checks(
+_RESOURCE_CHECKS: Final = rules_enabling_only(
     "immutable-field",
     "destructive-removal",
     "invalid-combination",
@@ -65,7 +65,7 @@ class BuildComparison:
         return match_previous_resources(self.before.built, self.after.built)
 
     @property
-    def changed(self) -> int:
+    def changed_resource_count(self) -> int:
         """The number of built resources that the update adds, edits or removes."""
         same = sum(old.text == new.text for new, old in self.previous_resources.items())
         return len(self.before.built) + len(self.after.built) - len(self.previous_resources) - same

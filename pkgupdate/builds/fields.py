@@ -8,7 +8,7 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate.matching.scores import Features, similarity
 from pkgupdate.paths import Keyed, Path, Segment
-from pkgupdate.references.fields import get, select
+from pkgupdate.references.fields import find_fields, value_at_path
 
 _MAX_SIMILAR_PAIRS: Final = 10_000
 """Skip matching by similarity if the unmatched items of two lists form more pairs than this."""
@@ -87,7 +87,7 @@ def _track_list_items(lists: Sequence[list[Any]]) -> Iterator[tuple[Segment, Fie
         row += (None if position is None else twins.get(position),)
         items = [None if n is None else each[n] for each, n in zip(lists, row, strict=True)]
         side = next(side for side in (1, 3, 2, 0) if row[side] is not None)
-        name = get(items[side], "name")
+        name = value_at_path(items[side], "name")
         segment = Keyed((("name", name),)) if isinstance(name, str) else row[side] or 0
         yield segment, FieldVersions(*items)
 
@@ -96,7 +96,7 @@ def _item_identifier(item: Any) -> object:
     """Return the name of a list item, or the option of `--option=value`."""
     if isinstance(item, str) and "=" in item:
         return item.partition("=")[0]
-    return name if isinstance(name := get(item, "name"), str) else None
+    return name if isinstance(name := value_at_path(item, "name"), str) else None
 
 
 def _align_items(left: list[Any], right: list[Any], *, renames: bool = False) -> dict[int, int]:
@@ -143,7 +143,7 @@ def _match_similar_items(left: dict[int, Any], right: dict[int, Any]) -> dict[in
 def _item_features(item: Any) -> Features:
     return Counter(
         (tuple(step for step in path if isinstance(step, str)), str(value))
-        for path, value in select(item, "**")
+        for path, value in find_fields(item, "**")
         if not isinstance(value, dict | list)
     )
 

@@ -12,10 +12,10 @@ from typing import Any, Final
 from pkgupdate import profiles
 from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.document.encoding import lenient_text
-from pkgupdate.package.checks.context import split
+from pkgupdate.package.checks.context import split_manifests
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.sources import is_below, path_in
-from pkgupdate.references.fields import get
+from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
@@ -79,7 +79,7 @@ class _Collector:
             self.inputs.folders.add(folder)
             for data in self._read_mappings(text):
                 if folder == self.inputs.folder:
-                    self.inputs.is_component = get(data, "kind") == "Component"
+                    self.inputs.is_component = value_at_path(data, "kind") == "Component"
                 if user is not None and data.keys() - _ONLY_LISTS:  # could compose an address
                     self.inputs.obstacle = "generates the configuration of a plugin"
                 self._add_references(data, folder, user)
@@ -115,7 +115,7 @@ class _Collector:
         if (text, folder) not in self._seen:
             self._seen.add((text, folder))
             for data in self._read_mappings(text):
-                self._add_references({str(get(data, "kind")): data}, folder, None)
+                self._add_references({str(value_at_path(data, "kind")): data}, folder, None)
 
     def _read_mappings(self, text: str) -> list[dict[str, Any]]:
         documents = _parse_documents(text)
@@ -148,7 +148,7 @@ class _Collector:
 
 @lru_cache(maxsize=1024)  # overlays share their bases, and most are the same in all versions
 def _parse_documents(text: str) -> Sequence[Manifest]:
-    return split("", text)
+    return split_manifests("", text)
 
 
 def _referenced_paths(data: Any, keys: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], str]]:

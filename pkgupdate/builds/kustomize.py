@@ -18,7 +18,7 @@ from typing import Final, NamedTuple
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.document.encoding import lenient_text
-from pkgupdate.printable import clean
+from pkgupdate.printable import sanitize_lines
 from pkgupdate.regex import regex
 from pkgupdate.secrets import Mask
 
@@ -120,7 +120,7 @@ def _error_message(error: str, inputs: BuildInputs) -> str:
     secrets: set[str] = set()
     for path, file in inputs.files.items():
         text = lenient_text(file.content)
-        shown = "" if path in inputs.secrets else Mask().text(text)
+        shown = "" if path in inputs.secrets else Mask().mask_text(text)
         if shown != text:
             secrets |= set(_WORD.findall(text)) - set(_WORD.findall(shown))
     secrets |= {b64encode(word.encode(errors="replace")).decode() for word in secrets}
@@ -129,5 +129,5 @@ def _error_message(error: str, inputs: BuildInputs) -> str:
         error,
     )
     cause = error[found.end() :] if (found := _WRAPPED.match(error)) else error
-    message = " ".join(clean(cause, [word for word in secrets if word in cause]).split())
+    message = " ".join(sanitize_lines(cause, [word for word in secrets if word in cause]).split())
     return message if len(message) <= _MAX_MESSAGE else f"{message[:150]} … {message[-340:]}"

@@ -29,7 +29,7 @@ class Build(NamedTuple):
     message: str = ""
 
     @property
-    def text(self) -> str:
+    def report_line(self) -> str:
         """The line in a report. The error of a failed build is in its warning."""
         detail = f" ({self.message})" if self.message and self.status != "failed" else ""
         return printable(f"{self.path}: {_WORDS.get(self.status, self.status)}{detail}")

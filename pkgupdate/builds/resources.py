@@ -11,9 +11,9 @@ from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.kustomize import origin_path
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.document.stream import Part, Stream
-from pkgupdate.package.checks.context import split
+from pkgupdate.package.checks.context import split_manifests
 from pkgupdate.package.checks.resources import is_deployed
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
@@ -49,7 +49,7 @@ def _source_file(text: str, inputs: BuildInputs) -> str:
 @lru_cache(maxsize=4096)  # most resources are the same in several builds, and are parsed once
 def _built_resource(text: str, file: str) -> Manifest:
     part = Part(_NO_ANNOTATIONS.sub("", _ORIGIN.sub("", text)), file, 1)
-    return Manifest(part, identity_of_part(part))
+    return Manifest(part, document_identity(part))
 
 
 def _best_source_by_name(sources: Iterable[Manifest], built: Manifest) -> Manifest | None:
@@ -70,7 +70,7 @@ def source_resources(inputs: BuildInputs) -> list[Manifest]:
 @lru_cache(maxsize=4096)
 def deployable_resources(path: str, content: bytes) -> list[Manifest]:
     """Return the resources in a file that are meant for a cluster."""
-    return list(filter(is_deployed, split(path, lenient_text(content))))
+    return list(filter(is_deployed, split_manifests(path, lenient_text(content))))
 
 
 def _name_without_hash(resource: Manifest) -> str:

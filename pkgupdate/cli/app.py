@@ -136,9 +136,9 @@ class LazyGroup(_WithShared, TyperGroup):
             args = [" ".join(args[:2]), *args[2:]]
         if args[0] not in names and not ctx.resilient_parsing:
             from pkgupdate.errors import UsageError
-            from pkgupdate.settings.table import near_match
+            from pkgupdate.settings.table import did_you_mean
 
-            hint = near_match(args[0], tuple(names)) or f"see `{ctx.command_path} --help`"
+            hint = did_you_mean(args[0], tuple(names)) or f"see `{ctx.command_path} --help`"
             raise UsageError("usage", f"No such command {args[0]!r}", hint=hint)
         return super().resolve_command(ctx, args)
 

@@ -21,7 +21,7 @@ from typing import Final, NamedTuple, Protocol, TypeVar
 from pkgupdate.cli import console
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.lines import bare_lines, lines_of
+from pkgupdate.lines import lines_of, plain_lines
 from pkgupdate.merge.decisions import (
     Choice,
     Choices,
@@ -32,9 +32,9 @@ from pkgupdate.merge.decisions import (
     Subject,
 )
 from pkgupdate.merge.policy import Target
-from pkgupdate.package.assemble.manual_values import written_at
+from pkgupdate.package.assemble.manual_values import value_source_text
 from pkgupdate.printable import printable
-from pkgupdate.report.brief import Names, short_place
+from pkgupdate.report.brief import Names, short_field_name
 from pkgupdate.report.collided import ALIKE, differs_only_in_hidden_values, has_values
 from pkgupdate.report.display import as_yaml, count
 from pkgupdate.report.fitting import Page
@@ -192,7 +192,7 @@ def prompt_for_decisions(
         dialog.write(f"\n{number} of {len(decisions)}" if len(decisions) > 1 else "")
         item = items[decision.key]
         for line in collision_block([item], dialog.page, names):
-            dialog.write(dialog.page.paint(line))
+            dialog.write(dialog.page.render_line(line))
         shown = item.decision
         if shown.is_whole and versions:
             shown = versions(shown)._replace(subject=Subject.VALUE)
@@ -232,7 +232,7 @@ def _changeable_decisions(
     return [
         (place, item)
         for decision in decisions
-        for place, item in zip(decision.places, cache.of(decision), strict=True)
+        for place, item in zip(decision.places, cache.items_for_decision(decision), strict=True)
         if place.is_question
     ]
 
@@ -282,7 +282,7 @@ class _DecisionList:
                 break
             head = f"{number:>{len(_NUMBER)}}"
             for line in decision_lines(item, names, self._page, is_dense=is_dense):
-                self._dialog.write(self._page.paint(Text(head) + line))
+                self._dialog.write(self._page.render_line(Text(head) + line))
                 head, room = _NUMBER, room - 1
             self._start += 1
 
@@ -346,7 +346,7 @@ def revise_decisions(
 
 def _searchable_text(item: Item, names: Names) -> str:
     """Return the searchable text of an item: its location and message."""
-    shown = f"{names.of(item.decision)} {short_place(item.decision)}"
+    shown = f"{names.display_name(item.decision)} {short_field_name(item.decision)}"
     return f"{shown}\n{item.message}".lower()
 
 
@@ -408,7 +408,11 @@ def _describe_protected_scope(decision: Decision) -> str:
     if decision.text is None and not decision.is_whole:
         return ""
     whole = decision_to_protect(decision)
-    place = short_place(whole) if whole.path else Names([Item.of(decision)]).of(decision)
+    place = (
+        short_field_name(whole)
+        if whole.path
+        else Names([Item.from_decision(decision)]).display_name(decision)
+    )
     return f"{place}, {'all of it' if decision.is_whole else 'the whole text'}"
 
 
@@ -434,7 +438,7 @@ def _side_diffs(shown: Decision) -> Iterator[str]:
 
 def _value_lines(value: MaybeValue) -> list[str]:
     """Split a string, or a value formatted as YAML, into lines."""
-    return bare_lines(value if isinstance(value, str) else as_yaml(value))
+    return plain_lines(value if isinstance(value, str) else as_yaml(value))
 
 
 def _edit_value(
@@ -457,7 +461,7 @@ def _edit_value(
     elif are_lines or decision.is_about_lines:
         text = "\n".join(_value_lines(value)) + "\n"
     else:
-        known = written_at(read(decision.file), decision, value)
+        known = value_source_text(read(decision.file), decision, value)
         text = known or as_yaml(value).rstrip("\n") + "\n"
     below = "\n".join([_SCISSORS, *_context_comments(shown)]) + "\n"
     problem = ""

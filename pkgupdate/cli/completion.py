@@ -79,7 +79,7 @@ def _sorted_package_refs(root: Path, cache_dir: Path | None) -> list[str]:
     follows = kptfile.require_upstream()
     name = cache_name(parse_remote(follows.repo))
     cache = Cache((cache_dir or default_cache_dir()).absolute(), name)
-    refs = parse_refs((cache.kept_listing() or b"") + cache.kept_names())
+    refs = parse_refs((cache.load_ref_list() or b"") + cache.load_fetched_refs())
     directory = normal_directory(follows.directory)
     tag = fetched_tag(refs, directory, kptfile.lock) if kptfile.lock else ""
     try:

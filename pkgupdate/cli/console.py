@@ -135,7 +135,7 @@ def wrap_for_terminal(text: str, stream: TextIO | None = None) -> str:
         return text
     from pkgupdate.report.fitting import Page
 
-    return Page(terminal_width(stream), has_color(stream)).fitted(text)
+    return Page(terminal_width(stream), has_color(stream)).wrap_colored_text(text)
 
 
 def prompt_line(prompt: str) -> str:
@@ -158,14 +158,14 @@ def table_width() -> int | None:
     return terminal_width(sys.stdout) if sys.stdout.isatty() else None
 
 
-def data(text: str) -> None:
+def print_data(text: str) -> None:
     """Write machine-readable output unchanged."""
     clear_progress()
     sys.stdout.write(text)
     sys.stdout.flush()
 
 
-def result(text: str, *, paged: bool = False) -> None:
+def print_result(text: str, *, paged: bool = False) -> None:
     """Write the command's result, unless `-qq` was given.
 
     paged: use a pager for long output. Suggested commands are printed after it exits.
@@ -183,7 +183,7 @@ def result(text: str, *, paged: bool = False) -> None:
         if show_in_pager(f"{body}\n" if mark else text):
             text = mark.lstrip("\n") + steps if mark else ""
     if text:
-        data(text)
+        print_data(text)
 
 
 def print_message(text: str, *, is_needed: bool = False) -> None:

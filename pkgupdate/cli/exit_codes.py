@@ -72,9 +72,9 @@ def run_reporting_errors(run: Callable[[], int]) -> int:  # noqa: C901
         if isinstance(e, FileNotFoundError) and _cwd_is_deleted():
             return _report_error(_CWD_DELETED)
         if isinstance(e, RuntimeError) and _has_no_home():
-            from pkgupdate.user_folders import no_home
+            from pkgupdate.user_folders import no_home_error
 
-            return _report_error(no_home())
+            return _report_error(no_home_error())
         import typer
 
         usage_error = typer.BadParameter.__base__  # Typer has no public name for it
@@ -150,9 +150,9 @@ def _report_error(error: PkgUpdateError) -> int:
 def render_error(error: PkgUpdateError) -> str:
     """Format an error for stderr. All but usage errors point to `explain`."""
     from pkgupdate.cli.console import colorize
-    from pkgupdate.printable import clean
+    from pkgupdate.printable import sanitize_lines
 
-    lines = clean(str(error)).split("\n")
+    lines = sanitize_lines(str(error)).split("\n")
     if not isinstance(error, UsageError):
         lines.append(f"  more: pkgupdate explain {error.code}")
     head, _, rest = lines[0].partition(":")

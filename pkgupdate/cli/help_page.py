@@ -215,7 +215,7 @@ _RARE: Final = (
     *("--install-completion", "--show-completion"),
 )
 """The options of single commands that `-h` omits."""
-_VARIABLES: Final = {setting.name: [setting.variable] for setting in SETTINGS} | {
+_VARIABLES: Final = {setting.name: [setting.env_variable] for setting in SETTINGS} | {
     "color": ["NO_COLOR", "FORCE_COLOR"],
     "pager": ["PKGUPDATE_PAGER", "PAGER"],
 }

@@ -459,7 +459,7 @@ def build_update_options(
     from pkgupdate.planning.update_options import UpdateOptions
     from pkgupdate.upstream.address import parse_moves
 
-    options = UpdateOptions.of(config, ref, choices, in_detail=in_detail)
+    options = UpdateOptions.from_config(config, ref, choices, in_detail=in_detail)
     return options._replace(
         log=console.log_git_trace,
         progress=console.progress_callback(),

@@ -24,7 +24,7 @@ from pkgupdate.report.report import (
     PackageReport,
     Report,
     package_line,
-    summary,
+    summary_line,
 )
 
 if TYPE_CHECKING:
@@ -36,7 +36,7 @@ def print_report(report: Report, form: Format, policy: Policy | None = None, **e
     if form == "html":
         print_html_report([PackageReport("", report)])
         return
-    console.result(
+    console.print_result(
         format_report(report, form, policy, **extra), paged=form not in ("json", "sarif")
     )
 
@@ -54,10 +54,10 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
 
         return render_markdown(report)
     if form == "diff":
-        from pkgupdate.report.unified import REFUSED, color_diff, is_refused, render_diff
+        from pkgupdate.report.unified import REFUSED, color_diff, has_masked_hunks, render_diff
 
         diff = render_diff(report.changes, report.directory, is_update=True)
-        if is_refused(diff):
+        if has_masked_hunks(diff):
             console.print_note(
                 f"{REFUSED}; to share the update, store a plan: pkgupdate plan -o FILE"
             )
@@ -66,7 +66,7 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
         from pkgupdate.report.mutations import render_mutations
 
         return render_mutations(report, policy or Policy(), style=console.style)
-    end = f"{console.style(summary(report), 'title')}\n"
+    end = f"{console.style(summary_line(report), 'title')}\n"
     if console.is_quiet():
         return end
     if not (report.items or report.warnings or report.changes or report.notes or report.next_steps):
@@ -96,8 +96,8 @@ def print_html_report(done: Sequence[PackageReport]) -> None:
     from pkgupdate.report import several
     from pkgupdate.review.page import render_pages, report_page
 
-    summary = several.summary(done) if len(done) > 1 else ""
-    console.data(render_pages([report_page(package) for package in done], summary))
+    summary = several.summary_line(done) if len(done) > 1 else ""
+    console.print_data(render_pages([report_page(package) for package in done], summary))
 
 
 def upstream_trees_for_html(
@@ -182,12 +182,12 @@ def print_reports(
         text = "".join(format_report(p.report, form) for p in done if p.report)
     elif form == "mutations":
         text = "\n".join(
-            f"{several.heading([p.folder])}\n\n{format_report(p.report, form, p.policy)}"
+            f"{several.packages_heading([p.folder])}\n\n{format_report(p.report, form, p.policy)}"
             for p in done
             if p.report
         )
     elif console.is_quiet():
-        text = f"{console.style(several.summary(done), 'title')}\n"
+        text = f"{console.style(several.summary_line(done), 'title')}\n"
     else:
         steps = [*next_steps, *(step for p in done if p.report for step in p.report.next_steps)]
         text = several.render_text(
@@ -199,7 +199,7 @@ def print_reports(
             table_width=console.table_width(),
         )
         text = console.wrap_for_terminal(text)
-    console.result(text, paged=form not in ("json", "sarif"))
+    console.print_result(text, paged=form not in ("json", "sarif"))
 
 
 def print_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> None:

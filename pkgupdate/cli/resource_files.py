@@ -8,7 +8,7 @@ from pathlib import Path
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import DocumentError, Location, UsageError
 from pkgupdate.limits import read_limited
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.patch.json_values import Map
@@ -47,11 +47,11 @@ def read_files(path: Path) -> dict[str, str]:
     ignore = Ignore(tree)
     files = {}
     for name in sorted(tree.entries):
-        if route_of(name) is not Route.PLAIN and not ignore.covers(name):
+        if file_type(name) is not Route.PLAIN and not ignore.is_ignored(name):
             if not tree.entries[name].kind.is_file:
                 continue
             text = decode(tree.read(name))
-            is_data = route_of(name) is Route.JSON and "apiVersion" not in (text or "")
+            is_data = file_type(name) is Route.JSON and "apiVersion" not in (text or "")
             if text is not None and not is_data:
                 files[name] = text
     return files

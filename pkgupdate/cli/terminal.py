@@ -37,7 +37,7 @@ class Terminal:
         self.merge_with_prompts = merge_with_answers
         self.show_task, self.show_note = console.show_task, console.print_note
 
-    def options(
+    def update_options(
         self, config: Config, ref: str | None = None, choices: Choices | None = None
     ) -> UpdateOptions:
         """Convert settings to planner options."""

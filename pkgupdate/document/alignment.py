@@ -73,7 +73,7 @@ def align_unique(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
     return _anchor_pairs(_unique_positions(a), _unique_positions(b))
 
 
-def align_most(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
+def align_best(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
     """Return `align`, or for short inputs a longest common subsequence if that is longer.
 
     This keeps an element that moved past all others from becoming an anchor.

@@ -9,9 +9,17 @@ from functools import cached_property
 
 from pkgupdate.document.entry_comments import Comments, all_comments, entry_comments
 from pkgupdate.document.geometry import Geometry
-from pkgupdate.document.nodes import Collection, Mapping, Node, Scalar, Sequence, key_data, walk
+from pkgupdate.document.nodes import (
+    Collection,
+    Mapping,
+    Node,
+    Scalar,
+    Sequence,
+    key_data,
+    walk_nodes,
+)
 from pkgupdate.document.parse import ParseTree, parse_tree
-from pkgupdate.document.style import Style, detect
+from pkgupdate.document.style import Style, detect_style
 from pkgupdate.document.values import NULL, Typed, Value
 from pkgupdate.errors import DocumentError, Location
 from pkgupdate.regex import regex
@@ -50,7 +58,7 @@ class Document:
             raise DocumentError(
                 "yaml-syntax",
                 "this text holds more than one YAML document",
-                where=Location(name, self.line_of(self.tree.roots[1].start)),
+                where=Location(name, self.line_number(self.tree.roots[1].start)),
             )
         self.root: Node | None = self.tree.roots[0] if self.tree.roots else None
         if self.root is not None and self.root.end <= self.root.start:
@@ -61,7 +69,7 @@ class Document:
         """The canonical value of the root; null for a document without one."""
         return NULL if self.root is None else self.root.data
 
-    def line_of(self, position: int) -> int:
+    def line_number(self, position: int) -> int:
         """Return the 1-based line of the file that `position` lies on."""
         return bisect_left(self._line_ends, position) + self.first_line
 
@@ -69,7 +77,7 @@ class Document:
     def _line_ends(self) -> list[int]:
         return [match.start() for match in re.finditer("\n", self.text)]
 
-    def comments(self, collection: Collection, index: int) -> Comments:
+    def entry_comments(self, collection: Collection, index: int) -> Comments:
         """Return the head, line and foot comments of an entry of this document."""
         return entry_comments(self.geometry, collection, index)
 
@@ -77,7 +85,7 @@ class Document:
     def duplicate_keys(self) -> list[tuple[str, int]]:
         """Every repeated map key, as text, with the line of the repetition."""
         return [
-            (_key_text(key_data(entry)), self.line_of(entry.key.start))
+            (_key_text(key_data(entry)), self.line_number(entry.key.start))
             for entry in self.tree.repeated
             if entry.key is not None
         ]
@@ -88,12 +96,12 @@ class Document:
         repeated = set(map(id, self.tree.repeated))
         return [
             node.data
-            for node in (walk(self.root) if repeated and self.root else ())
+            for node in (walk_nodes(self.root) if repeated and self.root else ())
             if isinstance(node, Mapping) and not repeated.isdisjoint(map(id, node.entries))
         ]
 
     @cached_property
-    def anchored(self) -> dict[str, list[Node]]:
+    def nodes_by_anchor(self) -> dict[str, list[Node]]:
         """The nodes with an anchor, by its name, in source order."""
         nodes: dict[str, list[Node]] = {}
         for node in self.tree.anchored:
@@ -118,7 +126,7 @@ class Document:
         return paths
 
     @cached_property
-    def parents(self) -> dict[int, tuple[Collection, int]]:
+    def collection_parents(self) -> dict[int, tuple[Collection, int]]:
         """For every collection below the root: the one that holds it, and at which index."""
         parents: dict[int, tuple[Collection, int]] = {}
         pending = [self.root] if isinstance(self.root, Mapping | Sequence) else []
@@ -154,7 +162,7 @@ class Document:
     @cached_property
     def style(self) -> Style:
         """The indents that this document uses."""
-        return detect(self.geometry)
+        return detect_style(self.geometry)
 
     @cached_property
     def all_comments(self) -> list[tuple[int, str]]:
@@ -162,7 +170,7 @@ class Document:
         return all_comments(self.text, self.tree.hashes)
 
     @cached_property
-    def has_odd_breaks(self) -> bool:
+    def has_unusual_line_breaks(self) -> bool:
         """Whether the text has YAML 1.1 line breaks other than LF and CRLF."""
         return _ODD_BREAK.search(self.text) is not None
 
@@ -188,11 +196,11 @@ def indicator_end(document: Document, scalar: Scalar) -> int:
     """Return the offset just after the ``|`` or ``>`` of a block scalar."""
     start = scalar.start
     if scalar.anchor or scalar.tag:
-        start = document.geometry.after_properties(scalar)
+        start = document.geometry.offset_after_properties(scalar)
     return document.text.index(scalar.style, start) + 1
 
 
-def closing_indicator(document: Document) -> tuple[int, int, str] | None:
+def edit_before_final_newline(document: Document) -> tuple[int, int, str] | None:
     """Return the edit needed before a final newline can be appended, if any.
 
     A block scalar that ends the file without a newline must become ``|-`` to keep its value. The
@@ -213,7 +221,7 @@ def closing_indicator(document: Document) -> tuple[int, int, str] | None:
 
 def close_block_scalar(document: Document) -> str:
     """Return the text (without BOM), edited so that appending a newline changes no value."""
-    closing = closing_indicator(document)
+    closing = edit_before_final_newline(document)
     if closing is None:
         return document.text
     start, end, indicators = closing

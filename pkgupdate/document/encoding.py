@@ -10,7 +10,7 @@ UTF_8: Final = "utf-8"
 _BY_MARK: Final = {BOM_UTF16_LE: "utf-16-le", BOM_UTF16_BE: "utf-16-be"}
 
 
-def encoding_of(data: bytes) -> str:
+def detect_encoding(data: bytes) -> str:
     """Return the encoding that the first bytes of a file announce."""
     return _BY_MARK.get(data[:2], UTF_8)
 
@@ -29,7 +29,7 @@ def decode(data: bytes) -> str | None:
 
 def decode_utf8(data: bytes) -> str | None:
     """Return the text only if `str.encode` gives the same bytes back."""
-    return decode(data) if encoding_of(data) == UTF_8 else None
+    return decode(data) if detect_encoding(data) == UTF_8 else None
 
 
 def lenient_text(data: bytes) -> str:
@@ -38,20 +38,20 @@ def lenient_text(data: bytes) -> str:
 
 
 def encode(text: str, encoding: str) -> bytes:
-    """Return the bytes of a file in an encoding that `encoding_of` returned."""
+    """Return the bytes of a file in an encoding that `detect_encoding` returned."""
     return (text if encoding == UTF_8 else "\ufeff" + text.removeprefix("\ufeff")).encode(encoding)
 
 
-def encode_like(previous: bytes, content: bytes) -> bytes:
+def encode_like_previous(previous: bytes, content: bytes) -> bytes:
     """Give a file's new content the encoding of its previous content, unless it is binary."""
-    encoding = encoding_of(previous)
-    text = None if encoding == encoding_of(content) else decode(content)
+    encoding = detect_encoding(previous)
+    text = None if encoding == detect_encoding(content) else decode(content)
     return content if text is None else encode(text, encoding)
 
 
-def encode_for(file: Path, text: str) -> bytes:
+def encode_for_file(file: Path, text: str) -> bytes:
     """Encode the new text of a file as the file is encoded now; UTF-8 if it does not exist."""
-    return encode(text, encoding_of(file.read_bytes()) if file.is_file() else UTF_8)
+    return encode(text, detect_encoding(file.read_bytes()) if file.is_file() else UTF_8)
 
 
 def decoding_problem(data: bytes) -> tuple[int, str]:

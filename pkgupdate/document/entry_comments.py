@@ -48,20 +48,24 @@ NO_COMMENTS = Comments()
 def entry_comments(geometry: Geometry, collection: Collection, index: int) -> Comments:
     """Return the comments of an entry."""
     value = collection.entries[index].value
-    opening = _span_text(geometry, opening_span(geometry, value))
-    closing = _span_lines(geometry, closing_span(geometry, value))
+    opening = _span_text(geometry, opening_comment_span(geometry, value))
+    closing = _span_lines(geometry, closing_comment_span(geometry, value))
     if collection.flow:
         if "#" not in geometry.text[collection.start : collection.end]:
             return NO_COMMENTS
-        above, beside = (flow_span(geometry, collection, index, p) for p in ("head", "line"))
+        above, beside = (
+            flow_comment_span(geometry, collection, index, p) for p in ("head", "line")
+        )
         return Comments(
             _span_lines(geometry, above), _span_text(geometry, beside), (), opening, closing
         )
     try:
         head: list[str] = []
-        start = geometry.start(collection, index)
-        if geometry.on_own_line(collection, index):
-            lines = geometry.lines(geometry.head(collection, index), geometry.line_start(start))
+        start = geometry.entry_start(collection, index)
+        if geometry.is_on_own_line(collection, index):
+            lines = geometry.lines(
+                geometry.head_comment_start(collection, index), geometry.line_start(start)
+            )
             head = [line.strip() for line in lines]
         span = geometry.line_comment(collection, index)
         foot = geometry.lines(
@@ -91,27 +95,27 @@ def comment_span(
 ) -> tuple[int, int] | None:
     """Return where a comment in a flow collection is, or would be; None without room."""
     if place == "opening":
-        return opening_span(geometry, collection.entries[index].value)
+        return opening_comment_span(geometry, collection.entries[index].value)
     if place == "closing":
-        return closing_span(geometry, collection.entries[index].value)
-    return flow_span(geometry, collection, index, place)
+        return closing_comment_span(geometry, collection.entries[index].value)
+    return flow_comment_span(geometry, collection, index, place)
 
 
-def opening_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
+def opening_comment_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
     """Return where the comment after the opening bracket of a value is, or would be.
 
     None if there is no room: the value is not a flow collection, or continues after the bracket.
     """
     if not isinstance(value, Mapping | List) or not value.flow:
         return None
-    bracket = geometry.after_properties(value)
+    bracket = geometry.offset_after_properties(value)
     while geometry.text[bracket].isspace():
         bracket += 1
     rest = _REST_OF_LINE.match(geometry.text, bracket + 1)
     return _comment_range(rest) if rest and geometry.text[bracket] in "[{" else None
 
 
-def closing_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
+def closing_comment_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
     """Return where the comment lines above the closing bracket of a value are, or would be.
 
     None if there is no room: the value is not a flow collection with its bracket on a new line.
@@ -119,10 +123,12 @@ def closing_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
     if not isinstance(value, Mapping | List) or not value.flow:
         return None
     if value.entries:
-        rest = _REST_OF_LINE.match(geometry.text, geometry.flow_end(value, len(value.entries) - 1))
+        rest = _REST_OF_LINE.match(
+            geometry.text, geometry.flow_entry_end(value, len(value.entries) - 1)
+        )
         above = rest.end() if rest else None
     else:
-        opening = opening_span(geometry, value)
+        opening = opening_comment_span(geometry, value)
         above = opening[1] if opening else None
     if above is None:
         return None
@@ -130,7 +136,7 @@ def closing_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
     return below.span() if below else None
 
 
-def flow_span(
+def flow_comment_span(
     geometry: Geometry, collection: Collection, index: int, place: CommentPlace
 ) -> tuple[int, int] | None:
     """Return where a comment of an entry of a flow collection is, or would be; None without room.
@@ -138,16 +144,16 @@ def flow_span(
     For those above, this is a range of whole lines.
     """
     if place == "head":
-        if not geometry.on_own_line(collection, index):
+        if not geometry.is_on_own_line(collection, index):
             return None
-        lowest = geometry.flow_end(collection, index - 1) if index else collection.start
-        end = start = geometry.line_start(geometry.start(collection, index))
+        lowest = geometry.flow_entry_end(collection, index - 1) if index else collection.start
+        end = start = geometry.line_start(geometry.entry_start(collection, index))
         while (above := geometry.line_start(start - 1)) > lowest and _COMMENT_LINES.fullmatch(
             geometry.text, above, end
         ):
             start = above
         return start, end
-    rest = _REST_OF_LINE.match(geometry.text, geometry.flow_end(collection, index))
+    rest = _REST_OF_LINE.match(geometry.text, geometry.flow_entry_end(collection, index))
     return _comment_range(rest) if rest and place == "line" else None
 
 

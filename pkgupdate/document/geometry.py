@@ -1,6 +1,6 @@
 """Locate the entries of a document in its text: lines, columns and comments.
 
-A block entry owns whole lines: its *head* (comments above, see `head`),
+A block entry owns whole lines: its *head* (comments above, see `head_comment_start`),
 its first line up to the value and the *line* comment, the lines of its value, and its *foot*
 (comments below it that are indented deeper than the entry). Everything is computed on demand from
 the spans of the nodes; nothing here scans the whole document.
@@ -69,10 +69,10 @@ class Geometry:
             node = node.entries[-1].value
         if not is_block_scalar(node):
             return False
-        header = self.text[self.after_properties(node) : self.line_end(node.start)]
+        header = self.text[self.offset_after_properties(node) : self.line_end(node.start)]
         return "+" in header.partition("#")[0]
 
-    def lines_of(self, node: Node) -> list[str]:
+    def node_lines(self, node: Node) -> list[str]:
         """Return the lines of a node's own text; blank lines at its end (with ``|+``) count."""
         return self.text[node.start : node.end].replace("\r\n", "\n").split("\n")
 
@@ -90,12 +90,12 @@ class Geometry:
             position = start
         return position
 
-    def end_marker(self) -> int:
+    def content_end_offset(self) -> int:
         """Return where the content of the document ends: at its ``...`` line, else at the end."""
         match = _END_MARKER.search(self.text)
         return match.start() if match else len(self.text)
 
-    def start(self, collection: Collection, index: int) -> int:
+    def entry_start(self, collection: Collection, index: int) -> int:
         """Return where an entry starts: at its key (or ``?``), its dash, or in a flow list its
         value.
         """
@@ -109,16 +109,16 @@ class Geometry:
         if collection.flow:
             return entry.value.start
         previous = collection.entries[index - 1].value.end if index else collection.start
-        return self._find("-", previous)
+        return self._find_indicator("-", previous)
 
     def indicator_end_offset(self, collection: Collection, index: int) -> int:
         """Return the offset just after the ``:`` or ``-`` of an entry."""
         entry = collection.entries[index]
         if entry.key is None:
-            return self.start(collection, index) + 1
-        return self._find(":", entry.key.end) + 1
+            return self.entry_start(collection, index) + 1
+        return self._find_indicator(":", entry.key.end) + 1
 
-    def _find(self, mark: str, position: int) -> int:
+    def _find_indicator(self, mark: str, position: int) -> int:
         """Return the first `mark` at or after a position, over spaces, comments and node
         properties.
         """
@@ -137,7 +137,7 @@ class Geometry:
             else:
                 raise SpliceError(f"no {mark!r} where one is expected")
 
-    def after_properties(self, node: Node) -> int:
+    def offset_after_properties(self, node: Node) -> int:
         """Return the offset after the anchor and tag of a node, white space not included."""
         position = end = node.start
         for _ in range(bool(node.anchor) + bool(node.tag)):
@@ -145,12 +145,12 @@ class Geometry:
                 position, end = match.end(), match.start() + len(match[0].rstrip(_BLANK))
         return end
 
-    def on_own_line(self, collection: Collection, index: int) -> bool:
+    def is_on_own_line(self, collection: Collection, index: int) -> bool:
         """Return whether only whitespace precedes the entry on its line."""
-        start = self.start(collection, index)
+        start = self.entry_start(collection, index)
         return not self.text[self.line_start(start) : start].strip()
 
-    def flow_end(self, collection: Collection, index: int) -> int:
+    def flow_entry_end(self, collection: Collection, index: int) -> int:
         """Return where an entry of a flow collection ends, its comma not included."""
         entry = collection.entries[index]
         if entry.key is None or entry.value.end > entry.value.start:
@@ -164,7 +164,7 @@ class Geometry:
         """
         value = collection.entries[index].value
         lead = self.indicator_end_offset(collection, index)
-        return self.after_properties(value) if value.anchor or value.tag else lead
+        return self.offset_after_properties(value) if value.anchor or value.tag else lead
 
     def content_end(self, collection: Collection, index: int) -> int:
         """Return the end (after the newline) of the lines of a block entry, its foot not
@@ -181,7 +181,7 @@ class Geometry:
         return self.line_end(last)
 
     def indicator_or_key_end(self, collection: Collection, index: int) -> int:
-        """Like `lead`, but the end of the key where an explicit key has no ``:``."""
+        """Return the end of the indicator, or of an explicit key that has no ``:``."""
         entry = collection.entries[index]
         try:
             return self.indicator_end_offset(collection, index)
@@ -199,7 +199,7 @@ class Geometry:
 
     def _find_trailing_comments_end(self, collection: Collection, index: int) -> int:
         end = position = self.content_end(collection, index)
-        column = self.column(self.start(collection, index))
+        column = self.column(self.entry_start(collection, index))
         while position < len(self.text):
             match = _COMMENT_OR_BLANK.match(self.text, position)
             if not match or (match[2] and len(match[1]) <= column):
@@ -210,7 +210,7 @@ class Geometry:
             position = self.blank_lines_end(position)
         return end
 
-    def head(self, collection: Collection, index: int) -> int:
+    def head_comment_start(self, collection: Collection, index: int) -> int:
         """Return the start of the comments above a block entry that has a line of its own.
 
         These are the comment lines directly above it and, except the first entry of the root, the
@@ -218,18 +218,18 @@ class Geometry:
         """
         if collection is self.root and index in self.heads:
             return self.heads[index]
-        position = self.line_start(self.start(collection, index))
+        position = self.line_start(self.entry_start(collection, index))
         lowest = self.entry_end(collection, index - 1) if index else 0
-        head = self._comment_block(position, lowest)
+        head = self._comment_block_start(position, lowest)
         while index or collection is not self.root:
             gap = self.blank_lines_start(head, lowest)
-            above = self._comment_block(gap, lowest)
+            above = self._comment_block_start(gap, lowest)
             if gap == head or above == gap or (index and above == lowest):
                 break
             head = above
         return head
 
-    def _comment_block(self, position: int, lowest: int) -> int:
+    def _comment_block_start(self, position: int, lowest: int) -> int:
         """Return the start of the comment lines that end at `position` (the start of a line)."""
         while position > lowest:
             start = self.line_start(position - 1)
@@ -239,13 +239,13 @@ class Geometry:
             position = start
         return position
 
-    def owned_head(self, collection: Collection, index: int) -> int:
-        """Like `head`; but comments above the first entry may belong to the document."""
+    def own_head_comment_start(self, collection: Collection, index: int) -> int:
+        """Like `head_comment_start`, but the first entry's comments may be the document's."""
         if index == 0 and collection is self.root and index not in self.heads:
-            return self.line_start(self.start(collection, index))
-        return self.head(collection, index)
+            return self.line_start(self.entry_start(collection, index))
+        return self.head_comment_start(collection, index)
 
-    def gap_before(self, position: int) -> str:
+    def spaces_before(self, position: int) -> str:
         """Return the spaces before a position, on its line."""
         before = self.text[self.line_start(position) : position]
         return before[len(before.rstrip()) :]
@@ -255,21 +255,21 @@ class Geometry:
         header).
         """
         value = collection.entries[index].value
-        position = self.comment_anchor(collection, index)
+        position = self.line_comment_offset(collection, index)
         match = _LINE_COMMENT.search(self.text, position, self.line_end(position))
         if not match:
             return None
-        if is_block(value) and self.start(value, 0) < match.start():
+        if is_block(value) and self.entry_start(value, 0) < match.start():
             return None
         return match.start() + 1, match.end()
 
-    def comment_anchor(self, collection: Collection, index: int) -> int:
+    def line_comment_offset(self, collection: Collection, index: int) -> int:
         """Return the offset after which a block entry's line comment goes."""
         value = collection.entries[index].value
         if is_block(value):
             return self.first_line_end(collection, index)
         if is_block_scalar(value):
-            return self.after_properties(value)
+            return self.offset_after_properties(value)
         return max(value.end, self.indicator_or_key_end(collection, index))
 
 

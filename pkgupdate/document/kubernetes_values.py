@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from pkgupdate.document.values import Typed, Value, to_plain, written_number
+from pkgupdate.document.values import Typed, Value, number_as_written, to_plain
 
 MERGE_KEY: Final = Typed("merge", "<<")
 _TRUE = frozenset(("y", "Y", "yes", "Yes", "YES", "on", "On", "ON"))
@@ -17,7 +17,7 @@ def kubernetes_data(value: Value) -> Any:
     such as 1.10 remember their formatting.
     """
     if isinstance(value, Typed) and value.tag in ("int", "float") and value.text:
-        return written_number(value)
+        return number_as_written(value)
     if isinstance(value, Typed) and value.tag == "float":
         return float(value.value)
     if isinstance(value, Typed) and value.tag == "bool11":

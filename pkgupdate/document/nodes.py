@@ -154,7 +154,7 @@ def is_block(node: Node) -> TypeGuard[Collection]:
     return isinstance(node, Mapping | Sequence) and not node.flow and bool(node.entries)
 
 
-def walk(node: Node) -> Iterator[Node]:
+def walk_nodes(node: Node) -> Iterator[Node]:
     """Yield the node and all nodes below it (keys included), in source order. Aliases are not
     entered.
     """
@@ -162,5 +162,5 @@ def walk(node: Node) -> Iterator[Node]:
     if isinstance(node, Mapping | Sequence):
         for entry in node.entries:
             if entry.key is not None:
-                yield from walk(entry.key)
-            yield from walk(entry.value)
+                yield from walk_nodes(entry.key)
+            yield from walk_nodes(entry.value)

@@ -166,7 +166,7 @@ class _Builder:
                 elif entries:
                     node.end = entries[-1].value.end
                 if len(data) < len(entries):
-                    data = self._data_with_repeats(entries)
+                    data = self._map_data_with_duplicates(entries)
                 node.data = tagged_value(node.tag, data) if node.tag else data
                 if node.anchor:
                     anchors[node.anchor] = node
@@ -233,7 +233,7 @@ class _Builder:
         if len(self.tree.anchored) + len(self.tree.aliases) > MAX_ANCHORS:
             raise _limit_error(event, "too-large", f"more than {MAX_ANCHORS:,} anchors and aliases")
 
-    def _data_with_repeats(self, entries: list[Entry]) -> Value:
+    def _map_data_with_duplicates(self, entries: list[Entry]) -> Value:
         """Return the data of a map in which a key is repeated; the repetitions are noted."""
         seen: set[Value] = set()
         for entry in entries:

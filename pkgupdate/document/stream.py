@@ -39,7 +39,7 @@ _NO_CONTENT_TO_END = regex(
 )
 
 
-def has_marker(text: str) -> bool:
+def has_start_marker(text: str) -> bool:
     """Return whether the text (without BOM) begins with a ``---`` line.
 
     Comments, directives and blank lines may come before it.
@@ -52,7 +52,7 @@ def has_directives(text: str) -> bool:
     return _DIRECTIVES.match(text) is not None
 
 
-def without_marker(text: str) -> str:
+def strip_start_marker(text: str) -> str:
     """Return the text (without BOM) without the ``---`` line that it begins with.
 
     The line stays where it holds more than the marker, or ends directives.
@@ -63,7 +63,7 @@ def without_marker(text: str) -> str:
     return marker["before"] + text[marker.end() :]
 
 
-def cut_header(text: str) -> tuple[str, str]:
+def split_header(text: str) -> tuple[str, str]:
     """Return a file's header and the rest of its text.
 
     The header is the byte order mark, a ``---`` line that comes first, and all comments above the
@@ -78,14 +78,14 @@ def cut_header(text: str) -> tuple[str, str]:
     return text[:end], text[end:]
 
 
-def below_header(header: str, text: str) -> str:
-    """Prepend a file header (see `cut_header`) without duplicating the ``---`` line.
+def prepend_header(header: str, text: str) -> str:
+    """Prepend a file header (see `split_header`) without duplicating the ``---`` line.
 
     text: without a byte order mark.
     """
     bom = BOM if header.startswith(BOM) else ""
-    if has_marker(header[len(bom) :]) and has_marker(text):
-        header = bom + without_marker(header[len(bom) :])
+    if has_start_marker(header[len(bom) :]) and has_start_marker(text):
+        header = bom + strip_start_marker(header[len(bom) :])
     return header + text
 
 
@@ -121,7 +121,7 @@ class Part:
 class Stream:
     """A file as a list of documents; joining the unchanged `parts` gives the same text.
 
-    has_header: the text begins with the file's header, if there is one (see `cut_header`).
+    has_header: the text begins with the file's header, if there is one (see `split_header`).
     """
 
     def __init__(
@@ -137,7 +137,7 @@ class Stream:
             line += self.parts[-1].text.count("\n") if self.parts else 0
             self.parts.append(Part(piece, name, line))
 
-    def within_limits(self) -> Stream:
+    def check_limits(self) -> Stream:
         """Check the size limits and return self. Call this before copying unparsed documents.
 
         Raises DocumentError `too-large` if a document is over a limit.
@@ -181,7 +181,9 @@ class Stream:
                     and after
                     and _has_end_marker(self.parts[i].text) > _has_end_marker(before)
                 ):
-                    mark = "..." if has_directives(after) else "" if has_marker(after) else "---"
+                    mark = (
+                        "..." if has_directives(after) else "" if has_start_marker(after) else "---"
+                    )
                     texts[i + 1] = (mark + self.newline if mark else "") + after
             return "".join(text for text in texts if text is not None)
         header, texts[0] = self._split_file_header(texts[0])
@@ -198,10 +200,10 @@ class Stream:
         """New text for a part, with the same byte order mark and ``---`` line as the old."""
         old = self.parts[index].text
         text = new.removeprefix(BOM)
-        if has_marker(old.removeprefix(BOM)):
+        if has_start_marker(old.removeprefix(BOM)):
             text = self._with_start_marker(text)
         elif not index:
-            text = without_marker(text)
+            text = strip_start_marker(text)
         if index + 1 < len(self.parts):
             text = _with_final_newline(text, text, self.newline)
         return (BOM if old.startswith(BOM) else "") + text
@@ -225,20 +227,20 @@ class Stream:
         """
         if not self.has_header:
             return "", text
-        header, body = cut_header(self.parts[0].text if text is None else text)
+        header, body = split_header(self.parts[0].text if text is None else text)
         if self.text.startswith(BOM) and not header.startswith(BOM):
             header = BOM + header
         return header, None if text is None else body
 
     def _join_documents(self, header: str, pieces: list[str]) -> str:
         """Concatenate documents, separated by ``---`` or ``...`` lines."""
-        marked = has_marker(self.text.removeprefix(BOM))
+        marked = has_start_marker(self.text.removeprefix(BOM))
         last = pieces[0]
-        if not marked or has_marker(header.removeprefix(BOM)):
-            last = without_marker(last)
+        if not marked or has_start_marker(header.removeprefix(BOM)):
+            last = strip_start_marker(last)
         else:
             last = self._with_start_marker(last)
-        out = below_header(header, last)
+        out = prepend_header(header, last)
         for piece in pieces[1:]:
             out = _with_final_newline(out, last, self.newline)
             if not _has_end_marker(out):
@@ -253,7 +255,7 @@ class Stream:
 
     def _with_start_marker(self, text: str) -> str:
         """Return a document with a ``---`` line."""
-        return text if has_marker(text) else "---" + self.newline + text
+        return text if has_start_marker(text) else "---" + self.newline + text
 
     def _with_file_line_endings(self, text: str) -> str:
         lines = text.removeprefix(BOM).replace("\r\n", "\n")

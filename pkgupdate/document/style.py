@@ -21,7 +21,7 @@ class Style(NamedTuple):
     list_in_map: int | None = None
     after_dash: int | None = None
 
-    def or_else(self, other: Style) -> Style:
+    def with_fallback(self, other: Style) -> Style:
         """Fill in unknown indents from `other`."""
         return Style(
             self.map_in_map if self.map_in_map is not None else other.map_in_map,
@@ -43,7 +43,7 @@ class Style(NamedTuple):
 DEFAULT = Style(map_in_map=2, list_in_map=0, after_dash=2)
 
 
-def detect(geometry: Geometry) -> Style:
+def detect_style(geometry: Geometry) -> Style:
     """Detect each indent from its first occurrence in the document."""
     found: dict[tuple[bool, bool], int] = {}
     for collection in _block_collections(geometry.root):
@@ -56,9 +56,9 @@ def detect(geometry: Geometry) -> Style:
             if place in found:
                 continue
             try:
-                start = geometry.start(collection, index)
-                inner = geometry.start(value, 0)
-                if in_map and not geometry.on_own_line(value, 0):
+                start = geometry.entry_start(collection, index)
+                inner = geometry.entry_start(value, 0)
+                if in_map and not geometry.is_on_own_line(value, 0):
                     continue
                 found[place] = geometry.column(inner) - geometry.column(start)
             except SpliceError:
@@ -77,7 +77,7 @@ def dash_width(geometry: Geometry, collection: Sequence) -> int | None:
         if value.end <= value.start:
             continue
         try:
-            start = geometry.start(collection, index)
+            start = geometry.entry_start(collection, index)
         except SpliceError:
             return None
         if geometry.line_start(start) == geometry.line_start(value.start):

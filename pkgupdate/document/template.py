@@ -13,9 +13,9 @@ from contextlib import suppress
 from typing import Final, NamedTuple
 
 from pkgupdate.document.document import BOM, Document
-from pkgupdate.document.nodes import Mapping, Node, Scalar, key_data, walk
+from pkgupdate.document.nodes import Mapping, Node, Scalar, key_data, walk_nodes
 from pkgupdate.document.stream import Part, Stream
-from pkgupdate.document.template_tags import TAG, is_statement, nesting
+from pkgupdate.document.template_tags import TAG, count_closed_and_open_blocks, is_statement
 from pkgupdate.errors import DocumentError
 from pkgupdate.lines import lines_of
 from pkgupdate.regex import regex
@@ -36,7 +36,7 @@ class Hidden(NamedTuple):
     """Template lines that are left out of the YAML.
 
     line: the number of YAML lines before them.
-    closes, opens: see `nesting`.
+    closes, opens: see `count_closed_and_open_blocks`.
     emits: they render text, which belongs to the YAML before them.
     """
 
@@ -78,12 +78,12 @@ def is_template(text: str) -> bool:
     return has_tags and any(TAG.search(p.text) and not _is_yaml(p) for p in Stream(text).parts)
 
 
-def is_trivia(line: str) -> bool:
+def is_blank_or_comment(line: str) -> bool:
     """Return whether a line is blank or a comment."""
     return line.lstrip()[:1] in ("", "#")
 
 
-def indent_of(line: str) -> int:
+def indent_width(line: str) -> int:
     """Count the spaces at the start of a line."""
     return len(line) - len(line.lstrip(" "))
 
@@ -106,7 +106,11 @@ def _is_yaml(part: Part) -> bool:
         root = part.document.root
     except DocumentError:
         return False
-    maps = (n for n in (walk(root) if root and "{{" in part.text else ()) if isinstance(n, Mapping))
+    maps = (
+        n
+        for n in (walk_nodes(root) if root and "{{" in part.text else ())
+        if isinstance(n, Mapping)
+    )
     return not any(isinstance(entry.key, Mapping) for node in maps for entry in node.entries)
 
 
@@ -117,20 +121,22 @@ def _classify_lines(text: str) -> Iterator[_Line]:
     for number, blank in enumerate(blanked):
         line, position = text[position : position + len(blank)], position + len(blank)
         tags, only = TAG.findall(line), _TAGS_ONLY.fullmatch(blank)
-        if block is not None and (not line.strip() or indent_of(line) > block):
+        if block is not None and (not line.strip() or indent_width(line) > block):
             above = "" if line.strip() else above
             yield _Line(line, line)
-        elif only and (nesting(line) != (0, 0) or not only[1]):
+        elif only and (count_closed_and_open_blocks(line) != (0, 0) or not only[1]):
             is_value = not any(map(is_statement, tags)) and _lacks_value(above, blanked, number)
             if is_value:
-                pad = " " * (_key_column(above) + 2 - indent_of(line))
+                pad = " " * (_key_column(above) + 2 - indent_width(line))
                 pad, above = pad if len(pad) > 1 else "", ""
                 yield _Line(pad + line, pad + blank, line if pad else "")
             else:
                 yield _Line(line, None)
-        elif is_trivia(line):
+        elif is_blank_or_comment(line):
             yield _Line(line, line)
-        elif nesting(line) != (0, 0) or (blank.lstrip()[0] == _BLANK and is_statement(tags[0])):
+        elif count_closed_and_open_blocks(line) != (0, 0) or (
+            blank.lstrip()[0] == _BLANK and is_statement(tags[0])
+        ):
             raise UnsafeTemplate
         else:
             above, empty = blank, _NO_VALUE.fullmatch(blank)
@@ -151,15 +157,17 @@ def _lacks_value(above: str, blanked: list[str], number: int) -> bool:
     if not _NO_VALUE.fullmatch(above):
         return False
     rest = (blanked[i] for i in range(number + 1, len(blanked)))
-    below = next((b for b in rest if not is_trivia(b) and not _TAGS_ONLY.fullmatch(b)), "")
-    return indent_of(below) + below.lstrip().startswith("- ") <= _key_column(above)
+    below = next(
+        (b for b in rest if not is_blank_or_comment(b) and not _TAGS_ONLY.fullmatch(b)), ""
+    )
+    return indent_width(below) + below.lstrip().startswith("- ") <= _key_column(above)
 
 
 def _parse_nodes(lines: list[_Line]) -> Iterator[tuple[Document, Node]]:
     """Parse the blanked YAML, and yield its nodes. Lines count from 0."""
     for part in Stream("".join(line.blanked or "" for line in lines), first_line=0).parts:
         if root := part.document.root:
-            yield from ((part.document, node) for node in walk(root))
+            yield from ((part.document, node) for node in walk_nodes(root))
 
 
 def _hide_alternatives(lines: list[_Line]) -> None:
@@ -172,7 +180,7 @@ def _hide_alternatives(lines: list[_Line]) -> None:
             if first is entry or not (first.key and entry.key) or _BLANK in str(entry.key.data):
                 continue
             ends = first.key.start, entry.key.start, entry.value.end
-            twin, start, end = map(document.line_of, ends)
+            twin, start, end = map(document.line_number, ends)
             if visible[start] - visible[twin] > start - twin:
                 column = document.geometry.column(first.key.start)
                 lines[visible[twin]] = lines[visible[twin]]._replace(pinned=column)
@@ -187,10 +195,12 @@ def _build_template(source: str, lines: list[_Line]) -> Template:
         raise UnsafeTemplate
     for i, (text, blanked, *_) in enumerate(lines):
         if blanked is None:
-            closes, opens = nesting(text)
+            closes, opens = count_closed_and_open_blocks(text)
             output = TAG.sub(lambda tag: "" if is_statement(tag[0]) else tag[0], text)
             hidden.append(
-                Hidden(text, bisect_left(visible, i), closes, opens, not is_trivia(output))
+                Hidden(
+                    text, bisect_left(visible, i), closes, opens, not is_blank_or_comment(output)
+                )
             )
             if closes > depth:
                 raise UnsafeTemplate
@@ -210,12 +220,12 @@ def _quote_tagged_scalars(texts: list[str], lines: list[_Line]) -> dict[tuple[in
     for document, node in _parse_nodes(lines):
         if not isinstance(node, Scalar) or _BLANK not in node.text or node.style in ("|", ">"):
             continue
-        number = document.line_of(node.start)
+        number = document.line_number(node.start)
         start = document.geometry.column(node.start) + growth[number]
         line, end = texts[number], start + node.end - node.start
         tags = "".join(TAG.findall(line[start:end]))
         is_safe = node.style and node.style not in tags and "\\" not in tags
-        if is_safe or document.line_of(node.end) > number:
+        if is_safe or document.line_number(node.end) > number:
             continue
         if node.anchor or node.tag or len(tags) != node.text.count(_BLANK):
             raise UnsafeTemplate

@@ -27,7 +27,7 @@ def without_template_suffix(path: str) -> str:
     return path.rpartition(".")[0] if path.endswith(_SUFFIXES) else path
 
 
-def nesting(text: str) -> tuple[int, int]:
+def count_closed_and_open_blocks(text: str) -> tuple[int, int]:
     """Return how many earlier blocks the tags close, and how many they leave open.
 
     An `else` does both.
@@ -45,17 +45,17 @@ def is_statement(tag: str) -> bool:
     return any(pattern.match(tag) for pattern in (_OPENS, _CLOSES, _SILENT))
 
 
-def tags_in(value: MaybeValue) -> Counter[str]:
+def count_tags(value: MaybeValue) -> Counter[str]:
     """Count the tags in a string, or in all strings of a collection."""
     if isinstance(value, str):
         return Counter(TAG.findall(value) if "{" in value else ())
     found: Counter[str] = Counter()
     if isinstance(value, dict | list):
         for item in [*value, *value.values()] if isinstance(value, dict) else value:
-            found.update(tags_in(item))
+            found.update(count_tags(item))
     return found
 
 
-def has_own_expression(original: MaybeValue, upstream: MaybeValue, local: MaybeValue) -> bool:
+def has_local_template_tag(original: MaybeValue, upstream: MaybeValue, local: MaybeValue) -> bool:
     """Return whether local put an expression where both upstream versions have a literal."""
-    return bool(tags_in(local)) and not tags_in(original) and not tags_in(upstream)
+    return bool(count_tags(local)) and not count_tags(original) and not count_tags(upstream)

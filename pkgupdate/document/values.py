@@ -168,7 +168,7 @@ class WrittenFloat(float):
     text = ""
 
 
-def written_number(value: Typed) -> int | float:
+def number_as_written(value: Typed) -> int | float:
     """Return the number as plain data that `from_plain` turns back into the same value."""
     number = WrittenInt(value.value) if value.tag == "int" else WrittenFloat(value.value)
     number.text = value.text
@@ -198,14 +198,16 @@ def from_plain(data: Any) -> Value:
     return [from_plain(v) for v in data]
 
 
-def with_nulls_of(original: MaybeValue, value: MaybeValue) -> MaybeValue:
+def restore_null_fields(original: MaybeValue, value: MaybeValue) -> MaybeValue:
     """Return `value` with the original's null fields restored where they are missing."""
     if isinstance(value, Missing):
         return NULL if original == NULL else value
     if isinstance(original, dict) and isinstance(value, dict):
-        both = {key: with_nulls_of(old, value.get(key, MISSING)) for key, old in original.items()}
+        both = {
+            key: restore_null_fields(old, value.get(key, MISSING)) for key, old in original.items()
+        }
         return value | {key: item for key, item in both.items() if not isinstance(item, Missing)}
     if isinstance(original, list) and isinstance(value, list) and len(original) == len(value):
-        items = (with_nulls_of(*pair) for pair in zip(original, value, strict=True))
+        items = (restore_null_fields(*pair) for pair in zip(original, value, strict=True))
         return [item for item in items if not isinstance(item, Missing)]
     return value

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.fleet.overview import outcome_table_rows, package_label, summary_line
 from pkgupdate.fleet.status import status_rows
 from pkgupdate.report.display import abbreviate_names
-from pkgupdate.report.markdown import escape, escape_html, table
+from pkgupdate.report.markdown import escape, escape_html, table_lines
 
 if TYPE_CHECKING:
     from pkgupdate.errors import PkgUpdateError
@@ -78,7 +78,9 @@ def _markdown_lines(page: FleetPage) -> Iterator[str]:
     for title, (head, *rows) in (("Updates", page.outcomes), ("Versions", page.standing)):
         if rows:
             cells = ([escape(cell) for cell in row] for row in rows)
-            yield "\n".join([f"## {title}\n", *table([name.lower() for name in head], cells), ""])
+            yield "\n".join(
+                [f"## {title}\n", *table_lines([name.lower() for name in head], cells), ""]
+            )
     for title, blocks in (("Errors", page.errors), ("Changes and collisions", page.details)):
         if blocks:
             yield f"## {title}\n"

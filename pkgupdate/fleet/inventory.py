@@ -51,7 +51,7 @@ class Member(NamedTuple):
     @property
     def name(self) -> str:
         """The address without credentials."""
-        return parse_remote(self.url).public
+        return parse_remote(self.url).public_url
 
     @property
     def key(self) -> tuple[str, str]:
@@ -197,37 +197,37 @@ class _InventoryReader(FieldReader):
         if not isinstance(root, MappingNode):
             raise self.error("policy-shape", "an inventory must be a map with `repositories`")
         self.check_header(root, str(self.path), API_VERSION, KIND)
-        found = self.nodes_of(root, ("apiVersion", "kind", "metadata", "repositories", "groups"))
+        found = self.field_nodes(root, ("apiVersion", "kind", "metadata", "repositories", "groups"))
         if "repositories" not in found:
             raise self.error("policy-shape", "an inventory needs repositories", root)
-        members = tuple(map(self._read_member, self.items(found["repositories"])))
+        members = tuple(map(self._read_member, self.list_items(found["repositories"])))
         if "groups" not in found:
             return Fleet(members)
-        return Fleet(members, tuple(map(self._read_group, self.items(found["groups"]))))
+        return Fleet(members, tuple(map(self._read_group, self.list_items(found["groups"]))))
 
     def _read_member(self, node: nodes.Node) -> Member:
-        found = self.nodes_of(node, ("url", "branch", "packages"))
+        found = self.field_nodes(node, ("url", "branch", "packages"))
         url = self._read_string(found, "url")
         if not url:
             raise self.error("policy-shape", "a repository needs a url", node)
-        with self.located(found["url"]):
+        with self.locate_errors(found["url"]):
             parse_remote(url)
         branch = self._read_string(found, "branch")
-        with self.located(node):
+        with self.locate_errors(node):
             check_ref(branch)
         packages = self._read_strings(found, "packages")
-        with self.located(found.get("packages", node)):
+        with self.locate_errors(found.get("packages", node)):
             for glob in packages:
                 normal_directory(glob)
         return Member(url, branch, packages)
 
     def _read_group(self, node: nodes.Node) -> PackageGroup:
         known = ("name", "select", "target", "policy", "waves", "handIn")
-        found = self.nodes_of(node, known)
+        found = self.field_nodes(node, known)
         target = self._read_string(found, "target").removeprefix("@")
-        with self.located(found.get("target", node)):
+        with self.locate_errors(found.get("target", node)):
             check_ref(target)
-        waves = self.items(found["waves"]) if "waves" in found else ()
+        waves = self.list_items(found["waves"]) if "waves" in found else ()
         return PackageGroup(
             self._read_string(found, "name") or "all",
             self._read_selector(found),
@@ -253,19 +253,19 @@ class _InventoryReader(FieldReader):
         if "select" not in found:
             return Selector()
         node = found["select"]
-        fields = self.nodes_of(node, ("repo", "directory", "labels"))
+        fields = self.field_nodes(node, ("repo", "directory", "labels"))
         labels = labels_as_strings(fields.get("labels"))
         if "labels" in fields and not labels:
             raise self.error("policy-shape", "labels must be a map: `tier: web`", fields["labels"])
         repo, directory = self._read_string(fields, "repo"), self._read_string(fields, "directory")
-        with self.located(node):
+        with self.locate_errors(node):
             normal_directory(directory)
             if repo:
                 parse_remote(repo)
         return Selector(repo, directory, tuple(labels.items()))
 
     def _read_wave(self, node: nodes.Node) -> Wave:
-        found = self.nodes_of(node, ("select", "size", "maxFailures", "pause"))
+        found = self.field_nodes(node, ("select", "size", "maxFailures", "pause"))
         size = (
             self._read_string_matching(found, "size", r"[1-9]\d*%?", "a number or a percentage")
             or "100%"
@@ -280,7 +280,7 @@ class _InventoryReader(FieldReader):
 
     def _read_submit_settings(self, node: nodes.Node) -> HandIn:
         with_command = ("updateCommand", "interval", "maxWait")
-        found = self.nodes_of(node, ("pushOptions", "refsFor", "command", *with_command))
+        found = self.field_nodes(node, ("pushOptions", "refsFor", "command", *with_command))
         review = (
             self._read_string_matching(found, "refsFor", "true|false", "true or false") == "true"
         )
@@ -341,4 +341,8 @@ class _InventoryReader(FieldReader):
         return node.text
 
     def _read_strings(self, found: Mapping[str, nodes.Node], key: str) -> tuple[str, ...]:
-        return tuple(str(self.plain(n)) for n in self.items(found[key])) if key in found else ()
+        return (
+            tuple(str(self.plain_value(n)) for n in self.list_items(found[key]))
+            if key in found
+            else ()
+        )

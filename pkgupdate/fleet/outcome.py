@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile.kptfile import format_upstream
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.report.as_json import error_data
+from pkgupdate.report.as_json import error_json
 from pkgupdate.report.report import NAMES
 
 if TYPE_CHECKING:
@@ -87,7 +87,7 @@ def new_outcome(member: Member, fork: Fork, target: ResolvedRef | None) -> Packa
     return PackageOutcome(member.name, fork.directory, UpdateState.FAILED, upstream, old, new)
 
 
-def place_of(outcome: PackageOutcome) -> tuple[str, str, str]:
+def outcome_sort_key(outcome: PackageOutcome) -> tuple[str, str, str]:
     """Return the sort key of an outcome."""
     return outcome.repository, outcome.base, outcome.directory
 
@@ -126,5 +126,5 @@ def outcome_json(outcome: PackageOutcome) -> dict[str, Any]:
         "branch": outcome.branch,
         "answer": outcome.answer,
         "takenOver": list(outcome.taken_over),
-        "error": error_data(outcome.error),
+        "error": error_json(outcome.error),
     }

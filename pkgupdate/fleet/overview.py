@@ -11,7 +11,7 @@ from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, count_states
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
-from pkgupdate.report.display import abbreviate_names, align_columns, count, table_in
+from pkgupdate.report.display import abbreviate_names, align_columns, count, fit_table
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.report import NAMES, short_ref
 from pkgupdate.report.text import render_text_details
@@ -72,7 +72,7 @@ def names_table(width: int | None, rows: Sequence[Sequence[str]]) -> str:
     if width is None or max(map(len, lines)) <= width:
         return "\n".join(lines)
     head, *others = rows
-    first, rendered = table_in(width, head[:-1], [row[:-1] for row in others])
+    first, rendered = fit_table(width, head[:-1], [row[:-1] for row in others])
     lines = [first] if first else []
     for line, row in zip(rendered, others, strict=True):
         names = wrap(row[-1], width - 2, break_on_hyphens=False, break_long_words=False)

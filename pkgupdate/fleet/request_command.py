@@ -16,9 +16,9 @@ from typing import Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import HandIn
-from pkgupdate.lines import bare_lines
+from pkgupdate.lines import plain_lines
 from pkgupdate.locks import locked_file
-from pkgupdate.printable import clean, environment_secrets, sanitize_program_output
+from pkgupdate.printable import environment_secrets, sanitize_lines, sanitize_program_output
 from pkgupdate.regex import regex
 from pkgupdate.user_folders import user_folder
 
@@ -138,11 +138,11 @@ def _run_request_command(command: Sequence[str]) -> tuple[bool, str]:
 
 
 def _last_lines(output: str) -> str:
-    return "\n".join(bare_lines(sanitize_program_output(output))[-_ERROR_LINES:])
+    return "\n".join(plain_lines(sanitize_program_output(output))[-_ERROR_LINES:])
 
 
 def _find_url(output: str) -> str:
-    return "".join(_URL.findall(clean(output, environment_secrets()))[-1:])
+    return "".join(_URL.findall(sanitize_lines(output, environment_secrets()))[-1:])
 
 
 def request_failed_error(actor: str, why: str, action: str = "open") -> PkgUpdateError:

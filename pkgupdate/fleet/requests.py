@@ -100,7 +100,7 @@ def with_trailers(message: str, purpose: RequestPurpose, plan: str) -> str:
 
 def message_with_checksum(repository: Downstream, commit: str) -> str:
     """Return a commit's message with the seal, for recreating that commit."""
-    head, text = repository.message(commit)
+    head, text = repository.read_commit_message(commit)
     return f"{text}Pkgupdate-Seal: {_compute_message_checksum(head, text)}\n"
 
 
@@ -117,7 +117,7 @@ def read_requests(
     found = [_parse_managed_request(repository, ref, commit, tip) for ref, commit in refs]
     doubtful = [r.commit for r in found if r.has_landed or not r.is_managed]
     new, messages = set(), defaultdict(list)
-    for commit, source, message in repository.commits_not_in(doubtful, tip):
+    for commit, source, message in repository.commits_ahead_of_base(doubtful, tip):
         new.add(commit)
         messages[source].append(message)
     requests = []
@@ -142,7 +142,7 @@ def has_valid_checksum(repository: Downstream, commit: str) -> bool:
 
 def _parse_managed_request(repository: Downstream, ref: str, commit: str, tip: str) -> Request:
     """Parse a sealed request. Its `has_landed` is provisional if true."""
-    head, message = repository.message(commit)
+    head, message = repository.read_commit_message(commit)
     found = _TRAILERS.search(message)
     if found and _compute_message_checksum(head, message[: found.start("last")]) == found["seal"]:
         change = _CHANGE.search(message)

@@ -413,7 +413,7 @@ class Deletion(NamedTuple):
 
 def delete_branches(deletion: Deletion) -> tuple[int, PkgUpdateError | None]:
     """Delete branches that are unchanged. Return their number, and the server's refusal if any."""
-    options = UpdateOptions.of(load_config(None, deletion.flags))
+    options = UpdateOptions.from_config(load_config(None, deletion.flags))
     with open_member_repository(deletion.member, options) as repository:
         refused = repository.push(deletion.changes)
     gone = {change.name for change in deletion.changes} - refused.keys()

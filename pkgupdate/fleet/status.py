@@ -9,7 +9,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.overview import format_location, names_table, short_names, version_text
 from pkgupdate.fleet.targets import fetch_histories
 from pkgupdate.kptfile.kptfile import format_upstream, normalized_source
-from pkgupdate.report.as_json import API_VERSION, error_data
+from pkgupdate.report.as_json import API_VERSION, error_json
 from pkgupdate.report.display import abbreviate_names, count
 from pkgupdate.upstream.address import normal_directory
 
@@ -188,5 +188,5 @@ def status_json(standing: Standing) -> dict[str, Any]:
             for version in standing.versions
         ],
         "withoutUpstream": list(standing.without_upstream),
-        "errors": [{"place": place, "error": error_data(e)} for place, e in standing.errors],
+        "errors": [{"place": place, "error": error_json(e)} for place, e in standing.errors],
     }

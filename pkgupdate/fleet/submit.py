@@ -58,7 +58,7 @@ def submit_updates(
     ends: dict[int, int] = {}
     for number, update in enumerate(prepared):
         for step, draft in enumerate(update.drafts):
-            draft = draft._replace(edits=repository.as_stored(batch.tip, draft.edits))
+            draft = draft._replace(edits=repository.normalize_line_endings(batch.tip, draft.edits))
             drafts.append(draft._replace(parent=f":{len(drafts)}") if step else draft)
         if update.drafts:
             ends[number] = len(drafts) - 1
@@ -145,8 +145,8 @@ def _concurrently_pushed_updates(
 
 def _marker_message(repository: Downstream, marker: str) -> str:
     try:
-        repository.ensure_trees([marker])
-        return repository.message(marker)[1]
+        repository.fetch_trees([marker])
+        return repository.read_commit_message(marker)[1]
     except PkgUpdateError:  # the run that made it has just deleted it
         return ""
 
@@ -214,7 +214,7 @@ def _is_request_unchanged(batch: Batch, repository: Downstream, order: Order, ti
         return True
     present, place = order.present.commit, order.fork.directory
     start = repository.merge_base(batch.tip, present)
-    repository.ensure_trees(filter(None, [start]))
+    repository.fetch_trees(filter(None, [start]))
     return bool(start) and all(
         repository.tree_id(one, place) == repository.tree_id(other, place)
         for one, other in ((tip, present), (batch.tip, start))
@@ -304,7 +304,7 @@ def _concurrent_push_outcome(
     ref = order.present.ref if order.present else order.branch
     _, refs = repository.all_refs([ref])
     now = [(name, commit) for name, commit in refs.items() if name == ref]
-    repository.ensure_trees(commit for _, commit in now)
+    repository.fetch_trees(commit for _, commit in now)
     if all(request.is_managed for request in read_requests(repository, now, batch.tip)):
         return replace(prepared.outcome, state=UpdateState.IN_REVIEW)
     name = ref.removeprefix("refs/heads/")

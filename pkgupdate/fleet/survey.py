@@ -117,7 +117,7 @@ def survey_member(member: Member, flags: Mapping[str, Any], *, reviews: bool = F
     reviews: also find updates pushed to `refs/for/`.
     """
     try:
-        options = UpdateOptions.of(load_config(None, flags))
+        options = UpdateOptions.from_config(load_config(None, flags))
         with report_task(member.name), open_member_repository(member, options) as repository:
             return _survey_repository(member, repository, reviews)
     except PkgUpdateError as error:
@@ -141,7 +141,7 @@ def _survey_repository(member: Member, repository: Downstream, reviews: bool) ->
         raise UpstreamError("ref-unknown", what, hint=f"{hint}among its branches: {known}")
     ours = [(ref, refs[ref]) for ref in _request_refs(refs)]
     pending = {ref: commit for ref, commit in refs.items() if ref.startswith(PENDING)}
-    repository.ensure_trees([tip, *(commit for _, commit in ours), *pending.values()])
+    repository.fetch_trees([tip, *(commit for _, commit in ours), *pending.values()])
     forks, is_default = tuple(_find_forks(member, repository, tip)), branch == default
     starts = {branch_prefix(fork.directory, fork.name): fork.trailer_directory for fork in forks}
     branches = {ref.removeprefix("refs/heads/") for ref in refs if ref.startswith("refs/heads/")}
@@ -158,7 +158,7 @@ def _survey_repository(member: Member, repository: Downstream, reviews: bool) ->
         requests,
         frozenset(chain(names, *map(ancestors, (*names, *starts)))),
         {
-            ref.removeprefix(PENDING): (commit, repository.date(commit))
+            ref.removeprefix(PENDING): (commit, repository.commit_timestamp(commit))
             for ref, commit in pending.items()
         },
         is_default=is_default,

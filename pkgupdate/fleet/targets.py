@@ -13,7 +13,7 @@ from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches_directory
 from pkgupdate.fleet.survey import Fork, Survey, parent_directories
 from pkgupdate.kptfile.kptfile import normalized_source
 from pkgupdate.planning.package_walk import retargets_subpackage
-from pkgupdate.planning.planner import is_older
+from pkgupdate.planning.planner import is_downgrade
 from pkgupdate.planning.selected_files import is_earlier_commit
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.version_range import newer_in_range
@@ -204,7 +204,7 @@ def _resolve_target(
     directory = normal_directory(follows.directory)
     ask, ref = upstream.resolve if wanted else upstream.newest, wanted or check_ref(follows.ref)
     found = ask(ref, directory, fetched=lock, prereleases=prereleases)
-    if is_constraint(ref) and found.commit != lock.commit and is_older(upstream, found, lock):
+    if is_constraint(ref) and found.commit != lock.commit and is_downgrade(upstream, found, lock):
         return ResolvedRef(lock.commit, lock.ref, found.kind, found.ref)  # a range never downgrades
     return found
 
@@ -218,7 +218,7 @@ def fetch_histories(packages: Iterable[Package], repositories: Repositories) -> 
             wanted[fork.follows.repo].update((fork.lock.commit, target.commit))
     for repo, commits in wanted.items():
         with suppress(PkgUpdateError):
-            repositories.open(repo).ensure_history(sorted(commits))
+            repositories.open(repo).cache_history(sorted(commits))
 
 
 def _ignore_unrelated_commits(

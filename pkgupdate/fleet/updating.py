@@ -29,7 +29,7 @@ from pkgupdate.journal.stopped_walk import StoppedWalk
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.warnings import warning_refusal
+from pkgupdate.merge.warnings import fatal_warning_error
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.tree import FileKind
@@ -44,9 +44,9 @@ from pkgupdate.report.report import Changelog, PackageReport, Report, report_pla
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import (
     SettingsFile,
+    find_policy_file,
     is_policy_file,
     parse_policy,
-    policy_among,
 )
 from pkgupdate.upstream.downstream import CommitDraft, Downstream, FileEdit
 
@@ -93,14 +93,14 @@ def _prefetch_upstreams(batch: Batch, options: UpdateOptions) -> Repositories:
             _run.fetched.add(repo)
             with suppress(PkgUpdateError):  # reported by the packages that need it
                 upstream = repositories.open(repo)
-                upstream.ensure_history(dict.fromkeys(commit for commit, _ in places))
+                upstream.cache_history(dict.fromkeys(commit for commit, _ in places))
                 upstream.ensure_all(places)
     return repositories
 
 
 def update_repository(batch: Batch) -> list[PackageOutcome]:
     """Prepare a repository's updates, and submit them unless this is a dry run."""
-    options = UpdateOptions.of(load_config(None, batch.flags))
+    options = UpdateOptions.from_config(load_config(None, batch.flags))
     try:
         upstreams = _prefetch_upstreams(batch, options)
         with open_member_repository(batch.member, options) as repository:
@@ -138,7 +138,7 @@ def _prepare_update(
 ) -> Prepared:
     config = _load_package_config(batch, order, repository, policies)
     values = SourceInput(partial(_read_helm_values, repository, batch.tip, order.fork.directory))
-    options = UpdateOptions.of(config, order.target.ref)._replace(source=values)
+    options = UpdateOptions.from_config(config, order.target.ref)._replace(source=values)
     tree = CommitTree(repository, batch.tip, f"/{order.fork.directory}")
     if config["walk"] != "false" and not batch.dry_run:
         return _prepare_stepwise_update(batch, order, tree, options, config, upstreams)
@@ -168,11 +168,11 @@ def _prepare_update(
 
 def _read_helm_values(repository: Downstream, tip: str, package: str, name: str) -> bytes:
     """Read a package's Helm values from the fork's repository."""
-    from pkgupdate.planning.source_adapters import values_unreadable
+    from pkgupdate.planning.source_adapters import unreadable_values_error
 
     path = os.path.normpath(f"./{package}/{name}")
     if not repository.is_file(tip, path):
-        raise values_unreadable(name, "it is not a file in the repository")
+        raise unreadable_values_error(name, "it is not a file in the repository")
     repository.ensure([tip], path)
     return repository.read_one(repository.tree_id(tip, path))
 
@@ -195,7 +195,7 @@ def _refusal_error(plan: Plan, config: Config) -> PkgUpdateError | None:
     fails = config["on_conflict"] in ("fail", "ask")
     if any(decision.keeps_from_writing(collisions_fail=fails) for decision in plan.decisions):
         return _collisions_error(plan.collisions)
-    return warning_refusal(plan.warnings)
+    return fatal_warning_error(plan.warnings)
 
 
 def _collisions_error(collisions: Sequence[Decision]) -> PkgUpdateError:
@@ -233,8 +233,8 @@ def _prepare_stepwise_update(
         counts=dict(report.counts),
     )
     if not is_complete:
-        refusal = warning_refusal(report.warnings) or _collisions_error(
-            [item.decision for item in report.of_kind(Kind.COLLISION)]
+        refusal = fatal_warning_error(report.warnings) or _collisions_error(
+            [item.decision for item in report.items_of_kind(Kind.COLLISION)]
         )
         return Prepared(order, replace(outcome, state=UpdateState.REFUSED, error=refusal), report)
     drafts = [
@@ -262,10 +262,10 @@ def _load_package_config(
     place = order.fork.directory
     found: list[SettingsFile] = []
     for folder in dict.fromkeys((place, *ancestors(place), "")):
-        if path := policy_among(policies, folder):
+        if path := find_policy_file(policies, folder):
             below = place[len(folder) :].strip("/")
             policy = parse_policy(repository.read_one(policies[path]), path)
-            found.append(policy.inside(below) if below else policy)
+            found.append(policy.relative_to_directory(below) if below else policy)
     if order.policy:
         found.append(parse_policy(order.policy, "the group's policy"))
     return load_config(None, batch.flags, policies=found)

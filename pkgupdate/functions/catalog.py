@@ -19,7 +19,7 @@ from pkgupdate.functions.failures import InvalidConfig, Unsupported, require_kno
 from pkgupdate.functions.replacements import apply_replacements
 from pkgupdate.functions.resources import FileResource
 from pkgupdate.functions.selection import map_at_path
-from pkgupdate.merge.rules.setter_patterns import MARK, pattern_of, substitutable_slots
+from pkgupdate.merge.rules.setter_patterns import MARK, setter_pattern, substitutable_slots
 from pkgupdate.patch.json_values import Map
 from pkgupdate.references.image_ref import parse_image
 
@@ -82,7 +82,7 @@ def _apply_setters(document: Document, values: Mapping[str, str]) -> str:
         if undefined:
             raise InvalidConfig(f"a pattern needs values for {', '.join(undefined)}")
         if isinstance(value, Missing) and isinstance(slot.node.data, list):
-            raise InvalidConfig(f"the value of {pattern_of(slot)} must be a list")
+            raise InvalidConfig(f"the value of {setter_pattern(slot)} must be a list")
         if not isinstance(value, Missing) and value != slot.node.data:
             edits.append(SetValue(slot.collection, slot.position, FromData(value)))
     return apply_edits(document, edits) if edits else document.text

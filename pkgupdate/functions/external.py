@@ -10,7 +10,7 @@ from pkgupdate.functions.selection import map_at_path
 from pkgupdate.functions.steps import PipelineStep, read_items
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.merge import RENDERED
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import Map
 
@@ -31,7 +31,7 @@ def run_externally(
     if configs is not resources and (config := step.find_config_resource(configs)):
         borrowed[config.path] = configs.edited_tree().read(config.path)
     copy = Resources(replace_files(tree, borrowed))
-    kptfiles = {item.path: item for item in copy.items if route_of(item.path) is Route.KPTFILE}
+    kptfiles = {item.path: item for item in copy.items if file_type(item.path) is Route.KPTFILE}
     for path, item in kptfiles.items():
         mutators = [step.entry] if path == step.kptfile else []
         item.write(item.read() | {"pipeline": {"mutators": mutators}})

@@ -18,7 +18,7 @@ from pkgupdate.functions.resources import Resources
 from pkgupdate.functions.selection import evaluate_when_condition, is_selected, scalar_text
 from pkgupdate.functions.steps import PipelineStep, mutator_steps_in_order
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.tree import FileKind, Tree, state_in
+from pkgupdate.package.tree import FileKind, Tree, read_file_state
 from pkgupdate.regex import regex
 
 _CANNOT_RUN: Final = ("function-unknown", "render-failed")
@@ -147,4 +147,4 @@ def _file_changes(before: Tree, after: Tree) -> Iterator[FileChange]:
     for path in sorted(before.entries.keys() | after.entries.keys()):
         old, new = before.entries.get(path), after.entries.get(path)
         if old != new and not (old and old.kind is FileKind.SUBMODULE):
-            yield FileChange(path, state_in(before, path), state_in(after, path))
+            yield FileChange(path, read_file_state(before, path), read_file_state(after, path))

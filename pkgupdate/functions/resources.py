@@ -7,15 +7,15 @@ from dataclasses import dataclass
 from typing import Final
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import decode, encode_like
+from pkgupdate.document.encoding import decode, encode_like_previous
 from pkgupdate.document.kubernetes_values import kubernetes_data, plain_key
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Typed, key_text
 from pkgupdate.functions.selection import map_at_path
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.assemble.layout import replace_documents
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import identity_of
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
 from pkgupdate.patch.json_values import Map, json_equal
@@ -75,14 +75,14 @@ class Resources:
         self.items: list[FileResource] = []
         ignore = Ignore(tree)
         for path, entry in sorted(tree.entries.items()):
-            route = route_of(path)
-            if not entry.kind.is_file or route is Route.PLAIN or ignore.covers(path):
+            route = file_type(path)
+            if not entry.kind.is_file or route is Route.PLAIN or ignore.is_ignored(path):
                 continue
             text = decode(tree.read(path))
             if text is not None and (route is not Route.JSON or '"apiVersion"' in text):
                 stream = self._streams[path] = Stream(text, name=path)
                 self.items += (
-                    i for i in file_resources(stream, path) if identity_of(i.document.data)
+                    i for i in file_resources(stream, path) if parse_identity(i.document.data)
                 )
 
     def in_directory(self, directory: str) -> list[FileResource]:
@@ -110,7 +110,7 @@ def replace_files(tree: Tree, files: Mapping[str, bytes | None]) -> Tree:
     if not files:
         return tree
     states = {
-        path: FileState.whole(entry.kind, encode_like(tree.read(path), content))
+        path: FileState.whole(entry.kind, encode_like_previous(tree.read(path), content))
         if (entry := tree.entries.get(path))
         else FileState.whole(FileKind.FILE, content)
         for path, content in files.items()
@@ -123,11 +123,13 @@ def keep_original_formatting(tree: Tree, path: str, new: bytes) -> bytes:
     """Write the values of a reformatted file into its old text, if it has the same resources."""
     before = decode(tree.read(path)) if path in tree.entries else None
     after = decode(new)
-    if before is None or after is None or route_of(path) is Route.PLAIN:
+    if before is None or after is None or file_type(path) is Route.PLAIN:
         return new
     stream = Stream(before, name=path)
     items, results = file_resources(stream, path), file_resources(Stream(after, name=path), path)
-    old_ids, new_ids = ([identity_of(i.document.data) for i in side] for side in (items, results))
+    old_ids, new_ids = (
+        [parse_identity(i.document.data) for i in side] for side in (items, results)
+    )
     if old_ids != new_ids:
         return new
     for item, result in zip(items, results, strict=True):

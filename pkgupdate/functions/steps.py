@@ -21,7 +21,7 @@ from pkgupdate.kptfile.functions import (
     pipeline_functions,
 )
 from pkgupdate.kptfile.validation import kptfile_problems
-from pkgupdate.package.load.setters import texts_of
+from pkgupdate.package.load.setters import config_strings
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import kptfile_dirs
 from pkgupdate.package.tree import Tree
@@ -62,7 +62,7 @@ class PipelineStep(NamedTuple):
         for name in config.keys() & _STRING_MAPS:
             if any(isinstance(value, dict | list) for value in map_at_path(config, name).values()):
                 raise Unsupported(f"`{name}` of its config has a value that is not a string")
-            config[name] = texts_of(root.get(name))
+            config[name] = config_strings(root.get(name))
         return config
 
     def find_config_resource(self, resources: Resources) -> FileResource | None:
@@ -124,7 +124,7 @@ def _mutator_steps(kptfile: FileResource, tree: Tree) -> Iterator[PipelineStep]:
         unknown[problem.position] = problem.message
     for position, entry in enumerate(pipeline_functions(data, "mutators")):
         assert isinstance(entry, dict)
-        strings = {k: texts_of(entry[k]) for k in ("configMap", "configRef") if k in entry}
+        strings = {k: config_strings(entry[k]) for k in ("configMap", "configRef") if k in entry}
         yield PipelineStep(
             kptfile.path, position, to_plain(entry) | strings, unknown.get(position, "")
         )

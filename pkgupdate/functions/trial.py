@@ -9,7 +9,7 @@ from pkgupdate.functions.rendering import render
 from pkgupdate.functions.steps import PipelineStep, mutator_steps_in_order
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.tree import Tree
 from pkgupdate.references.files import join_path
@@ -24,7 +24,7 @@ def unrendered_additions(before: Tree, after: Tree, changes: Iterable[FileChange
     grown = {
         path
         for path, old, new in changes
-        if new and route_of(path) in (Route.RESOURCES, Route.JSON)
+        if new and file_type(path) in (Route.RESOURCES, Route.JSON)
         if old is None or new.content.count(b"\n") > old.content.count(b"\n")
     }
     try:

@@ -16,7 +16,7 @@ from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.policy_rules import Asked, ConditionFailed, PolicyRule
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
-from pkgupdate.merge.warnings import only_checks
+from pkgupdate.merge.warnings import rules_enabling_only
 
 if TYPE_CHECKING:
     from pkgupdate.kptfile.lock import IsAncestor
@@ -201,7 +201,7 @@ def _drops_edit(decision: Decision) -> bool:
 
 def _merge_resources(texts: Sides[str], path: str, policy: Policy) -> tuple[str, list[Decision]]:
     from pkgupdate.package.package_merge import merge_trees
-    from pkgupdate.package.tree import MemoryTree, Tree, state_in
+    from pkgupdate.package.tree import MemoryTree, Tree, read_file_state
 
     original = {path: texts.original.encode()} if texts.original else {}
     trees: Sides[Tree] = Sides(
@@ -209,14 +209,14 @@ def _merge_resources(texts: Sides[str], path: str, policy: Policy) -> tuple[str,
         MemoryTree({path: texts.upstream.encode()}),
         MemoryTree({path: texts.local.encode()}),
     )
-    policy = replace(policy, warning_rules=only_checks(*FILE_CHECKS))
+    policy = replace(policy, warning_rules=rules_enabling_only(*FILE_CHECKS))
     merged = merge_trees(trees, policy=policy, is_root=False)
     for decision in merged.decisions:
         if decision.rule in _BY_LINES or (
             decision.rule is Rule.TEXT and decision.subject is Subject.FILE
         ):
             raise NotStructural(decision.note or "it is not YAML")
-    state = merged.result(path, state_in(trees.local, path))
+    state = merged.result(path, read_file_state(trees.local, path))
     return state.content.decode() if state else "", merged.decisions
 
 
@@ -282,11 +282,11 @@ def _drops_upstream_changes(kptfiles: Sides[str], winner: Winner) -> bool | None
         locked_upstream_trees,
         loser_has_unique_changes,
     )
-    from pkgupdate.package.model.subpackages import kptfile_in
+    from pkgupdate.package.model.subpackages import find_kptfile
     from pkgupdate.package.tree import MemoryTree, Tree
 
     packages: Sides[Tree] = kptfiles.map(lambda text: MemoryTree({KPTFILE: text.encode()}))
-    parsed = packages.map(kptfile_in)
+    parsed = packages.map(find_kptfile)
     is_git = parsed.local is not None and not parsed.local.stores_base
     if not (is_git and both_branches_updated(parsed)):
         return False

@@ -27,17 +27,17 @@ from pkgupdate.kptfile.kptfile import Kptfile, complete_porch_directory, git_sec
 from pkgupdate.kptfile.lock import pinned_upstream
 from pkgupdate.kptfile.validation import kptfile_problems
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import MergeWarning, under_policy
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import Identity, identity_of_part, identity_when_fetched
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import FilteredTree, is_below
-from pkgupdate.package.model.subpackages import kptfile_in
+from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.settings.config import Config, load_config
-from pkgupdate.settings.policy_file import folders_with
+from pkgupdate.settings.policy_file import folders_containing
 
 _UPSTREAM_FIELDS = ("repo", "directory", "ref")
 _SINGLE_VERSION_CHECKS = ("invalid-combination", "broken-file")
@@ -56,7 +56,9 @@ def check_package(tree: Tree) -> list[PackageProblem]:
             continue
         marked = [c.start + 1 for c in read_conflicts(text)] if MARK in text else []
         findings += (PackageProblem(Code.MARKERS, path, n, "conflict markers") for n in marked)
-        is_yaml = route_of(path) in (Route.KPTFILE, Route.RESOURCES) and not ignore.covers(path)
+        is_yaml = file_type(path) in (Route.KPTFILE, Route.RESOURCES) and not ignore.is_ignored(
+            path
+        )
         if marked or not is_yaml:
             continue
         errors = list(_syntax_errors(path, text))
@@ -64,7 +66,7 @@ def check_package(tree: Tree) -> list[PackageProblem]:
         if not errors:
             resources += ((path, part) for part in Stream(text, name=path).parts)
     findings += _check_identities(resources)
-    if (kptfile := kptfile_in(tree)) is not None:
+    if (kptfile := find_kptfile(tree)) is not None:
         findings += _check_functions(kptfile)
         findings += _check_pipeline(kptfile, tree)
         findings += _check_lock(kptfile)
@@ -79,9 +81,9 @@ def check_merge(tree: Tree, base: Tree, parents: Sequence[Tree]) -> list[Package
     """
     findings = check_package(tree)
     if findings:
-        known = {finding.key for parent in parents for finding in check_package(parent)}
-        findings = [finding for finding in findings if finding.key not in known]
-    documents = [kptfile_in(version) for version in (tree, base, *parents)]
+        known = {finding.identity_key for parent in parents for finding in check_package(parent)}
+        findings = [finding for finding in findings if finding.identity_key not in known]
+    documents = [find_kptfile(version) for version in (tree, base, *parents)]
     if documents[0] is not None and len(parents) > 1:
         merged, origin, *sides = documents
         findings += _check_lost_functions(merged, origin, sides)
@@ -103,7 +105,7 @@ def _read_text(tree: Tree, path: str) -> str | None:
 
 def _syntax_errors(path: str, text: str) -> Iterator[PackageProblem]:
     """Report invalid YAML, except in templates."""
-    if _TEMPLATE in text and route_of(path) is not Route.KPTFILE:
+    if _TEMPLATE in text and file_type(path) is not Route.KPTFILE:
         return
     for part in Stream(text, name=path).parts:
         try:
@@ -123,7 +125,7 @@ def _check_identities(resources: Iterable[tuple[str, Part]]) -> Iterator[Package
     named: dict[Identity, tuple[str, int]] = {}
     fetched: dict[Identity, Identity] = {}
     for path, part in resources:
-        identity = identity_of_part(part)
+        identity = document_identity(part)
         if identity is None or not identity.is_named:
             continue
         line = part.first_line
@@ -149,7 +151,7 @@ def _check_functions(kptfile: Kptfile) -> Iterator[PackageProblem]:
             function = node.data
             if not isinstance(function, dict):
                 continue
-            line, name = kptfile.document.line_of(node.start), function.get("name")
+            line, name = kptfile.document.line_number(node.start), function.get("name")
             where = f"pipeline.{section} {function_short_name(function)}"
             if isinstance(name, str) and name in seen:
                 text = f"{where}: another function has this name"
@@ -165,7 +167,7 @@ def _check_pipeline(kptfile: Kptfile, tree: Tree) -> Iterator[PackageProblem]:
             if problem.section
             else ()
         )
-        line = kptfile.document.line_of(nodes[0].start) if nodes else 0
+        line = kptfile.document.line_number(nodes[0].start) if nodes else 0
         code = Code.CONFIG if problem.kind == "config-clash" else Code.INVALID_PIPELINE
         yield PackageProblem(
             code, KPTFILE, line, problem.message, "correct it, or kpt will not render"
@@ -206,7 +208,7 @@ def _check_lock(kptfile: Kptfile) -> Iterator[PackageProblem]:
 def _lock_field_agrees(key: str, follows: dict[Value, Value], fetched: dict[Value, Value]) -> bool:
     """Return whether a field of `upstreamLock` is consistent with `upstream`."""
     from pkgupdate.upstream.address import normal_directory
-    from pkgupdate.upstream.refs import may_be_locked_as
+    from pkgupdate.upstream.refs import may_resolve_to_lock
     from pkgupdate.upstream.remote import same_repo
 
     followed, locked = str(follows[key]), str(fetched[key])
@@ -216,7 +218,7 @@ def _lock_field_agrees(key: str, follows: dict[Value, Value], fetched: dict[Valu
         if key == "directory":
             return normal_directory(followed) == normal_directory(locked)
         directory = complete_porch_directory(str(follows.get("directory", "")), locked)
-        return may_be_locked_as(followed, locked, directory)
+        return may_resolve_to_lock(followed, locked, directory)
     except UpstreamError:  # an invalid address or constraint
         return False
 
@@ -313,7 +315,7 @@ def check_leftovers(
         return list(find_stale_version_files(root, directory, staged)), []
     except UncheckedMerge as error:
         warning = MergeWarning("unchecked-merge", KPTFILE, "", (), str(error))
-        kept = under_policy([warning], config_after_merge(root, fail).policy())
+        kept = apply_warning_rules([warning], config_after_merge(root, fail).policy())
         return [], [each.below(directory) for each in kept]
 
 
@@ -352,7 +354,7 @@ def _packages_at(path: Path) -> Iterator[Path]:
             yield folder
             break
     if full.is_dir():
-        yield from folders_with((KPTFILE,), full)
+        yield from folders_containing((KPTFILE,), full)
 
 
 def _package_own_files(root: Path, start: Path) -> tuple[Tree, str]:
@@ -360,7 +362,7 @@ def _package_own_files(root: Path, start: Path) -> tuple[Tree, str]:
     whole = DiskTree(root)
     ignored: Set[str] = set()
     with suppress(PkgUpdateError):  # without Git, check all files
-        ignored = Checkout(root).ignored
+        ignored = Checkout(root).ignored_files
     inner = [p.rpartition("/")[0] for p in whole.entries if p.endswith("/" + KPTFILE)]
     tree = FilteredTree(
         whole, lambda path: path not in ignored and not any(is_below(path, d) for d in inner)

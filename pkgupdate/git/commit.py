@@ -22,7 +22,7 @@ from pkgupdate.git.process import PATHS_FROM_STDIN, Git, work_tree_root
 from pkgupdate.journal.journal import last_update_contents, undo, undo_changes
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
-from pkgupdate.planning.policies import makes_policy
+from pkgupdate.planning.policies import creates_policy_file
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
 from pkgupdate.report.report import (
@@ -30,9 +30,9 @@ from pkgupdate.report.report import (
     PackageLine,
     Report,
     package_line,
-    summary,
+    summary_line,
 )
-from pkgupdate.settings.policy_file import schema_place
+from pkgupdate.settings.policy_file import policy_schema_path
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -128,7 +128,9 @@ def commit_updates(
     index = _git_path(git, "index")
     before = index.read_bytes() if index.exists() else None
     paths = [root.resolve() / change.path for root in written for change in written[root]]
-    paths += [schema_place(root).resolve() for root in written if makes_policy(written[root])]
+    paths += [
+        policy_schema_path(root).resolve() for root in written if creates_policy_file(written[root])
+    ]
     paths += [path for root in written for path in _values_files(git, root, written[root])]
     # Prefer a full commit: after `--only`, the index lacks changes that a hook staged.
     staged = ("diff", "--cached", "--quiet", "--no-ext-diff", "--ignore-submodules=none")
@@ -178,8 +180,10 @@ def _values_files(git: Git, root: Path, changes: Sequence[FileChange]) -> list[P
     inside = [f":(literal){path}" for path in paths if path.is_relative_to(top) and path.is_file()]
     if not inside:
         return []
-    edited = git.run("diff", "--no-renames", "--name-only", "-z", "HEAD", "--", *inside).names
-    new = git.run("ls-files", "--others", "--exclude-standard", "-z", "--", *inside).names
+    edited = git.run(
+        "diff", "--no-renames", "--name-only", "-z", "HEAD", "--", *inside
+    ).output_names
+    new = git.run("ls-files", "--others", "--exclude-standard", "-z", "--", *inside).output_names
     return [top / name for name in (*edited, *new)]
 
 
@@ -191,11 +195,11 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
     """
     git = Git(root)
     try:
-        tracked = set(git.run_checked("ls-files", "-z").names)
+        tracked = set(git.run_checked("ls-files", "-z").output_names)
         # Not `diff-files`, which reports files whose timestamp alone changed.
         diff = ("-c", "diff.autoRefreshIndex=true", "diff", "--no-ext-diff", "--relative")
         # Exclude intent-to-add files (`git add -N`), which have no content in the index.
-        differing = set(git.run_checked(*diff, "--name-only", "--diff-filter=a", "-z").names)
+        differing = set(git.run_checked(*diff, "--name-only", "--diff-filter=a", "-z").output_names)
     except (PackageError, OSError):
         return undo(root, whole_walk=whole_walk)
     staged = {
@@ -333,7 +337,7 @@ def _report_blocks(reports: Sequence[Report]) -> Iterator[str]:
         rendered = render_text(places, width=_WIDTH, elsewhere=_DIFF)
         text, _, end = rendered.removesuffix("\n").rpartition("\n")
     else:
-        page, end = Page(_WIDTH), summary(reports[0])
+        page, end = Page(_WIDTH), summary_line(reports[0])
         text = page.render(render_body(reports[0], page, elsewhere=_DIFF))
     yield omit_mentions_and_references(text.strip("\n"))
     yield omit_mentions_and_references(end)

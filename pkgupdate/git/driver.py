@@ -113,14 +113,14 @@ def main(words: Sequence[str]) -> int:
 
 def _check_line_merge(path: str, contents: Sides[bytes], result: bytes) -> None:
     """Warn if Git's merge broke a template, for example with a key that both branches added."""
-    from pkgupdate.merge.warnings import only_checks
+    from pkgupdate.merge.warnings import rules_enabling_only
     from pkgupdate.package.package_merge import check_result
     from pkgupdate.package.tree import MemoryTree, Tree
 
     def single_file_tree(content: bytes) -> Tree:
         return MemoryTree({path: content})
 
-    policy = Policy(warning_rules=only_checks("broken-file"))
+    policy = Policy(warning_rules=rules_enabling_only("broken-file"))
     for warning in check_result(contents.map(single_file_tree), single_file_tree(result), policy):
         _print_message(f"{path}: {warning.check}: {warning.message}")
 
@@ -138,7 +138,9 @@ def _read_policy(folder: Path, settings: Settings) -> Policy:
     policy = Policy(
         protected=tuple(protected), prefer_newer=config["prefer_newer"], matching=config["matching"]
     )
-    if rules := [rule.outside(at) for at, file in files.items() for rule in file.rules]:
+    if rules := [
+        rule.for_parent_directory(at) for at, file in files.items() for rule in file.rules
+    ]:
         from pkgupdate.git.branch_merge import adapt_rules_to_branch_merge
 
         return replace(policy, rules=adapt_rules_to_branch_merge(rules))
@@ -146,9 +148,9 @@ def _read_policy(folder: Path, settings: Settings) -> Policy:
 
 
 def _may_be_protected(path: str, content: bytes, policy: Policy) -> bool:
-    from pkgupdate.package.load.enforcement import protections_in
+    from pkgupdate.package.load.enforcement import applicable_protections
 
-    return policy.is_protected("", path, ()) or any(protections_in(path, content, policy))
+    return policy.is_protected("", path, ()) or any(applicable_protections(path, content, policy))
 
 
 def _mark_all_as_conflicts(git: Git, arguments: Arguments, settings: Settings, reason: str) -> int:
@@ -194,7 +196,7 @@ def parse_arguments(words: Sequence[str]) -> Arguments | None:
 def read_settings(git: Git) -> Settings:
     """Read the Git configuration, ignoring invalid values."""
     output = git.run("config", "-z", "--get-regexp", r"^(merge\.conflictstyle|pkgupdate\.)")
-    values = dict(item.partition("\n")[::2] for item in output.names)
+    values = dict(item.partition("\n")[::2] for item in output.output_names)
     settings = Settings()
     style, winner = values.get("merge.conflictstyle"), values.get("pkgupdate.onconflict")
     if style in ("diff3", "zdiff3"):
@@ -224,7 +226,7 @@ def merge_contents(
     winner: `ours` or `theirs` wins all collisions, unless a protected value changed.
     by_lines: Git's clean line merge, which is returned if it is sound.
     """
-    from pkgupdate.document.encoding import decode, decoding_problem, encode, encoding_of
+    from pkgupdate.document.encoding import decode, decoding_problem, detect_encoding, encode
     from pkgupdate.git.branch_merge import (
         NotStructural,
         TwoWays,
@@ -259,7 +261,7 @@ def merge_contents(
                 if (d.matched_by or d.check) and not is_comment_or_order_conflict(d)
             ]
             return by_lines, TwoWays(text, text, reported, guesses=guesses)
-    encoding = encoding_of(contents.local)
+    encoding = detect_encoding(contents.local)
     if merged.is_clean or (winner and not merged.protected_changes):
         return encode(merged.upstream if winner == "theirs" else merged.local, encoding), merged
     marked, _ = write_conflict_markers(
@@ -328,19 +330,19 @@ def _print_warnings(path: str, merged: TwoWays, winner: str) -> None:
         if decision.check in FILE_CHECKS:
             _print_decision(path, decision, f"{decision.check}: {decision.note}")
     if winner == "theirs":
-        from pkgupdate.merge.versions import downgrades_in
+        from pkgupdate.merge.versions import find_downgrades
 
-        for decision in downgrades_in(
+        for decision in find_downgrades(
             p._replace(result=p.upstream) if p.is_unsettled else p for p in places
         ):
             _print_decision(path, decision, "version-downgrade: their version is lower than ours")
 
 
 def _print_decision(path: str, decision: Decision, text: str) -> None:
-    from pkgupdate.report.brief import short_name, short_place
+    from pkgupdate.report.brief import short_field_name, short_name
 
     resource = short_name(decision.resource) if decision.resource else ""
-    place = "" if decision.is_whole else short_place(decision)
+    place = "" if decision.is_whole else short_field_name(decision)
     _print_message(" ".join(filter(None, (path, resource, place))) + f": {text}")
 
 
@@ -394,6 +396,6 @@ def _describe_failure(error: Exception) -> str:
 
 
 def _print_message(text: str) -> None:
-    from pkgupdate.printable import clean, escape_controls
+    from pkgupdate.printable import escape_controls, sanitize_lines
 
-    print(escape_controls(f"pkgupdate: {clean(text)}"), file=sys.stderr)
+    print(escape_controls(f"pkgupdate: {sanitize_lines(text)}"), file=sys.stderr)

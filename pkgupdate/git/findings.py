@@ -55,7 +55,7 @@ class PackageProblem:
     hint: str = ""
 
     @property
-    def key(self) -> tuple[str, str, str]:
+    def identity_key(self) -> tuple[str, str, str]:
         """Identifies a finding across versions."""
         return self.code, self.file, self.message
 
@@ -95,10 +95,10 @@ def render_text(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarn
 def render_json(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
     """Format findings as a CheckReport (docs/json.md)."""
     from pkgupdate.report.as_json import API_VERSION
-    from pkgupdate.report.warnings import warning_data
+    from pkgupdate.report.warnings import warning_json
 
     report = {"apiVersion": API_VERSION, "kind": "CheckReport"}
-    lists = {"findings": [*map(asdict, findings)], "warnings": [*map(warning_data, warnings)]}
+    lists = {"findings": [*map(asdict, findings)], "warnings": [*map(warning_json, warnings)]}
     return json.dumps(report | lists, indent=2) + "\n"
 
 

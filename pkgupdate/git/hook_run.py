@@ -21,7 +21,7 @@ from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import MergeWarning, warning_refusal
+from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.settings.config import Config, load_config
@@ -54,7 +54,7 @@ def run_hook(
     state = read_merge_state(git)
     if state is None:
         return HookOutcome()
-    if unmerged := git.run_checked("diff", "--name-only", "--diff-filter=U", "-z").names:
+    if unmerged := git.run_checked("diff", "--name-only", "--diff-filter=U", "-z").output_names:
         return HookOutcome(
             [PackageProblem(Code.MARKERS, path, 0, "not merged yet") for path in unmerged]
         )
@@ -87,7 +87,7 @@ def run_hook(
         may_update
         and not outcome.findings
         and state.theirs
-        and not warning_refusal(outcome.warnings)
+        and not fatal_warning_error(outcome.warnings)
     ):
         _update_on_merge(git, root, state, outcome)
     return outcome
@@ -144,7 +144,7 @@ def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: HookOutco
     set, by `branches` in their policies.
     """
     branch = git.run("symbolic-ref", "-q", "--short", "HEAD").text
-    globs = git.run("config", "-z", "--get-all", f"branch.{branch}.pkgupdate").names
+    globs = git.run("config", "-z", "--get-all", f"branch.{branch}.pkgupdate").output_names
     opted_in = git.run("config", "--type=bool", "--get", "pkgupdate.updateOnMerge").text == "true"
     for package in state.touched_packages():
         named_here = any(fnmatchcase(package or ".", glob) for glob in globs)
@@ -175,7 +175,7 @@ def _update_and_stage_package(
         )
 
     folder = root / package
-    options = UpdateOptions.of(config)._replace(allow_dirty=True)
+    options = UpdateOptions.from_config(config)._replace(allow_dirty=True)
     done = run_update(
         folder, config, lambda _: plan_update(folder, options), on_collisions=collisions_error
     )

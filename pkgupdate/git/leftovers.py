@@ -14,11 +14,11 @@ from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
-from pkgupdate.merge.warnings import only_checks
+from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.changes import PackageMerge
-from pkgupdate.package.model.subpackages import kptfile_in, package_dirs
+from pkgupdate.package.model.subpackages import find_kptfile, package_dirs
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.tree import FileKind, MemoryTree, Tree, state_in
+from pkgupdate.package.tree import FileKind, MemoryTree, Tree, read_file_state
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import changed_tree, fetched_trees
 from pkgupdate.planning.update_options import UpdateOptions
@@ -52,16 +52,18 @@ def locked_upstream_trees(
 
     secrets: the trees from which masked values are restored.
     """
-    kptfiles = [kptfile for tree in packages if (kptfile := kptfile_in(tree))]
+    kptfiles = [kptfile for tree in packages if (kptfile := find_kptfile(tree))]
     with suppress(PkgUpdateError):
         if all(kptfile.stores_base for kptfile in kptfiles):
             from pkgupdate.sources.base_file import read_base
             from pkgupdate.sources.masking import Masker
 
             bases = map(read_base, packages, kptfiles)
-            return Sides(*(MemoryTree(Masker(b.salt).restore(b.files, *secrets)) for b in bases))
+            return Sides(
+                *(MemoryTree(Masker(b.salt).restore_secrets(b.files, *secrets)) for b in bases)
+            )
         locks = [kptfile.require_lock() for kptfile in kptfiles if not kptfile.stores_base]
-        options = UpdateOptions.of(load_config(None, {"offline": offline or None}))
+        options = UpdateOptions.from_config(load_config(None, {"offline": offline or None}))
         with Repositories(options) as repositories:
             found = fetched_trees(repositories, locks)
             if len(found) == len(packages):
@@ -82,11 +84,11 @@ def merge_versions(sides: Sides[Tree], policy: Policy, on_conflict: OnConflict) 
     """Merge upstream's side into the local side, whose protected values stay."""
     inner = [path for path, is_independent in package_dirs(sides.local).items() if is_independent]
     policy = Policy(
-        on_conflict=on_conflict, protected=policy.protected, warning_rules=only_checks()
+        on_conflict=on_conflict, protected=policy.protected, warning_rules=rules_enabling_only()
     )
     return merge_trees(sides, policy=policy, exclude_dirs=inner)
 
 
 def _copy_to_memory(tree: Tree) -> Tree:
     files = (path for path, entry in tree.entries.items() if entry.kind is not FileKind.SUBMODULE)
-    return MemoryTree({path: state for path in files if (state := state_in(tree, path))})
+    return MemoryTree({path: state for path in files if (state := read_file_state(tree, path))})

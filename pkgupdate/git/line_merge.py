@@ -19,13 +19,13 @@ from pkgupdate.git.branch_merge import TwoWays
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.match import cli_flags
-from pkgupdate.merge.match.guesses import holds_principals, principal_of
+from pkgupdate.merge.match.guesses import lists_subjects_or_tenants, principal_fields
 from pkgupdate.merge.match.item_names import profile
 from pkgupdate.merge.match.lists import profile_key
-from pkgupdate.merge.rules.unions import unions_of
+from pkgupdate.merge.rules.unions import exclusive_field_groups
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import freeze
-from pkgupdate.package.model.identity import identity_of
+from pkgupdate.merge.slots import to_hashable
+from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.schema import Schema, SchemaSet
 
 _EMBEDDED = (Rule.JSON, Rule.YAML, Rule.KEYS)
@@ -89,7 +89,7 @@ def _contradicts_line_merge(decision: Decision, data: list[Value]) -> bool:
     """
     if _is_deleted_and_edited(decision):
         if decision.is_whole:
-            return decision.resource in {str(identity_of(value)) for value in data}
+            return decision.resource in {str(parse_identity(value)) for value in data}
         edited = decision.local if decision.upstream is MISSING else decision.upstream
         is_real = edited == decision.original or edited in _nested_values(data)
         return is_real or _changes_rbac_subject(decision, data)
@@ -104,14 +104,16 @@ def _changes_rbac_subject(decision: Decision, data: list[Value]) -> bool:
     """Return whether the edited item's principal or tenant is missing from Git's result."""
     parent = decision.path[:-1]
     if decision.path and isinstance(decision.path[-1], str):
-        return holds_principals(parent)
-    old = principal_of(decision.original, parent)
-    return bool(old) and all(principal_of(value, parent) != old for value in _nested_values(data))
+        return lists_subjects_or_tenants(parent)
+    old = principal_fields(decision.original, parent)
+    return bool(old) and all(
+        principal_fields(value, parent) != old for value in _nested_values(data)
+    )
 
 
 def _subject_or_tenant_resources(documents: list[Document]) -> set[str]:
     """Return the resources that are principals, or that exist once per tenant namespace."""
-    found = {identity for document in documents if (identity := identity_of(document.data))}
+    found = {identity for document in documents if (identity := parse_identity(document.data))}
     tenants = Counter(
         (i.kind, i.name) for i in found if i.namespace not in profile("system_namespace")
     )
@@ -129,7 +131,7 @@ def _nested_values(value: Value) -> Iterator[MaybeValue]:
 
 def _count_duplicates(documents: list[Document]) -> Counter[Hashable]:
     """Count repeated resources, map keys, list keys and alternatives of a union."""
-    found = Counter(_repeated_keys([identity_of(document.data) for document in documents]))
+    found = Counter(_repeated_keys([parse_identity(document.data) for document in documents]))
     schemas = SchemaSet()
     for document in documents:
         found.update(key for key, _ in document.duplicate_keys)
@@ -142,7 +144,7 @@ def _count_duplicates(documents: list[Document]) -> Counter[Hashable]:
 def _duplicate_keys(value: Value, schema: Schema, schemas: SchemaSet) -> Iterator[Hashable]:
     if isinstance(value, list):
         flags = cli_flags.flags_with_values(Sides(value, [], []))
-        items = cli_flags.group_with_values(flags, value).values()
+        items = cli_flags.join_flags_with_values(flags, value).values()
         yield from _repeated_keys([_list_key(item, schema) for item in items])
         for row in profiles.rows("matching", "key"):
             yield from _repeated_keys([profile_key(row, item) for item in value])
@@ -152,8 +154,8 @@ def _duplicate_keys(value: Value, schema: Schema, schemas: SchemaSet) -> Iterato
         if schema.is_resource:
             api_version, kind = (key_text(value.get(key, "")) for key in ("apiVersion", "kind"))
             schema = schemas.resolve(schema, api_version, kind)
-        for group in unions_of(schema.type_name):
-            present = frozenset(key for key in value if group.has(key) and key != "type")
+        for group in exclusive_field_groups(schema.type_name):
+            present = frozenset(key for key in value if group.has_field(key) and key != "type")
             if len(present) > 1 and not group.together:
                 yield present
         for key, part in value.items():
@@ -165,8 +167,8 @@ def _list_key(item: Value, schema: Schema) -> Hashable:
     if isinstance(item, dict):
         if (rule := schema.list_rule) and rule.keys:
             return tuple(key_text(item.get(key, rule.defaults.get(key, ""))) for key in rule.keys)
-        return freeze(item.get("name", item))
-    return posixpath.normpath(item) if isinstance(item, str) else freeze(item)
+        return to_hashable(item.get("name", item))
+    return posixpath.normpath(item) if isinstance(item, str) else to_hashable(item)
 
 
 def _repeated_keys(keys: list[Hashable]) -> Iterator[Hashable]:

@@ -48,7 +48,7 @@ def differing_blocks(ours: Sequence[str], theirs: Sequence[str]) -> list[DiffBlo
     return blocks
 
 
-def join(blocks: Sequence[DiffBlock], span: tuple[int, int]) -> list[DiffBlock]:
+def join_blocks(blocks: Sequence[DiffBlock], span: tuple[int, int]) -> list[DiffBlock]:
     """Combine the blocks that touch a range of our lines."""
     inside = [b for b in blocks if b.ours[0] <= span[1] and b.ours[1] >= span[0]]
     if len(inside) < 2:
@@ -70,7 +70,7 @@ def write_conflict_markers(
     base, theirs, ours = (lines_of(text) for text in texts)
     blocks = differing_blocks(ours, theirs)
     for span in spans:
-        blocks = join(blocks, span)
+        blocks = join_blocks(blocks, span)
     newline = "\r\n" if ours and ours[0].endswith("\r\n") else "\n"
     anchors = [] if form.style == "merge" else [align(ours, base), align(theirs, base)]
     out: list[str] = []

@@ -15,7 +15,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.package.model.subpackages import kptfile_in
+from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import MemoryTree, Tree
 
 MAX_MERGES: Final = 20
@@ -105,7 +105,11 @@ class MergeSearch:
     def _log_since_lock(self, path: str, *options: str) -> list[str]:
         """List the commits to a path from the one that set the lock."""
         span = ("HEAD", "--not", f"{self._since}^@")
-        return self._git.run(*_LOG, "-z", *options, *span, "--", path).names if self._since else []
+        return (
+            self._git.run(*_LOG, "-z", *options, *span, "--", path).output_names
+            if self._since
+            else []
+        )
 
     @cached_property
     def _since(self) -> str:
@@ -117,7 +121,7 @@ class MergeSearch:
 
     def _kptfiles_at(self, *commits: str) -> list[Kptfile | None]:
         blobs = self._git.read_blobs(names := [f"{commit}:{self._path}" for commit in commits])
-        return [kptfile_in(MemoryTree({KPTFILE: blobs.get(name, b"")})) for name in names]
+        return [find_kptfile(MemoryTree({KPTFILE: blobs.get(name, b"")})) for name in names]
 
     def _package_at(self, commit: str) -> Tree:
         return tree_of_commit(self._git, commit).subtree(self._folder)

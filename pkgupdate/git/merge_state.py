@@ -232,7 +232,7 @@ class GitTree:
 def index_tree(git: Git) -> GitTree:
     """Return the staged files, excluding unmerged paths."""
     entries = {}
-    for line in git.run_checked("ls-files", "-s", "-z").names:
+    for line in git.run_checked("ls-files", "-s", "-z").output_names:
         about, _, path = line.partition("\t")
         mode, oid, stage = about.split(" ")
         if stage == "0" and mode in _KINDS:
@@ -243,7 +243,9 @@ def index_tree(git: Git) -> GitTree:
 def tree_of_commit(git: Git, commit: str) -> GitTree:
     """Return a commit's files; an empty `commit` gives an empty tree."""
     entries = {}
-    listing = git.run_checked("ls-tree", "-r", "-z", "--full-tree", commit).names if commit else []
+    listing = (
+        git.run_checked("ls-tree", "-r", "-z", "--full-tree", commit).output_names if commit else []
+    )
     for line in listing:
         about, _, path = line.partition("\t")
         mode, _, oid = about.split(" ")

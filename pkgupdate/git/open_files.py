@@ -15,7 +15,7 @@ from pathlib import Path
 from pkgupdate.document import nodes
 from pkgupdate.document.alignment import align
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import decode, encode_for
+from pkgupdate.document.encoding import decode, encode_for_file
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue, key_text
 from pkgupdate.document.write.joined_check import check_pieces
@@ -32,7 +32,7 @@ from pkgupdate.git.markers import (
 )
 from pkgupdate.git.merge_state import describe_sides, git_side_names, read_merge_state
 from pkgupdate.git.process import Git, work_tree_root
-from pkgupdate.lines import bare_lines, lines_of
+from pkgupdate.lines import lines_of, plain_lines
 from pkgupdate.locks import open_file
 from pkgupdate.merge.decisions import (
     Choice,
@@ -45,12 +45,12 @@ from pkgupdate.merge.decisions import (
     Subject,
     Then,
 )
-from pkgupdate.merge.judge import Case, judge
+from pkgupdate.merge.judge import Case, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import forced_collision
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.paths import Keyed, Segment
 from pkgupdate.secrets import Mask
 
@@ -89,7 +89,7 @@ class OpenFile:
             found = decode(contents[oid])
             if found is None:
                 return f"{len(contents[oid])} bytes, {oid[:12]}"
-            return mask.text(found)
+            return mask.mask_text(found)
 
         original, upstream, local = ids.map(masked_text)
         return decision._replace(original=original, upstream=upstream, local=local)
@@ -145,7 +145,7 @@ class OpenFile:
         """Yield each block's resource and field path; empty if the file cannot be parsed."""
         sides = {side: lines_of_side(text, side) for side in ("ours", "theirs")}
         streams = {side: Stream("".join(lines)) for side, (lines, _) in sides.items()}
-        is_yaml = route_of(self.path) in (Route.KPTFILE, Route.RESOURCES)
+        is_yaml = file_type(self.path) in (Route.KPTFILE, Route.RESOURCES)
         for number, conflict in enumerate(conflicts):
             side = "ours" if conflict.ours else "theirs"
             yield _locate_lines(streams[side], sides[side][1][number]) if is_yaml else ("", ())
@@ -165,7 +165,7 @@ class OpenFile:
         rule = Rule.EDIT_EDIT if conflict.ours and conflict.theirs else Rule.DELETE_EDIT
         resource, path = place
         case = Case(Place(f"{self.path}:{conflict.start + 1}", resource), path, values=values)
-        lines = bare_lines(f"{conflict.ours}{conflict.theirs}{base or ''}")
+        lines = plain_lines(f"{conflict.ours}{conflict.theirs}{base or ''}")
         decision = _unresolved_collision(rule, case, describe_sides(self.names))
         return decision._replace(is_secret=not hidden.isdisjoint(lines))
 
@@ -184,11 +184,11 @@ def _secret_lines(texts: Iterable[str]) -> set[str]:
     """Return the lines that can be recognized as secret only from their context."""
     found: set[str] = set()
     for text in texts:
-        if (shown := Mask().text(text)) != text:
-            lines = bare_lines(text)
-            visible = {number for number, _ in align(lines, bare_lines(shown))}
+        if (shown := Mask().mask_text(text)) != text:
+            lines = plain_lines(text)
+            visible = {number for number, _ in align(lines, plain_lines(shown))}
             masked = {line for n, line in enumerate(lines) if n not in visible and line.strip()}
-            found |= {line for line in masked if Mask().text(line) == line}
+            found |= {line for line in masked if Mask().mask_text(line) == line}
     return found
 
 
@@ -196,7 +196,7 @@ def _locate_lines(stream: Stream, span: tuple[int, int]) -> tuple[str, tuple[Seg
     """Return the resource and field path at a range of lines."""
     try:
         part = next(p for p in reversed(stream.parts) if p.first_line <= span[0] + 1)
-        resource = str(identity_of_part(part) or "")
+        resource = str(document_identity(part) or "")
         return resource, _path_at_lines(part.document, span) if resource else ()
     except (DocumentError, StopIteration):
         return "", ()
@@ -207,12 +207,12 @@ def _path_at_lines(document: Document, span: tuple[int, int]) -> tuple[Segment, 
     path: list[Segment] = []
     node = document.root
     while isinstance(node, nodes.Mapping | nodes.Sequence):
-        firsts = [document.line_of((e.key or e.value).start) - 1 for e in node.entries]
+        firsts = [document.line_number((e.key or e.value).start) - 1 for e in node.entries]
         index = bisect_right(firsts, span[0]) - 1
         if index < 0:
             break
         entry = node.entries[index]
-        if span[1] > document.line_of(max(entry.value.end - 1, 0)):
+        if span[1] > document.line_number(max(entry.value.end - 1, 0)):
             break
         name = entry.value.get("name") if isinstance(entry.value, nodes.Mapping) else None
         if entry.key is not None:
@@ -229,7 +229,7 @@ def _path_at_lines(document: Document, span: tuple[int, int]) -> tuple[Segment, 
 
 def _unresolved_collision(rule: Rule, case: Case, note: str) -> Decision:
     """Create an unresolved collision."""
-    decision = judge(forced_collision(rule, "local"), Policy(), case).decision(note=note)
+    decision = pick_winner(forced_collision(rule, "local"), Policy(), case).decision(note=note)
     return decision._replace(ruling=Ruling("Git", Then.ASK))
 
 
@@ -241,11 +241,11 @@ def unresolved_files(directory: Path | None = None) -> list[OpenFile]:
     root = work_tree_root(directory)
     here = Git(directory)
     stages: dict[str, dict[int, str]] = {}
-    for line in here.run_checked("ls-files", "-u", "-z", "--full-name").names:
+    for line in here.run_checked("ls-files", "-u", "-z", "--full-name").output_names:
         about, _, path = line.partition("\t")
         _, oid, stage = about.split(" ")
         stages.setdefault(path, {})[int(stage)] = oid
-    marked = here.run("grep", "-z", "-l", "-a", "--full-name", "-e", f"^{MARK}").names
+    marked = here.run("grep", "-z", "-l", "-a", "--full-name", "-e", f"^{MARK}").output_names
     bases = {path: known[1] for path, known in stages.items() if 1 in known}
     if (staged := {*marked} - {*stages}) and (merge := read_merge_state(here)) and merge.theirs:
         bases |= {path: e.oid for path, e in merge.base.entries.items() if path in staged}
@@ -285,7 +285,7 @@ def resolve_files(
                 _check_out_side(git, root, file, choice)
             continue
         text = texts[file.path]
-        (root / file.path).write_bytes(encode_for(root / file.path, text))
+        (root / file.path).write_bytes(encode_for_file(root / file.path, text))
         is_sound = not has_conflict_markers(text) and _is_valid_resolution(file.path, text)
         (done if is_sound else broken).append(file.path)
     git.stage(done)
@@ -330,7 +330,7 @@ def _is_file_unresolved(path: Path, stages: Mapping[int, str]) -> bool:
 
 
 def _is_valid_resolution(path: str, text: str) -> bool:
-    if route_of(path) not in (Route.KPTFILE, Route.RESOURCES):
+    if file_type(path) not in (Route.KPTFILE, Route.RESOURCES):
         return True
     try:
         for part in Stream(text, name=path).parts:

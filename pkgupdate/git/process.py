@@ -54,7 +54,7 @@ class Result:
         return redact(self.stderr)
 
     @property
-    def names(self) -> list[str]:
+    def output_names(self) -> list[str]:
         """The output of a command with `-z`, as a list."""
         return [os.fsdecode(name) for name in self.stdout.split(b"\0") if name]
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from pkgupdate.document.encoding import decode, encode, encoding_of
+from pkgupdate.document.encoding import decode, detect_encoding, encode
 from pkgupdate.git.branch_merge import NO_POLICY, NotStructural, merge_with_each_winner
 from pkgupdate.git.driver import merge_contents
 from pkgupdate.git.markers import MarkerForm, write_conflict_markers
@@ -83,7 +83,7 @@ def _file_with_markers(
     before = decode(base.read(path)) if path in base.entries else ""
     marked, _ = write_conflict_markers(Sides(before or "", texts[0], texts[1]), form)
     kind = ours.kind if ours else FileKind.FILE
-    return FileState.whole(kind, encode(marked, encoding_of(ours.content if ours else b"")))
+    return FileState.whole(kind, encode(marked, detect_encoding(ours.content if ours else b"")))
 
 
 def _file_state(tree: Tree, path: str) -> FileState:

@@ -25,8 +25,8 @@ from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.package.model.subpackages import kptfile_in
-from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, state_in
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.policy_guard import keep_local_policy
 from pkgupdate.planning.views import local_view
@@ -61,17 +61,17 @@ def find_stale_version_files(
 def repair_package(root: Path) -> list[str]:
     """Restore the base that the Kptfile locks, remove leftovers, and return notes for the user."""
     from pkgupdate.journal.journal import apply_changes
-    from pkgupdate.planning.plan import exclusive
+    from pkgupdate.planning.plan import lock_and_recover
 
     changes = _restore_stored_base(root)
     with suppress(UncheckedMerge):  # the check that follows reports it
         changes += _leftover_file_changes(root)
     if not changes:
         return []
-    with exclusive(root):
+    with lock_and_recover(root):
         apply_changes(root, changes)
     notes = [f"repaired: {printable(os.path.relpath(root / c.path))}" for c in changes]
-    if (kptfile := kptfile_in(DiskTree(root))) and kptfile.source_type == "helm":
+    if (kptfile := find_kptfile(DiskTree(root))) and kptfile.source_type == "helm":
         package = quote(printable(os.path.relpath(root)))
         notes.append(f"next: pkgupdate update {package} --allow-dirty   # with the merged values")
     return notes
@@ -80,7 +80,7 @@ def repair_package(root: Path) -> list[str]:
 def _leftover_file_changes(root: Path, staged: Tree | None = None) -> list[FileChange]:
     checkout = Checkout(root)
     local = staged or DiskTree(root)
-    kptfile = kptfile_in(local)
+    kptfile = find_kptfile(local)
     if not (kptfile and (lock := locked_commit(kptfile)) and (found := find_repository(root))):
         return []
     search = MergeSearch(Git(found[0]), _repository_relative_path(root, found[0]), lock)
@@ -97,14 +97,14 @@ def _leftover_file_changes(root: Path, staged: Tree | None = None) -> list[FileC
     policy = Policy()
     with suppress(PkgUpdateError):  # a half-merged policy file has a finding of its own
         policy = load_config(root).policy()
-    sides = sides if staged else checkout.as_stored("", sides)
+    sides = sides if staged else checkout.sides_in_stored_form("", sides)
     merge = merge_versions(sides, policy, OnConflict.LOCAL)
     changes = keep_local_policy(merge, local, has_policy=True).changes
     if kptfile.stores_base:
         from pkgupdate.sources.masking import find_placeholders
 
         changes = [c for c in changes if not (c.after and find_placeholders({c.path: c.after}))]
-    return changes if staged else checkout.on_disk(changes)
+    return changes if staged else checkout.to_work_tree_form(changes)
 
 
 def _restore_stored_base(root: Path) -> list[FileChange]:
@@ -112,16 +112,16 @@ def _restore_stored_base(root: Path) -> list[FileChange]:
     from pkgupdate.sources.base_file import parse_base
 
     local = DiskTree(root)
-    kptfile, found = kptfile_in(local), find_repository(root)
+    kptfile, found = find_kptfile(local), find_repository(root)
     if not (kptfile and kptfile.stores_base and found):
         return []
 
     def matches_lock(content: bytes) -> bool:
         with suppress(PkgUpdateError):
-            return parse_base(lenient_text(content)).id == locked_commit(kptfile)
+            return parse_base(lenient_text(content)).content_hash == locked_commit(kptfile)
         return False
 
-    before = state_in(local, BASE_FILE)
+    before = read_file_state(local, BASE_FILE)
     if before and matches_lock(before.content):
         return []
     git, path = Git(found[0]), path_in(_repository_relative_path(root, found[0]), BASE_FILE)

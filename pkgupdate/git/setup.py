@@ -24,7 +24,7 @@ from pkgupdate.errors import ApplyError, Location, PackageError
 from pkgupdate.git import hooks
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.kptfile import BASE_FILE, GENERATED_BASE
-from pkgupdate.lines import newline_of
+from pkgupdate.lines import detect_newline
 from pkgupdate.locks import open_file
 from pkgupdate.regex import regex
 from pkgupdate.user_folders import user_folder
@@ -269,7 +269,7 @@ def _quote(value: str) -> str:
 def _created_paths(git: Git, settings: Path) -> list[Path]:
     """Return the folders and config file that `enable` created, parents first."""
     command = ("config", "--file", str(settings), "-z", "--get-all", "pkgupdate.made")
-    return [Path(name) for name in git.run(*command).names]
+    return [Path(name) for name in git.run(*command).output_names]
 
 
 def _missing_directories(path: Path) -> list[Path]:
@@ -351,7 +351,7 @@ def _read_optional_text(path: Path) -> str | None:
 def _patterns_using_driver(git: Git, driver: str) -> dict[str, bool]:
     """Return whether each pattern uses our driver, which must also be registered."""
     names = {pattern: pattern.replace("*", "name") for pattern in PATTERNS}
-    fields = git.run("check-attr", "-z", "merge", "--", *names.values()).names
+    fields = git.run("check-attr", "-z", "merge", "--", *names.values()).output_names
     attributes = dict(zip(fields[::3], fields[2::3], strict=True))
     is_ours = {name for name, value in attributes.items() if driver and value == "pkgupdate"}
     return {pattern: name in is_ours for pattern, name in names.items()}
@@ -396,7 +396,7 @@ def add_attributes_block(text: str | None) -> str:
     is_new = text is None or _was_created_by_enable(text)
     rest = _BLOCK.sub("", text or "")
     bom = _BOM if rest.startswith(_BOM) else ""
-    newline = newline_of(rest)
+    newline = detect_newline(rest)
     end = _END_NEW if is_new else _END
     merged = (f"{pattern} merge=pkgupdate" for pattern in (*PATTERNS, BASE_FILE))
     lines = [_BEGIN, *merged, GENERATED_BASE, end]

@@ -132,7 +132,7 @@ class StepReplay:
                 changes = invocation.run(workspace.tree(invocation.directory), settings)
                 # An untrusted function must not redirect the package or weaken its policy.
                 changes = [c for c in changes if not (is_kptfile(c.path) or is_policy_file(c.path))]
-                workspace.take(invocation.directory, changes)
+                workspace.add_changes(invocation.directory, changes)
         except (PackageError, DocumentError) as error:
             # The function's own output is omitted: it may quote Secrets.
             self.outcome, self.reason = ReplayOutcome.FAILED, f"{invocation.name} failed"
@@ -206,7 +206,7 @@ def _merge_replay_changes(
     before = changed_tree(local, merged.changes)
     extra = resource_merge(Sides(patched, replayed, before), settings)
     workspace = Workspace(local)
-    workspace.take("", [*merged.changes, *extra.changes])
+    workspace.add_changes("", [*merged.changes, *extra.changes])
     added = [
         d
         for d in extra.decisions

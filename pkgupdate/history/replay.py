@@ -26,17 +26,17 @@ from pkgupdate.kptfile.kptfile import (
 )
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import ancestors
-from pkgupdate.package.model.subpackages import kptfile_dirs, kptfile_in
+from pkgupdate.package.model.subpackages import find_kptfile, kptfile_dirs
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.refusals import check_clean, check_package
+from pkgupdate.planning.refusals import check_package, require_clean_work_tree
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.printable import printable
-from pkgupdate.repository import place_in_repository
+from pkgupdate.repository import path_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -76,10 +76,10 @@ def replay_commits(
     """
     check_package(onto)
     checkout = Checkout(onto)
-    check_clean(checkout, allow_dirty=options.allow_dirty)
+    require_clean_work_tree(checkout, allow_dirty=options.allow_dirty)
     git = Git(work_tree_root())
     target = read_package_kptfile(onto)
-    directory = place_in_repository(onto) if work_tree_root(onto) == work_tree_root() else None
+    directory = path_in_repository(onto) if work_tree_root(onto) == work_tree_root() else None
     replayer = _Replayer(checkout, Workspace(checkout.files), options)
     for name in commits:
         picks = list(_changes_to_pick(git, name, target))
@@ -88,7 +88,7 @@ def replay_commits(
         if others:
             replayer.cherry_pick(others)
         elif not all(map(_is_update, own)):
-            replayer.restore(own)
+            replayer.reapply_own_commits(own)
         else:
             raise PackageError(
                 "commit-unrelated",
@@ -98,7 +98,7 @@ def replay_commits(
                 else f"{onto} follows {printable(format_upstream(target.require_upstream()))}",
                 hint="name a commit that edited this package, or another fork of its upstream",
             )
-    replayer.result.changes = checkout.on_disk(replayer.workspace.changes())
+    replayer.result.changes = checkout.to_work_tree_form(replayer.workspace.changes())
     return replayer.result
 
 
@@ -117,27 +117,31 @@ class _Replayer:
             self._apply(pick.before, pick.after, self.options.policy)
             self._add_note(f"{pick.title}, from {pick.directory or 'the repository root'}")
 
-    def restore(self, picks: Sequence[_Pick]) -> None:
+    def reapply_own_commits(self, picks: Sequence[_Pick]) -> None:
         """Reapply the package's own commits. Their values win, even over protected ones."""
         policy = self.options.policy
         filters = tuple(rule for rule in policy.rules if rule.name == "--where")
         winning = Policy(on_conflict=OnConflict.UPSTREAM, kpt_compat=policy.kpt_compat)
-        current = self.checkout.compared(self.workspace.tree(""), picks[0].before, picks[-1].after)
+        current = self.checkout.tree_in_stored_form(
+            self.workspace.tree(""), picks[0].before, picks[-1].after
+        )
         restored = Workspace(current)
         for pick in picks:
             if _is_update(pick):  # it would overwrite the restored values again
                 self._add_note(f"{pick.title}, skipped because it moves the upstream lock")
                 continue
             sides = Sides(_base_tree_for(pick, current), pick.after, restored.tree(""))
-            restored.take("", self._merge(sides, winning).changes)
+            restored.add_changes("", self._merge(sides, winning).changes)
             self._add_note(f"{pick.title}, reapplied")
         # Report the net effect, in which nothing collides.
         self._apply(current, restored.tree(""), replace(policy, protected=(), rules=filters))
 
     def _apply(self, before: Tree, after: Tree, policy: Policy) -> None:
-        sides = self.checkout.as_stored("", Sides(before, after, self.workspace.tree("")))
+        sides = self.checkout.sides_in_stored_form(
+            "", Sides(before, after, self.workspace.tree(""))
+        )
         merge = self._merge(sides, policy)
-        self.workspace.take("", merge.changes)
+        self.workspace.add_changes("", merge.changes)
         self.result.decisions += merge.decisions
         self.result.warnings += merge.warnings
 
@@ -156,19 +160,19 @@ def _base_tree_for(pick: _Pick, current: Tree) -> Tree:
     files = {}
     for path, entry in pick.after.entries.items():
         unchanged = (pick.before.entries.get(path), current.entries.get(path))
-        if route_of(path) is not Route.RESOURCES or entry in unchanged:
+        if file_type(path) is not Route.RESOURCES or entry in unchanged:
             continue
         texts = [
             lenient_text(tree.read(path)) if path in tree.entries else ""
             for tree in (pick.before, pick.after, current)
         ]
         before, after, now = (
-            {key: p.text for p in Stream(text, name=path).parts if (key := identity_of_part(p))}
+            {key: p.text for p in Stream(text, name=path).parts if (key := document_identity(p))}
             for text in texts
         )
-        moved = {key.renamed("", key.name) for key in now if key not in after}
-        moved -= {key.renamed("", key.name) for key in before}
-        if known := [after[k] for k in after if k not in now and k.renamed("", k.name) in moved]:
+        moved = {key.with_name("", key.name) for key in now if key not in after}
+        moved -= {key.with_name("", key.name) for key in before}
+        if known := [after[k] for k in after if k not in now and k.with_name("", k.name) in moved]:
             documents = (text.removesuffix("\n") + "\n" for text in (texts[0], *known) if text)
             files[path] = FileState.whole(entry.kind, "---\n".join(documents).encode())
     return Overlay(pick.before, MemoryTree(files)) if files else pick.before
@@ -186,7 +190,7 @@ def _changes_to_pick(git: Git, name: str, target: Kptfile) -> Iterator[_Pick]:
 
 
 def _is_update(pick: _Pick) -> bool:
-    before, after = kptfile_in(pick.before), kptfile_in(pick.after)
+    before, after = find_kptfile(pick.before), find_kptfile(pick.after)
     return before is None or after is None or before.lock != after.lock
 
 
@@ -222,7 +226,7 @@ def _changed_packages(before: GitTree, after: GitTree) -> Iterable[str]:
 
 def _upstream_section(tree: GitTree, directory: str) -> UpstreamSection | None:
     """Return the upstream of the package in a directory."""
-    kptfile = kptfile_in(tree, directory)
+    kptfile = find_kptfile(tree, directory)
     return kptfile.upstream if kptfile else None
 
 

@@ -33,7 +33,7 @@ from pkgupdate.journal.journal import begin_walk, undo, undo_changes
 from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk, save_walk_progress
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile, read_package_kptfile
-from pkgupdate.lines import bare_lines
+from pkgupdate.lines import plain_lines
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -44,11 +44,11 @@ from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan, plan_in_checkout, plan_tree, plan_update
 from pkgupdate.planning.trees import changed_tree
-from pkgupdate.planning.update import UpdateResult, write
+from pkgupdate.planning.update import UpdateResult, write_update
 from pkgupdate.printable import printable
 from pkgupdate.report.message import path_text
-from pkgupdate.report.report import ReplayLine, Report, StepLine, over_steps, report_plan
-from pkgupdate.repository import place_in_repository
+from pkgupdate.report.report import ReplayLine, Report, StepLine, net_effect_of_steps, report_plan
+from pkgupdate.repository import path_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
@@ -176,8 +176,8 @@ class Walk:
             self._record_step(step, outcome, plan)
             self.state = self.state._replace(base="")
             return
-        write(result, is_step=True)
-        trailers = self._replay.trailers(place_in_repository(self.root))
+        write_update(result, is_step=True)
+        trailers = self._replay.trailers(path_in_repository(self.root))
         message = (
             stepwise_commit_message(report_plan("update", plan), step.commit, step.ref) + trailers
         )
@@ -226,7 +226,7 @@ class Walk:
         )
         return last._replace(
             packages=packages,
-            items=over_steps(
+            items=net_effect_of_steps(
                 item
                 for report, step in zip(self.reports, self.steps, strict=True)
                 for item in report.items
@@ -317,7 +317,7 @@ def abort_walk(root: Path) -> AbortResult:
             why=f"the current branch does not contain {start[:7]}, where the walk began",
             hint="switch to that branch first; git reflog shows its name",
         )
-    place = place_in_repository(root)
+    place = path_in_repository(root)
     elsewhere = f":(top,exclude,literal){place}"
     stays = place != "" and bool(
         git.run_checked(
@@ -337,7 +337,7 @@ def abort_walk(root: Path) -> AbortResult:
         listed = b"\0".join(map(os.fsencode, sorted(others)))
         git.run_checked("--literal-pathspecs", *restore, stdin=listed)
     end = head if stays else start
-    gone = bare_lines(git.run_checked("log", "--reverse", "--format=%H %s", f"{end}..{last}").text)
+    gone = plain_lines(git.run_checked("log", "--reverse", "--format=%H %s", f"{end}..{last}").text)
     git.run_checked("update-ref", "-m", "pkgupdate: back to before the walk", "HEAD", end, last)
     git.run_checked("--literal-pathspecs", "reset", "-q", walk.staged, "--", str(root.resolve()))
     save_walk_progress(root, None)
@@ -360,7 +360,7 @@ def _paths_changed_since(git: Git, commit: str, root: Path) -> set[str]:
     """Return the repository paths of the package's files that differ from a commit."""
     diff = ("-c", "diff.autoRefreshIndex=true", "--literal-pathspecs", "diff", "--no-ext-diff")
     only = ("--no-renames", "--name-only", "-z", commit, "--", str(root.resolve()))
-    return set(git.run_checked(*diff, *only).names)
+    return set(git.run_checked(*diff, *only).output_names)
 
 
 def _save_dangling_commit(git: Git, head: str, paths: Iterable[str], message: str) -> str:
@@ -391,7 +391,7 @@ def differences_from_squash(
 
 def _user_edits_during_walk(root: Path, walk: StoppedWalk) -> Iterator[str]:
     """Yield the locations that the user's own commits changed during the walk."""
-    git, place = Git(work_tree_root(root)), place_in_repository(root)
+    git, place = Git(work_tree_root(root)), path_in_repository(root)
     since = ("log", "--first-parent", "--format=%H", f"{walk.start}..{walk.head}")
     for commit in git.run_checked(*since, "--", str(root.resolve())).text.split():
         if commit not in walk.made:

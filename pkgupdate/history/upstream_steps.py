@@ -113,7 +113,7 @@ def find_upstream_steps(
     refs = upstream.refs() if not options.offline or resolved.kind != "commit" else Refs({}, {}, {})
     if pace is Pace.TAGS:
         tags = list(_versions_between(upstream, refs, directory, fetched, resolved, options))
-        upstream.ensure_history(refs.tags[tag] for tag in tags)  # some may be on other branches
+        upstream.cache_history(refs.tags[tag] for tag in tags)  # some may be on other branches
         commits = upstream.commits_named([refs.tags[tag] for tag in tags])
         names = dict(zip((commit.commit for commit in commits), tags, strict=True))
     else:

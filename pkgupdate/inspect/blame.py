@@ -19,18 +19,18 @@ from pkgupdate.inspect.blame_files import (
 )
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import Target
-from pkgupdate.paths import covers, format_path
+from pkgupdate.paths import covers_path, format_path
 from pkgupdate.planning.origins import PackageOrigins, open_origins
 from pkgupdate.planning.packages import LocalPackage, convert_read_errors, open_package
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.provenance.lookup import Line
-from pkgupdate.report.as_json import API_VERSION, commit_data
+from pkgupdate.report.as_json import API_VERSION, commit_json
 from pkgupdate.report.display import Style, one_line, unstyled
-from pkgupdate.report.markdown import escape, inline_code, table
+from pkgupdate.report.markdown import escape, inline_code, table_lines
 from pkgupdate.report.message import VALUE_WIDTH, join_location, path_text, source_text
-from pkgupdate.secrets import hide_secrets, places_of_kind
-from pkgupdate.settings.table import near_match
+from pkgupdate.secrets import hide_secrets, secret_locations_of_kind
+from pkgupdate.settings.table import did_you_mean
 
 KIND: Final = "PackageBlame"
 
@@ -88,7 +88,7 @@ def blame_package(
             for line in (
                 origins.local.blame_lines(target.names) if target else origins.local.blame_lines()
             )
-            if target is None or covers(target.path, line.path)
+            if target is None or covers_path(target.path, line.path)
         ]
         if target and not found:
             raise _no_match_error(root, target, origins.local.blame_lines())
@@ -101,8 +101,8 @@ def blame_package(
 
 
 def _blame_value(line: Line, origins: PackageOrigins, *, deep: bool) -> Blamed:
-    upstream = origins.in_upstream(line) if deep else None
-    return Blamed(_mask_secret(line), upstream, origins.function(line, upstream))
+    upstream = origins.upstream_origin(line) if deep else None
+    return Blamed(_mask_secret(line), upstream, origins.writing_functions(line, upstream))
 
 
 def _format_source(value: Blamed) -> str:
@@ -148,7 +148,7 @@ def render_blame_markdown(blame: Blame) -> str:
         for value in blame.values
         for who in [value.upstream or value.local_origin]
     )
-    blocks = ["\n".join(table(head, rows))]
+    blocks = ["\n".join(table_lines(head, rows))]
     blocks += (f"> **Note:** {escape(note)}" for note in history_notes(blame.oldest, blame.unknown))
     return "\n\n".join(blocks) + "\n"
 
@@ -174,11 +174,11 @@ def _value_json(value: Blamed) -> dict[str, Any]:
         "path": path_text(value.line.path),
         "value": to_plain(value.line.value, as_written=True),
         "source": origin.source.value,
-        "commit": commit_data(origin),
+        "commit": commit_json(origin),
         "upstream": {"ref": origin.ref, "commit": origin.upstream_commit}
         if origin.source is ValueSource.UPSTREAM
         else None,
-        "upstreamCommit": commit_data(upstream) if upstream else None,
+        "upstreamCommit": commit_json(upstream) if upstream else None,
     } | ({"function": value.function} if value.function else {})
 
 
@@ -194,14 +194,14 @@ def _no_match_error(root: Path, target: Target, lines: Iterable[Line]) -> Packag
     return PackageError(
         "nothing-there",
         f"{root} has no resource or file {printable(target.resource)}{path}",
-        hint=printable(near_match(wanted, tuple(dict.fromkeys(names))))
+        hint=printable(did_you_mean(wanted, tuple(dict.fromkeys(names))))
         or f"`pkgupdate tree {quote(str(root))}` lists the resources; * is a wildcard",
     )
 
 
 def _mask_secret(line: Line) -> Line:
     """Mask a secret value."""
-    place = (("data",), places_of_kind("Secret")) if line.is_secret else (line.path[-2:],)
+    place = (("data",), secret_locations_of_kind("Secret")) if line.is_secret else (line.path[-2:],)
     value = hide_secrets(line.value, *place)
     return line if value is line.value else line._replace(value=value)
 

@@ -40,7 +40,7 @@ def blame_files(root: Path, options: UpdateOptions) -> FileBlame:
     """
     package = open_package(root)
     with convert_read_errors(root), Repositories(options) as repositories:
-        uncommitted = Checkout(root).uncommitted
+        uncommitted = Checkout(root).uncommitted_files
         changed = find_changed_files(root, partial(locked_trees, root, repositories), uncommitted)
     if tracked := tracked_files(package.kptfile):
         files = [file for file in changed.files if file.path in tracked]

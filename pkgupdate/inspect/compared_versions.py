@@ -90,7 +90,7 @@ def open_versions(
         local, left_out = own_files(checkout)
         options = options._replace(root=root, ref=ref)
         if options.source:
-            options.source.check(package.kptfile.source_type)
+            options.source.require_applicable_options(package.kptfile.source_type)
         if package.kptfile.stores_base:
             trees, target = _versions_from_source(
                 package.kptfile, local, kind, options, repositories
@@ -102,7 +102,7 @@ def open_versions(
         }
         upstream_tree = trees.get("upstream", EMPTY_TREE)
         local = local_view(local, package.kptfile, trees["original"], upstream_tree)
-        local = checkout.compared(local, trees["original"], upstream_tree)
+        local = checkout.tree_in_stored_form(local, trees["original"], upstream_tree)
         yield ComparedVersions(
             package, lock.ref, lock.commit, target, {**trees, "local": local}, left_out
         )
@@ -139,5 +139,5 @@ def _versions_from_source(
     if kind is DiffType.LOCAL:
         return {"original": read_base_tree(local, kptfile)}, None
     snapshot = take_snapshot(local, kptfile, options.ref, options, repositories)
-    target = ResolvedRef(snapshot.new.id, snapshot.new.version, "tag")
+    target = ResolvedRef(snapshot.new.content_hash, snapshot.new.version, "tag")
     return {"original": snapshot.original, "upstream": snapshot.upstream}, target

@@ -20,7 +20,7 @@ from pkgupdate.package.comparison import Difference
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.paths import Foreign
-from pkgupdate.planning.origins import attach_origin, try_provenance
+from pkgupdate.planning.origins import attach_origin, provenance_if_available
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.brief import CHANGED, as_multiline_texts, text_changes
@@ -33,7 +33,7 @@ from pkgupdate.report.display import (
     unstyled,
     without_common_lines,
 )
-from pkgupdate.report.markdown import escape, inline_code, table
+from pkgupdate.report.markdown import escape, inline_code, table_lines
 from pkgupdate.report.message import (
     VALUE_WIDTH,
     change_text,
@@ -66,7 +66,9 @@ def dropped_upstream_changes(sides: Sides[Tree]) -> list[Difference]:
 
 def attach_commit_origins(root: Path, found: Sequence[Difference]) -> list[Difference]:
     """Attach the responsible commit to each local change, if the history is available."""
-    provenance = found and try_provenance(root, {difference.place.file for difference in found})
+    provenance = found and provenance_if_available(
+        root, {difference.place.file for difference in found}
+    )
     return [
         _attach_commit_origin(difference, provenance) if provenance else difference
         for difference in found
@@ -142,7 +144,9 @@ def render_stat(
     for (_, side), differences in found.items():
         files: dict[str, Counter[str]] = {}
         for difference in differences:
-            files.setdefault(printable(difference.place.file), Counter())[difference.change] += 1
+            files.setdefault(printable(difference.place.file), Counter())[
+                difference.change_type
+            ] += 1
         if not files:
             continue
         if len(found) > 1:
@@ -170,7 +174,7 @@ def render_markdown(versions: ComparedVersions, kind: DiffType, found: Found) ->
     for (_, changed), differences in found.items():
         if differences:
             blocks += [[f"### {changed.capitalize()}"]] if len(found) > 1 else []
-            blocks.append(list(table(("", "where", "what"), map(_table_cells, differences))))
+            blocks.append(list(table_lines(("", "where", "what"), map(_table_cells, differences))))
     blocks += [
         [f"> **Note:** {escape(_not_compared_note(d, versions))}"] for d in versions.left_out
     ]
@@ -182,7 +186,7 @@ def _table_cells(difference: Difference) -> tuple[str, str, str]:
         escape(what.removeprefix(":").strip()) for what in _describe_change(difference)
     )
     return (
-        escape(_SIGNS[difference.change]),
+        escape(_SIGNS[difference.change_type]),
         inline_code(format_location(difference.place)),
         description,
     )
@@ -215,7 +219,7 @@ def difference_as_json(difference: Difference) -> dict[str, Any]:
     """Convert a difference to plain data with secrets masked."""
     shown, before, after = _redact_difference(difference)
     sides = {"before": before, "after": after}
-    return {**_location_json(shown), "change": difference.change, **_values_json(sides)}
+    return {**_location_json(shown), "change": difference.change_type, **_values_json(sides)}
 
 
 def difference_lines(found: Sequence[Difference], style: Style = unstyled) -> Iterator[str]:
@@ -239,7 +243,7 @@ def _render_two_way(found: Sequence[Difference], style: Style) -> Iterator[str]:
 
 
 def _two_way_lines(difference: Difference, where: str, style: Style) -> Iterator[str]:
-    change = difference.change
+    change = difference.change_type
     sign = style(_SIGNS[change], _COLORS[change])
     who = f" ({text})" if (text := origin_text(difference.place.origin)) else ""
     yield from (f"{sign} {where}{outcome}{who}" for outcome in _describe_change(difference))
@@ -248,7 +252,7 @@ def _two_way_lines(difference: Difference, where: str, style: Style) -> Iterator
 def _describe_change(difference: Difference) -> Iterator[str]:
     """Describe a change; for a multi-line string with few changes, describe each line."""
     redacted, before, after = _redact_difference(difference)
-    change = difference.change
+    change = difference.change_type
     if change == "moved":
         yield f" moved to {printable(redacted.new_path)}"
     elif redacted.subject in WHOLES or redacted.subject is Subject.ORDER:

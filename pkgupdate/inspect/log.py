@@ -18,7 +18,7 @@ from pkgupdate.planning.selected_files import (
     selected_files,
 )
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.printable import clean, printable, redact
+from pkgupdate.printable import printable, redact, sanitize_lines
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.display import Style, count, unstyled
 from pkgupdate.report.markdown import escape
@@ -151,4 +151,4 @@ def _format_commit(commit: Commit, style: Style) -> Iterator[str]:
     yield f"    {printable(commit.subject)}"
     if commit.body:
         yield ""
-        yield from (f"    {line}" for line in clean(hide_secrets(commit.body)).split("\n"))
+        yield from (f"    {line}" for line in sanitize_lines(hide_secrets(commit.body)).split("\n"))

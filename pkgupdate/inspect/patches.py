@@ -16,9 +16,9 @@ from pkgupdate.kptfile.kptfile import without_fields
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.match.resources import match
+from pkgupdate.package.match.resources import match_resource_versions
 from pkgupdate.package.match.surroundings import NoFinder
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import Tree
@@ -28,7 +28,7 @@ from pkgupdate.patch.kubernetes_data import resource_data
 from pkgupdate.patch.local import identity_fields, local_patches, to_yaml
 from pkgupdate.printable import printable
 from pkgupdate.schema import SchemaSet
-from pkgupdate.secrets import Places, hide_secrets, secret_places
+from pkgupdate.secrets import Places, hide_secrets, secret_locations
 
 _LABELS = {
     "strategic": "strategic merge patch",
@@ -73,7 +73,7 @@ def package_patches(before: Tree, after: Tree) -> PackagePatches:
     changed = sorted(
         path
         for path in {*before.entries, *after.entries}
-        if before.entries.get(path) != after.entries.get(path) and not ignore.covers(path)
+        if before.entries.get(path) != after.entries.get(path) and not ignore.is_ignored(path)
     )
     old, new = ([r for path in changed for r in _file_resources(t, path)] for t in (before, after))
     ambiguous = _duplicate_identities(before, ignore) | _duplicate_identities(after, ignore)
@@ -96,12 +96,12 @@ def _match_kptfiles(old: list[Resource], new: list[Resource]) -> Iterator[Pair]:
 
 def _match_resources(old: list[Resource], new: list[Resource]) -> Iterator[Pair]:
     befores, afters = ([r for r in side if not _is_kptfile(r)] for side in (old, new))
-    for original, other, _ in match(Sides(befores, afters, []), NoFinder()).units:
+    for original, other, _ in match_resource_versions(Sides(befores, afters, []), NoFinder()).units:
         yield original, other
 
 
 def _is_kptfile(resource: Resource) -> bool:
-    return route_of(resource.path) is Route.KPTFILE
+    return file_type(resource.path) is Route.KPTFILE
 
 
 def _resource_patch(
@@ -114,7 +114,7 @@ def _resource_patch(
     if is_kptfile or not known.identity.is_named or known.identity in ambiguous:
         fields = {} if is_kptfile else identity_fields(_plain_data(known))
         target = {"path": known.path, **fields}
-    secrets = secret_places(_plain_data(resource) for resource in (before, after) if resource)
+    secrets = secret_locations(_plain_data(resource) for resource in (before, after) if resource)
     place = (known.path, str(known.identity))
     if after is None:
         deletion = {**identity_fields(_plain_data(known)), PATCH: DELETE}
@@ -132,7 +132,7 @@ def _resource_patch(
 
 def _duplicate_identities(tree: Tree, ignore: Ignore) -> set[Identity]:
     """Return the identities that occur more than once."""
-    paths = [path for path in tree.entries if not ignore.covers(path)]
+    paths = [path for path in tree.entries if not ignore.is_ignored(path)]
     counts = Counter(
         r.identity for path in paths for r in _file_resources(tree, path) if r.identity
     )
@@ -143,7 +143,7 @@ def _file_resources(tree: Tree, path: str) -> Iterator[Resource]:
     entry = tree.entries.get(path)
     if entry is None or not entry.kind.is_file:
         return
-    if route_of(path) is Route.PLAIN:
+    if file_type(path) is Route.PLAIN:
         return
     text = decode(tree.read(path))
     for index, part in enumerate(Stream(text, name=path).parts if text is not None else ()):

@@ -12,8 +12,8 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError, PackageError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import Identity, identity_of, identity_of_part
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import Identity, document_identity, parse_identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree, FileKind
 from pkgupdate.planning.packages import convert_read_errors
@@ -82,7 +82,7 @@ def _leaves_by_directory(tree: DiskTree) -> dict[str, list[Leaf]]:
     ignore = Ignore(tree)
     found: dict[str, list[Leaf]] = {}
     for path in sorted(tree.entries):
-        if route_of(path) not in (Route.RESOURCES, Route.KPTFILE) or ignore.covers(path):
+        if file_type(path) not in (Route.RESOURCES, Route.KPTFILE) or ignore.is_ignored(path):
             continue
         if tree.entries[path].kind is FileKind.LINK:
             continue
@@ -102,10 +102,10 @@ def _file_leaves(file: str, content: bytes) -> Iterator[Leaf]:
     for part in Stream(text, name=file).parts:
         if part.is_empty:
             continue
-        identity = identity_of_part(part)
+        identity = document_identity(part)
         if identity is None:
             try:
-                identity = identity_of(part.document.data)
+                identity = parse_identity(part.document.data)
             except DocumentError as e:
                 yield Leaf(file, None, e.why or e.what)
                 continue

@@ -23,7 +23,7 @@ from pkgupdate.inspect.differences import (
 from pkgupdate.journal.state import has_unfinished_change
 from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection
-from pkgupdate.package.comparison import Difference, differences
+from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.tree import EMPTY_TREE
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import (
@@ -34,16 +34,16 @@ from pkgupdate.planning.packages import (
     own_files,
 )
 from pkgupdate.planning.pending_files import pending_files
-from pkgupdate.planning.refusals import check_clean
+from pkgupdate.planning.refusals import require_clean_work_tree
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.selected_files import has_own_bases, locked_tree, pending_commits
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.version_range import newer_in_range
 from pkgupdate.planning.views import local_view
-from pkgupdate.printable import clean, printable, redact
-from pkgupdate.report.as_json import API_VERSION, error_data
-from pkgupdate.report.display import Style, count, table_in, unstyled
-from pkgupdate.report.markdown import escape, inline_code, table
+from pkgupdate.printable import printable, redact, sanitize_lines
+from pkgupdate.report.as_json import API_VERSION, error_json
+from pkgupdate.report.display import Style, count, fit_table, unstyled
+from pkgupdate.report.markdown import escape, inline_code, table_lines
 from pkgupdate.report.report import FORM_UNKNOWN, short_ref
 from pkgupdate.settings.config import load_config
 from pkgupdate.upstream.address import check_ref, normal_directory
@@ -216,7 +216,7 @@ class _Survey:
             try:
                 follows, lock = _upstream_and_lock(status)
                 place = check_ref(follows.ref), normal_directory(follows.directory)
-                status.is_fixed = upstream.is_fixed(*place)
+                status.is_fixed = upstream.is_pinned_ref(*place)
                 prereleases = self._options.prereleases
                 newer = newer_in_range(
                     status.range, follows, lock, self._repositories, prereleases=prereleases
@@ -239,7 +239,7 @@ class _Survey:
                 commits += (lock.commit, status.newest.commit)
                 places.append((lock.commit, normal_directory(lock.directory)))
         try:
-            upstream.ensure_history(commits)
+            upstream.cache_history(commits)
             if self._local:
                 upstream.ensure_all(places)
         except UpstreamError as e:
@@ -285,7 +285,7 @@ def _local_differences(status: PackageStatus, repositories: Repositories) -> lis
         commit = read_base_tree(local, status.package.kptfile)
     original = fetched_files(commit, left_out, status.package.kptfile)
     local = local_view(local, status.package.kptfile, original)
-    return differences(original, checkout.compared(local, original, EMPTY_TREE))
+    return diff_trees(original, checkout.tree_in_stored_form(local, original, EMPTY_TREE))
 
 
 def _is_unversioned_tag(newest: ResolvedRef) -> bool:
@@ -316,7 +316,7 @@ def _operation_state(root: Path) -> OperationState:
     if has_unfinished_change(root):
         return OperationState.INTERRUPTED
     try:
-        check_clean(Checkout(root), allow_dirty=True)
+        require_clean_work_tree(Checkout(root), allow_dirty=True)
     except PackageError as e:
         if e.code == "package-unmerged":
             return OperationState.UNMERGED
@@ -338,8 +338,8 @@ def render_status(
     verbose: bool = False,
     width: int | None = None,
 ) -> str:
-    """Format the status table. verbose: list each local change. width: see `table_in`."""
-    head, shown = table_in(width, _HEAD, list(map(_table_row, statuses)))
+    """Format the status table. verbose: list each local change. width: see `fit_table`."""
+    head, shown = fit_table(width, _HEAD, list(map(_table_row, statuses)))
     lines = [style(head, "title")] if head else []
     for status, line in zip(statuses, shown, strict=True):
         lines.append(line)
@@ -384,7 +384,7 @@ def render_status_markdown(statuses: Sequence[PackageStatus]) -> str:
         return "Everything is up to date.\n"
     width = len(_HEAD) - all(status.local_changes is None for status in statuses)
     rows = ([inline_code(row[0]), *map(escape, row[1:width])] for row in map(_table_row, statuses))
-    lines = list(table([cell.lower() for cell in _HEAD[:width]], rows))
+    lines = list(table_lines([cell.lower() for cell in _HEAD[:width]], rows))
     return "\n\n".join(["\n".join(block) for block in (attention, lines) if block]) + "\n"
 
 
@@ -403,7 +403,7 @@ def error_line(status: PackageStatus) -> str:
     error = status.error
     if error is None:
         return ""
-    first = clean(error.what).replace("\n", " ")
+    first = sanitize_lines(error.what).replace("\n", " ")
     return f"error[{error.code}]: {first}"
 
 
@@ -517,7 +517,7 @@ def _status_json(status: PackageStatus) -> dict[str, Any]:
         "state": status.state.value,
         "walk": _stepwise_update_json(status.walk),
         **({"pendingFiles": [*status.pending_files]} if status.pending_files else {}),
-        "error": error_data(status.error),
+        "error": error_json(status.error),
     }
 
 
@@ -528,7 +528,7 @@ def _stepwise_update_json(walk: StoppedWalk | None) -> dict[str, Any] | None:
         "to": walk.target,
         "done": len(walk.made),
         "left": walk.left,
-        "next": {"commit": walk.at, "subject": clean(walk.subject)},
+        "next": {"commit": walk.at, "subject": sanitize_lines(walk.subject)},
         "collided": walk.has_collided,
     }
 

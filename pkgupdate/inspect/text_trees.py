@@ -22,10 +22,10 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.rewrite import copy_fields
-from pkgupdate.lines import lines_of, with_line_ends_of
+from pkgupdate.lines import lines_of, match_line_endings
 from pkgupdate.package.load.normalize import FETCH_ANNOTATIONS, has_fetch_metadata
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.subpackages import kptfile_in
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
 
 if TYPE_CHECKING:
@@ -49,11 +49,11 @@ def _with_fetch_metadata(tree: Tree, local: Tree) -> Tree:
         if entry == local_entry or not entry.kind.is_file:
             continue
         if path == KPTFILE:
-            kptfile, own = kptfile_in(tree), kptfile_in(local)
+            kptfile, own = find_kptfile(tree), find_kptfile(local)
             if kptfile is None or own is None:
                 continue
             content = copy_fields(kptfile.document, own.document, OWN_FIELDS).encode()
-        elif route_of(path) is Route.RESOURCES:
+        elif file_type(path) is Route.RESOURCES:
             is_link = local_entry is not None and local_entry.kind is FileKind.LINK
             marked = b"" if local_entry is None or is_link else local.read(path)
             content = copy_fetch_metadata(marked, tree.read(path))
@@ -68,7 +68,7 @@ def copy_fetch_metadata(marked: bytes, content: bytes) -> bytes:
 
     Lines are located by context, ignoring line endings, and are replaced only if they match.
     """
-    marked = os.fsencode(with_line_ends_of(os.fsdecode(content), os.fsdecode(marked)))
+    marked = os.fsencode(match_line_endings(os.fsdecode(content), os.fsdecode(marked)))
     bare, content = _strip_metadata(marked), _strip_metadata(content)
     if bare == marked:
         return content

@@ -16,7 +16,7 @@ from enum import StrEnum
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pkgupdate.errors import ApplyError, Location, newer_format
+from pkgupdate.errors import ApplyError, Location, newer_format_error
 from pkgupdate.journal.folder import ChangedError, Folder, Found, replacement_file_mode
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.tree import FileKind
@@ -182,7 +182,7 @@ def _expected_state(state: FileState | None, replaced: Found | None = None) -> F
     return Found(state.kind, state.content, replacement_file_mode(state.kind, replaced), owner)
 
 
-def encode(record: ChangeRecord) -> bytes:
+def encode_record(record: ChangeRecord) -> bytes:
     """Serialize a record."""
     contents: list[bytes] = []
     offset = 0
@@ -237,7 +237,7 @@ def decode_record(data: bytes, *, file: str = "the journal") -> ChangeRecord:
     try:
         head = json.loads(line)
         if head["format"] > _FORMAT:
-            raise newer_format("the journal", file, head["format"])
+            raise newer_format_error("the journal", file, head["format"])
         if head["format"] != _FORMAT:
             raise ValueError(f"format {head['format']} is not known to this version")
         entries = tuple(

@@ -32,7 +32,7 @@ from pkgupdate.journal.change_record import (
     PathChange,
     combine_records,
     decode_record,
-    encode,
+    encode_record,
     file_change,
     is_same_file_state,
     new_record,
@@ -304,7 +304,7 @@ def _write_record(state: Path, record: ChangeRecord, name: str) -> None:
             system_calls.unlink(_NEW, fd)
         new = system_calls.create(_NEW, fd, 0o600)
         try:
-            system_calls.write(new, encode(record))
+            system_calls.write(new, encode_record(record))
             system_calls.fsync(new)
         finally:
             os.close(new)

@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
-from pkgupdate.errors import ApplyError, newer_format
+from pkgupdate.errors import ApplyError, newer_format_error
 from pkgupdate.journal.state import lock_package, state_directory, state_error
 from pkgupdate.locks import atomic_replacement, open_file
 
@@ -61,7 +61,7 @@ def load_stopped_walk(root: Path) -> StoppedWalk | None:
         with open_file(file) as stored:
             fields = dict(json.load(stored))
         if (version := fields.pop("format", 1)) > _FORMAT:
-            raise newer_format("the stopped walk", str(file), version)
+            raise newer_format_error("the stopped walk", str(file), version)
         return StoppedWalk(**fields)
     except (FileNotFoundError, PermissionError):
         return None

@@ -10,10 +10,10 @@ from pkgupdate import profiles
 from pkgupdate.document.values import MaybeValue, Value
 from pkgupdate.kptfile.functions import SECTIONS, is_package_variant_function, pipeline_functions
 from pkgupdate.matching.thresholds import SIMILAR_ITEM
-from pkgupdate.merge.match.item_names import KeyOf, key_by_name, keys_of
+from pkgupdate.merge.match.item_names import KeyOf, key_by_name, keys_of_all_items
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import freeze
+from pkgupdate.merge.slots import to_hashable
 from pkgupdate.paths import Keyed
 from pkgupdate.references.image_ref import image_name
 
@@ -44,7 +44,7 @@ def choose_function_merge_key(
 
 def _is_unique_function_key(key_of: KeyOf, function_lists: Iterable[list[Value]]) -> bool:
     """Return whether every function has a key that is unique in its list."""
-    keys = [keys_of(functions, key_of) for functions in function_lists]
+    keys = [keys_of_all_items(functions, key_of) for functions in function_lists]
     return all(side is not None and len(set(side)) == len(side) for side in keys)
 
 
@@ -87,8 +87,8 @@ def program_name(function: Value) -> str:
 def unversioned_function_key(function: Value) -> Hashable:
     """Return all of a function except the registry and version of its image."""
     if not isinstance(function, dict) or "image" not in function:
-        return freeze(function)
-    return freeze({**function, "tag": "", "image": program_name(function)})
+        return to_hashable(function)
+    return to_hashable({**function, "tag": "", "image": program_name(function)})
 
 
 def program_and_config_key(function: Value) -> Hashable:
@@ -142,7 +142,7 @@ def _config_driven_function_rules(function: Value) -> list[profiles.Row]:
 def _select_fields(value: MaybeValue, names: Iterable[str]) -> Hashable:
     """Return the named fields of a map. An empty field counts as absent."""
     fields = value if isinstance(value, dict) else {}
-    return freeze({name: fields[name] for name in names if fields.get(name)})
+    return to_hashable({name: fields[name] for name in names if fields.get(name)})
 
 
 def function_similarity(a: Value, b: Value) -> float:

@@ -257,7 +257,7 @@ class Kptfile:
         """Return the first line of a section; 0 if it is missing."""
         index = self._root.index(section)
         key = self._root.entries[index].key if index >= 0 else None
-        return self.document.line_of(key.start) if key else 0
+        return self.document.line_number(key.start) if key else 0
 
     def _scalar_text(self, parent: Node | None, key: str) -> str:
         """Return a scalar as written, so that `1.10` keeps its zero; empty if it is missing."""
@@ -298,8 +298,8 @@ class Kptfile:
         return node if node.entries else None
 
     def _error_at_node(self, node: Node, why: str) -> PackageError:
-        line = self.document.line_of(node.start)
-        cause = find_invalid_whitespace(self.document.text, self.document.line_of(node.end) + 1)
+        line = self.document.line_number(node.start)
+        cause = find_invalid_whitespace(self.document.text, self.document.line_number(node.end) + 1)
         return _broken_kptfile_error(self.file, *(cause or (line, why)))
 
 
@@ -350,9 +350,9 @@ def normalized_source(section: UpstreamSection | LockSection) -> tuple[tuple[str
 def format_upstream(section: UpstreamSection | LockSection) -> str:
     """Format repository, directory and ref as on the command line, without credentials."""
     from pkgupdate.printable import printable, redact
-    from pkgupdate.upstream.remote import is_source
+    from pkgupdate.upstream.remote import is_non_git_source
 
-    if is_source(section.repo):
+    if is_non_git_source(section.repo):
         return printable(
             redact(f"{section.repo.partition('::')[2] or 'generator'}@{section.ref}")
         ).rstrip("@")

@@ -26,7 +26,7 @@ from pkgupdate.kptfile.kptfile import (
 from pkgupdate.kptfile.rewrite import copy_fields, set_tracking
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import Winner, decide
+from pkgupdate.merge.three_way import Winner, decide_three_way
 
 _NOT_PINNED = ("updateStrategy",)
 """Fields of `upstream` that are not part of the pin."""
@@ -49,7 +49,7 @@ def pinned_upstream(document: Document) -> MaybeValue:
 def side_with_newer_lock(sides: Sides[Document], is_ancestor: IsAncestor) -> Winner | None:
     """Return the side whose pin wins; None if both changed it and neither is newer."""
     pins = sides.map(pinned_upstream)
-    outcome = decide(*pins)
+    outcome = decide_three_way(*pins)
     if outcome is None:
         return "local"
     if outcome.kind is not Kind.COLLISION:
@@ -97,7 +97,7 @@ def copy_upstream_status(sides: Sides[Document]) -> Sides[Document]:
     status = sides.map(
         lambda d: d.data.get(str(STATUS[0]), MISSING) if isinstance(d.data, dict) else MISSING
     )
-    outcome = decide(*status)
+    outcome = decide_three_way(*status)
     if outcome is None or outcome.kind is not Kind.APPLIED:
         return sides
     local = Document(copy_fields(sides.local, sides.upstream, [STATUS]), name=sides.local.name)

@@ -14,11 +14,11 @@ from pkgupdate.kptfile.functions import CONFIG_FIELDS, FUNCTION_LISTS, SECTIONS
 from pkgupdate.kptfile.kptfile import FOLLOWED, OWN_FIELDS, STATUS, git_section_fields
 from pkgupdate.kptfile.pipeline import FUNCTIONS, merge_function_list
 from pkgupdate.merge.decisions import Decision, Place, Rule
-from pkgupdate.merge.judge import Case, Restriction, Verdict, judge
+from pkgupdate.merge.judge import Case, Restriction, Verdict, pick_winner
 from pkgupdate.merge.match.item_names import KeyOf
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.merge.walk import DocumentMerge
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import ListRule, Schema
@@ -75,7 +75,7 @@ def kptfile_merge_decisions(
         emptied=_EMPTIED if has_key and policy.refinements.empties_pipelines else frozenset(),
     )
     if diverged is not None:
-        walk.record.add(diverged)
+        walk.record.add_verdict(diverged)
     return walk.run(_KPTFILE if policy.refinements.matches_condition_types else _WITHOUT_TYPES)
 
 
@@ -98,11 +98,11 @@ def decide_upstream_ref(
     follows: Sides[MaybeValue] = data.map(
         lambda side: git_section_fields(side, "upstream") or MISSING
     )
-    outcome = decide(*follows)
+    outcome = decide_three_way(*follows)
     if outcome is None or outcome.rule is not Rule.EDIT_EDIT:
         return None
     case = Case(place, ("upstream", "git"), values=follows)
-    return judge(outcome._replace(winner="local"), policy, case, at)
+    return pick_winner(outcome._replace(winner="local"), policy, case, at)
 
 
 def _locally_changed_status_paths(kptfiles: Sides[MaybeValue]) -> tuple[Path, ...]:

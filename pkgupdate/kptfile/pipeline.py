@@ -30,8 +30,13 @@ from pkgupdate.matching.engine import Evidence, Pass
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.judge import Allowed, Restriction, note_decision
 from pkgupdate.merge.match.item_names import KeyOf, key_by_name
-from pkgupdate.merge.match.lists import RowPass, join_renamed, join_rows, match_by_key
-from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row, items_of
+from pkgupdate.merge.match.lists import (
+    RowPass,
+    join_matching_rows,
+    join_renamed_items,
+    match_by_key,
+)
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row, list_items
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.unions import FUNCTION
@@ -83,7 +88,7 @@ def merge_function_list(
     """Merge the mutators or the validators. `key_of` is the result of `choose_key`."""
     restriction = merge.record.restriction_at(path, is_leaf=False)
     is_protected = restriction == Restriction(Allowed.PART, Rule.PROTECTED)
-    items, policy = sides.map(items_of), merge.policy
+    items, policy = sides.map(list_items), merge.policy
     by_config = (
         policy.refinements.pairs_items
         and policy.pipeline_fallback != "align"
@@ -124,7 +129,7 @@ def merge_functions(
     path: Path,
 ) -> None:
     """Merge one function list with a strategy, and record the decisions."""
-    items, record = sides.map(items_of), merge.record
+    items, record = sides.map(list_items), merge.record
     is_refined = merge.policy.refinements.pairs_items
     if strategy is PipelineStrategy.REPLACE:
         replace_function_list(
@@ -227,13 +232,17 @@ def _match_functions(
     strategy: PipelineStrategy, sides: SlotSides, policy: Policy, *, by_config: bool
 ) -> ListMatching:
     """Return the functions that correspond. A replacement needs them for its report."""
-    items, refinements = sides.map(items_of), policy.refinements
+    items, refinements = sides.map(list_items), policy.refinements
     if strategy is PipelineStrategy.BY_NAME and (named := match_by_key(items, key_by_name)):
         return (
-            join_renamed(named, items, sides, ["name"]) if refinements.follows_contents else named
+            join_renamed_items(named, items, sides, ["name"])
+            if refinements.follows_contents
+            else named
         )
     if strategy is PipelineStrategy.BY_IMAGE and (found := match_by_key(items, key_by_image)):
-        return join_rows(found, items, IMAGE_PASSES[: 2 if refinements.splits_images else 1])
+        return join_matching_rows(
+            found, items, IMAGE_PASSES[: 2 if refinements.splits_images else 1]
+        )
     if strategy is PipelineStrategy.BY_POSITION:
         return _match_by_position(items)
     return _align_functions(
@@ -246,7 +255,7 @@ def _match_by_position(items: Items) -> ListMatching:
     shared = [k for k, function in enumerate(items.local) if function not in variants]
     rows: list[Row] = [Sides(i, i, k) for i, k in enumerate(shared)]
     rows += (Sides(None, None, k) for k in range(len(items.local)) if k not in shared)
-    return ListMatching(rows, []).by_position()
+    return ListMatching(rows, []).addressed_by_position()
 
 
 def _align_functions(items: Items, key: Callable[[Value], Hashable]) -> ListMatching:
@@ -326,7 +335,7 @@ def _report_functions_added_twice(
         ):
             continue
         if program_name(function) in added - {""}:
-            case = record.case((*path, segment), Sides(MISSING, MISSING, MISSING))
+            case = record.make_case((*path, segment), Sides(MISSING, MISSING, MISSING))
             check = "" if is_config_driven_function(function) else "possible-duplicate"
             note = note_decision(case, Rule.AMBIGUOUS, _ADDED_TWICE)
             record.decisions.append(note._replace(check=check))

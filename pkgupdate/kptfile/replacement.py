@@ -12,12 +12,12 @@ from pkgupdate.kptfile.function_identity import function_short_name, unversioned
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.judge import Verdict
 from pkgupdate.merge.match.order import common_orders
-from pkgupdate.merge.match.rows import Items, ListMatching, items_of, row_orders
+from pkgupdate.merge.match.rows import Items, ListMatching, list_items, row_orders
 from pkgupdate.merge.record import Record
-from pkgupdate.merge.rules.values import content_of
+from pkgupdate.merge.rules.values import winning_content
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import SlotSides, data_of, edits_for, freeze
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.slots import SlotSides, edits_to_set_value, slot_value, to_hashable
+from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.paths import Foreign, Path, Segment
 
 _LOST: Final = "this local function is lost; --pipeline-fallback align merges the lists instead"
@@ -29,29 +29,35 @@ def replace_function_list(
     record: Record, sides: SlotSides, path: Path, matching: ListMatching, kept: list[Value]
 ) -> None:
     """Replace the local list by the `kept` local functions, followed by upstream's list."""
-    values, items = sides.map(data_of), sides.map(items_of)
-    outcome = decide(*values)
+    values, items = sides.map(slot_value), sides.map(list_items)
+    outcome = decide_three_way(*values)
     assert outcome is not None
     outcome = outcome._replace(rule=Rule.PIPELINE_REPLACED, winner="upstream")
     restriction = record.restriction_at(path, is_leaf=True)
-    verdict = record.judge(outcome, record.case(path, values), restriction)
+    verdict = record.pick_winner(outcome, record.make_case(path, values), restriction)
     if verdict.rule is not Rule.PIPELINE_REPLACED or verdict.winner == "local":
-        content = content_of(verdict, sides.upstream)
+        content = winning_content(verdict, sides.upstream)
         is_changed = verdict.result != values.local
-        record.add(verdict, edits_for(content, sides.local, None) if is_changed else ())
+        record.add_verdict(
+            verdict, edits_to_set_value(content, sides.local, None) if is_changed else ()
+        )
         return
     disputed = {**_restored_functions(items, matching), **_lost_functions(items, kept)}
     verdicts = {
-        segment: record.judge(outcome, record.case((*path, segment), functions), restriction)
+        segment: record.pick_winner(
+            outcome, record.make_case((*path, segment), functions), restriction
+        )
         for segment, functions in disputed.items()
     }
     result = kept + _apply_choices(items.upstream, {s: one.result for s, one in verdicts.items()})
-    content = content_of(verdict, sides.upstream) if result == items.upstream else FromData(result)
-    edits = edits_for(content, sides.local, None)
+    content = (
+        winning_content(verdict, sides.upstream) if result == items.upstream else FromData(result)
+    )
+    edits = edits_to_set_value(content, sides.local, None)
     if record.policy.refinements.orders_items and _loses_local_order(matching):
-        record.add(verdict, edits, result=result, note=_REORDERED)
+        record.add_verdict(verdict, edits, result=result, note=_REORDERED)
     else:
-        record.add(verdict._replace(kind=Kind.APPLIED), edits, result=result)
+        record.add_verdict(verdict._replace(kind=Kind.APPLIED), edits, result=result)
     for segment, one in verdicts.items():
         record.decisions.append(_function_decision(one, segment, disputed[segment]))
 
@@ -72,12 +78,12 @@ def _apply_choices(upstream: list[Value], results: Mapping[Segment, MaybeValue])
 
 def _lost_functions(items: Items, kept: list[Value]) -> Mapping[Segment, Sides[MaybeValue]]:
     """Return the functions that local added or edited, and that upstream's list lacks."""
-    original, upstream = (Counter(map(freeze, side)) for side in items[:2])
-    known = (original | upstream) + Counter(map(freeze, kept))
+    original, upstream = (Counter(map(to_hashable, side)) for side in items[:2])
+    known = (original | upstream) + Counter(map(to_hashable, kept))
     found: dict[Segment, Sides[MaybeValue]] = {}
     for i, function in enumerate(items.local):
-        known[freeze(function)] -= 1
-        if known[freeze(function)] < 0:
+        known[to_hashable(function)] -= 1
+        if known[to_hashable(function)] < 0:
             found[i] = Sides(MISSING, MISSING, function)
     return found
 

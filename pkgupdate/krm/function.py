@@ -36,16 +36,16 @@ from pkgupdate.krm.results import (
 from pkgupdate.krm.write_back import apply_changes_to_items
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.identity import Identity, identity_of_part
+from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.package.write_check import check_write
-from pkgupdate.report.report import Report, make_report, report_plan, summary
+from pkgupdate.report.report import Report, make_report, report_plan, summary_line
 from pkgupdate.settings.policy_file import (
+    find_policy_file,
     parse_policy,
-    policy_among,
 )
-from pkgupdate.settings.table import near_match
+from pkgupdate.settings.table import did_you_mean
 
 if TYPE_CHECKING:
     from pkgupdate.settings.config import Config
@@ -159,7 +159,7 @@ class _FunctionRun:
                     "set-unknown",
                     f"an item belongs to the set {name!r}, which is not in the function config",
                     where=Location(scalar_annotations(item.data).get(PATHS[0], "")),
-                    hint=near_match(name, tuple(sides)) or f"known: {', '.join(sides)}",
+                    hint=did_you_mean(name, tuple(sides)) or f"known: {', '.join(sides)}",
                 )
             found[sides[name]].append(number)
         for name, side in sides.items():
@@ -177,7 +177,7 @@ class _FunctionRun:
 
         check_policies_are_visible(self._local)
         policies = []
-        if name := policy_among(self._local.files):
+        if name := find_policy_file(self._local.files):
             policies.append(parse_policy(self._local.read(name), name))
         config = load_config(None, self._config.settings, policies=policies)
         return replace(
@@ -193,7 +193,7 @@ class _FunctionRun:
         from pkgupdate.planning.plan import plan_tree
         from pkgupdate.planning.update_options import UpdateOptions
 
-        options = UpdateOptions.of(settings, self._config.ref)
+        options = UpdateOptions.from_config(settings, self._config.ref)
         plan = plan_tree(self._local, options, self._item_trees)
         plan.changes = self._record_skipped_files(plan.changes)
         report = report_plan("fn", plan, dry_run=dry_run)
@@ -205,12 +205,12 @@ class _FunctionRun:
         from pkgupdate.planning.trees import Workspace
 
         workspace = Workspace(self._local)
-        workspace.take("", changes)
+        workspace.add_changes("", changes)
         for directory, skipped in self._item_trees.skipped.items():
             path = path_in(directory, KPTFILE)
             if skipped and path in workspace:
                 after = read_kptfile(workspace.read(path), path)
-                before = read_kptfile(workspace.on_disk(path) or NEW_KPTFILE, path)
+                before = read_kptfile(workspace.read_from_disk(path) or NEW_KPTFILE, path)
                 annotation = {PENDING: pending_annotation(before, skipped)}
                 workspace.rewrite(path, set_tracking(after, after.tracking | annotation))
         return workspace.changes()
@@ -240,13 +240,13 @@ class _FunctionRun:
         """Yield the errors that `check` finds in each package."""
         from pkgupdate.git.checks import check_package, prefix_paths
         from pkgupdate.git.findings import Code
-        from pkgupdate.package.model.subpackages import package_dirs, without
+        from pkgupdate.package.model.subpackages import package_dirs, without_directories
         from pkgupdate.planning.trees import Workspace
 
         inner = list(package_dirs(self._local))
         for directory in ("", *inner):
             other = [d for d in inner if d != directory and is_below(d, directory)]
-            own = without(
+            own = without_directories(
                 Workspace(self._local).tree(directory),
                 [d[len(directory) :].lstrip("/") for d in other],
             )
@@ -271,7 +271,7 @@ class _FunctionRun:
 def _file_resources(path: str, text: str) -> Iterator[tuple[str, int, Identity, str]]:
     parts = [part for part in Stream(text, name=path).parts if not part.is_empty]
     for index, part in enumerate(parts):
-        identity = identity_of_part(part)
+        identity = document_identity(part)
         data = part.document.data if identity is not None else None
         if identity is not None and isinstance(data, dict):
             yield path, index, identity, str(data["apiVersion"])
@@ -301,4 +301,4 @@ def _planned_change_result(change: FileChange) -> Result:
 
 
 def _update_due_result(report: Report) -> Result:
-    return make_result(f"an update is due: {summary(report)}", ERROR, file=KPTFILE)
+    return make_result(f"an update is due: {summary_line(report)}", ERROR, file=KPTFILE)

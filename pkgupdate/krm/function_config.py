@@ -14,7 +14,7 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.paths import parse_pattern
 from pkgupdate.regex import regex
 from pkgupdate.settings.policy_file import API_VERSION, parse_target
-from pkgupdate.settings.table import BY_KEY, near_match, validate_setting
+from pkgupdate.settings.table import BY_KEY, did_you_mean, validate_setting
 
 UPDATE: Final = "PackageUpdate"
 MERGE: Final = "PackageMerge"
@@ -93,7 +93,7 @@ def read_config(config: Value | None) -> FunctionConfig:
     known = tuple(key.name for key in KEYS if kind in key.kinds)
     for name in fields:
         if name not in known:
-            hint = near_match(str(name), known) or "known: " + ", ".join(known)
+            hint = did_you_mean(str(name), known) or "known: " + ", ".join(known)
             raise _config_error("config-key", f"{kind} has no key {name!r}", name, hint)
     given = {name: value for name, value in fields.items() if value is not None}
     settings = {
@@ -130,11 +130,11 @@ def _kind_and_fields(data: Any) -> tuple[str, dict[str, Any]]:
         fields = data.get("spec") or {}
         for name in data:
             if name not in (*_HEADER, "spec"):
-                hint = near_match(name, (*_HEADER, "spec")) or "the keys belong below `spec`"
+                hint = did_you_mean(name, (*_HEADER, "spec")) or "the keys belong below `spec`"
                 raise _config_error("config-key", f"{kind} has no field {name!r}", name, hint)
     else:
         kinds = (UPDATE, MERGE, CONFIG_MAP)
-        hint = near_match(str(kind), kinds) or "known: " + ", ".join(kinds)
+        hint = did_you_mean(str(kind), kinds) or "known: " + ", ".join(kinds)
         raise _config_error("config-kind", f"unknown function config kind {kind!r}", "kind", hint)
     if not isinstance(fields, dict):
         raise _config_error(
@@ -148,7 +148,9 @@ def _kind_and_fields(data: Any) -> tuple[str, dict[str, Any]]:
 def _parse_mode(value: object) -> Mode:
     if isinstance(value, str) and value in tuple(Mode):
         return Mode(value)
-    hint = near_match(str(value), tuple(mode.value for mode in Mode)) or "known: " + ", ".join(Mode)
+    hint = did_you_mean(str(value), tuple(mode.value for mode in Mode)) or "known: " + ", ".join(
+        Mode
+    )
     raise _config_error("config-value", f"unknown mode {value!r}", "mode", hint)
 
 

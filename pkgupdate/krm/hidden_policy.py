@@ -18,7 +18,7 @@ from pkgupdate.repository import find_repository
 from pkgupdate.settings.policy_file import (
     UNDEPLOYED_POLICY,
     declares_policy,
-    policy_among,
+    find_policy_file,
 )
 
 _MAX_DEPTH: Final = 3
@@ -28,7 +28,7 @@ def check_policies_are_visible(package: ItemPackage) -> None:
     """Raise PolicyError `policy-unreadable` if a merge would ignore a package's own policy."""
     for path in filter(is_kptfile, package.files):
         content = package.read(path)
-        is_visible = policy_among(package.files, path.rpartition("/")[0])
+        is_visible = find_policy_file(package.files, path.rpartition("/")[0])
         if (
             declares_policy(content)
             and not is_visible
@@ -62,7 +62,7 @@ def _nearby_kptfiles() -> list[Path]:
         listing = Git(found[0]).run(
             "ls-files", "-z", "--cached", "--others", f":(glob)**/{KPTFILE}"
         )
-        return [found[0] / name for name in listing.names]
+        return [found[0] / name for name in listing.output_names]
     return [path for depth in range(_MAX_DEPTH) for path in Path().glob("*/" * depth + KPTFILE)]
 
 

@@ -28,8 +28,8 @@ from pkgupdate.krm.annotations import (
 )
 from pkgupdate.krm.kustomize_layout import synthetic_file_name
 from pkgupdate.krm.resource_list import ListItem
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import Identity, identity_of
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import Identity, parse_identity
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, blob_id
 from pkgupdate.package.upstream_paths import check_upstream_paths
@@ -100,11 +100,11 @@ class ItemPackage:
     def read(self, path: str) -> bytes:
         """Return the content of a file."""
         numbers = self.files[path]
-        if route_of(path) is Route.JSON and len(numbers) == 1:
+        if file_type(path) is Route.JSON and len(numbers) == 1:
             return self._json_text(numbers[0]).encode()
-        return "---\n".join(self.document(number) for number in numbers).encode()
+        return "---\n".join(self.item_text(number) for number in numbers).encode()
 
-    def document(self, number: int) -> str:
+    def item_text(self, number: int) -> str:
         """Return an item's text without tracking annotations."""
         if number not in self._stripped:
             self._stripped[number] = remove_tracking_annotations(self._items[number].text)
@@ -112,13 +112,13 @@ class ItemPackage:
 
     def identity(self, number: int) -> Identity | None:
         """Return an item's identity, or None if it is not a resource."""
-        return identity_of(self._items[number].data)
+        return parse_identity(self._items[number].data)
 
     def item_path(self, number: int) -> str:
         """Return an item's path within the package."""
         return self._relative_path(self.places[number].path)
 
-    def annotations(self, path: str, index: int) -> dict[str, str]:
+    def new_item_annotations(self, path: str, index: int) -> dict[str, str]:
         """Return the tracking annotations for a new item."""
         full = path_in(self.directory, path)
         inside = [d for d in self._packages if is_below(full, d)]
@@ -132,7 +132,7 @@ class ItemPackage:
     def existing_item_annotations(self, number: int, path: str, index: int) -> dict[str, str]:
         """Return an existing item's tracking annotations, with its new path and index."""
         before = tracking_annotations(self._items[number].data)
-        after = self.annotations(path, index)
+        after = self.new_item_annotations(path, index)
         if index and not any(key in before for key in INDEXES):
             before |= dict.fromkeys(INDEXES, "")
         return before | {key: value for key, value in after.items() if key in before}
@@ -151,7 +151,7 @@ class ItemPackage:
         return path[len(self.directory) + 1 :] if self.directory else path
 
     def _json_text(self, number: int) -> str:
-        text = self.document(number)
+        text = self.item_text(number)
         try:
             json.loads(text)
         except ValueError:

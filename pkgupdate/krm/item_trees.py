@@ -25,8 +25,8 @@ from pkgupdate.krm.kpt_layout import (
 from pkgupdate.krm.kustomize_layout import is_build_input, one_resource_per_file
 from pkgupdate.krm.resource_list import plain_documents
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import Identity, identity_of, identity_of_part
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import Identity, document_identity, parse_identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
@@ -70,7 +70,7 @@ class ItemTrees:
             for path in changed
             if path not in local.entries
             and (
-                ignore.covers(path)
+                ignore.is_ignored(path)
                 or not all(_kpt_can_pass_file(t, path) for t in (original, upstream))
             )
         }
@@ -107,7 +107,7 @@ class ItemTrees:
         self, numbers: list[int], file: _Fetched, anywhere: Mapping[Identity | None, str]
     ) -> bytes | None:
         """Return a file with its lost formatting restored; None if nothing was lost."""
-        own = [self._package.document(number) for number in numbers]
+        own = [self._package.item_text(number) for number in numbers]
         known = {**anywhere, **_index_by_identity(file.documents)}
         texts = list(own)
         restored: dict[int, Restored] = {}
@@ -140,7 +140,7 @@ def _split_files(tree: Tree, paths: Iterable[str]) -> dict[str, _Fetched]:
         entry = tree.entries.get(path)
         if entry is None or not entry.kind.is_file:
             continue
-        text = decode(tree.read(path)) if route_of(path) is Route.RESOURCES else None
+        text = decode(tree.read(path)) if file_type(path) is Route.RESOURCES else None
         if text is not None:
             with suppress(DocumentError):
                 found[path] = _Fetched(tree.read(path), plain_documents(text, path))
@@ -168,7 +168,7 @@ def _build_inputs(tree: Tree) -> list[str]:
     return [
         path
         for path, entry in sorted(tree.entries.items())
-        if entry.kind.is_file and is_build_input(path) and not ignore.covers(path)
+        if entry.kind.is_file and is_build_input(path) and not ignore.is_ignored(path)
         if _kpt_can_pass_file(tree, path)
     ]
 
@@ -176,9 +176,9 @@ def _build_inputs(tree: Tree) -> list[str]:
 def _kpt_can_pass_file(tree: Tree, path: str) -> bool:
     """Return whether kpt can pass a file as items. Missing files and submodules qualify."""
     entry = tree.entries.get(path)
-    if entry is None or entry.kind is FileKind.SUBMODULE or route_of(path) is Route.KPTFILE:
+    if entry is None or entry.kind is FileKind.SUBMODULE or file_type(path) is Route.KPTFILE:
         return True
-    if entry.kind is FileKind.LINK or route_of(path) is Route.PLAIN:
+    if entry.kind is FileKind.LINK or file_type(path) is Route.PLAIN:
         return False
     text = decode(tree.read(path))
     try:
@@ -189,12 +189,12 @@ def _kpt_can_pass_file(tree: Tree, path: str) -> bool:
 
 
 def _is_valid_list_item(data: Value) -> bool:
-    identity = identity_of(data)
+    identity = parse_identity(data)
     return identity is not None and (identity.is_named or identity.group == _NAMELESS_GROUP)
 
 
 def _index_by_identity(documents: Iterable[str]) -> dict[Identity | None, str]:
     """Index the documents that have a unique identity."""
-    found = [(identity_of_part(Part(text, "", 1)), text) for text in documents]
+    found = [(document_identity(Part(text, "", 1)), text) for text in documents]
     counts = Counter(identity for identity, _ in found)
     return {identity: text for identity, text in found if counts[identity] == 1}

@@ -12,10 +12,10 @@ from typing import Protocol
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.merge_comment import read_merge_comment
-from pkgupdate.document.stream import Part, has_directives, without_marker
+from pkgupdate.document.stream import Part, has_directives, strip_start_marker
 from pkgupdate.errors import DocumentError
 from pkgupdate.krm.annotations import scalar_annotations
-from pkgupdate.lines import bare_lines
+from pkgupdate.lines import plain_lines
 from pkgupdate.package.load.normalize import is_unchanged
 
 
@@ -96,7 +96,7 @@ def _split_outer_comments(text: str) -> tuple[str, str, str] | None:
     head, foot = text[:start], text[end:]
     if text[start : root.start].strip() or has_directives(head) or geometry.keeps_blank_lines(root):
         return None
-    return without_marker(head), text[start:end], foot if foot.strip() else ""
+    return strip_start_marker(head), text[start:end], foot if foot.strip() else ""
 
 
 def _contains_lines(outer: str, inner: str) -> bool:
@@ -104,7 +104,7 @@ def _contains_lines(outer: str, inner: str) -> bool:
 
 
 def _count_lines(text: str) -> Counter[str]:
-    found = (" ".join(line.strip().lstrip("#").split()) for line in bare_lines(text))
+    found = (" ".join(line.strip().lstrip("#").split()) for line in plain_lines(text))
     return Counter(line for line in found if line)
 
 

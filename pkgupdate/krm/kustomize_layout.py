@@ -17,7 +17,7 @@ from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.krm.resource_list import serialize_document
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.identity import identity_of
+from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.settings.policy_file import POLICY_FILE
 
@@ -28,7 +28,7 @@ _MAX_NAME = 200
 
 def synthetic_file_name(resource: Value) -> str:
     """Return the made-up file name of a resource."""
-    identity = identity_of(resource)
+    identity = parse_identity(resource)
     name = quote(str(identity).lower().replace("/", "_"), safe="")[:_MAX_NAME]
     return _WELL_KNOWN.get(identity.kind if identity else "", f"{name}.yaml")
 
@@ -44,7 +44,7 @@ def one_resource_per_file(tree: Tree, paths: Iterable[str]) -> Tree:
     for path in paths:
         parts = Stream(lenient_text(tree.read(path)), name=path).parts
         for data in (part.document.data for part in parts if not part.is_empty):
-            documents, name = files[synthetic_file_name(data)], str(identity_of(data))
+            documents, name = files[synthetic_file_name(data)], str(parse_identity(data))
             if name in documents:
                 raise PackageError(
                     "several-packages",

@@ -137,13 +137,13 @@ def _list_items(document: Document, node: Node) -> Iterator[ListItem]:
     if not isinstance(node, Sequence):
         if isinstance(node.data, Typed) and node.data.value is None:
             return
-        raise _not_a_resource_list_error("`items` is not a list", document.line_of(node.start))
+        raise _not_a_resource_list_error("`items` is not a list", document.line_number(node.start))
     texts = _flow_item_texts(document, node) if node.flow else _block_item_texts(document, node)
     for index, (entry, (text, listed)) in enumerate(zip(node.entries, texts, strict=True)):
         value = entry.value
         if not isinstance(value.data, dict):
             raise _not_a_resource_list_error(
-                f"item {index} is not a map", document.line_of(value.start)
+                f"item {index} is not a map", document.line_number(value.start)
             )
         if not text or not (listed or parses_to_value(text, value.data)):
             text = serialize_document(value.data)  # for example, an alias to another item
@@ -159,7 +159,7 @@ def _block_item_texts(document: Document, items: Sequence) -> Iterator[tuple[str
     """Yield each item as a document and as a list entry; empty if the text is not reusable."""
     geometry, count = document.geometry, len(items.entries)
     try:
-        dashes = [geometry.start(items, index) for index in range(count)]
+        dashes = [geometry.entry_start(items, index) for index in range(count)]
         ends = [geometry.line_start(dash) for dash in dashes[1:]]
         ends.append(geometry.entry_end(items, count - 1))
     except SpliceError:
@@ -178,7 +178,10 @@ def _dedented_text(document: Document, node: Node) -> str:
     geometry = document.geometry
     if is_block(node):
         try:
-            start, end = geometry.head(node, 0), geometry.entry_end(node, len(node.entries) - 1)
+            start, end = (
+                geometry.head_comment_start(node, 0),
+                geometry.entry_end(node, len(node.entries) - 1),
+            )
         except SpliceError:
             return serialize_document(node.data)
         lines = geometry.text[start:end].removesuffix("\n").split("\n")

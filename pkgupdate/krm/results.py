@@ -23,7 +23,7 @@ from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.printable import redact
 from pkgupdate.report.message import path_text
-from pkgupdate.report.report import Item, Report, package_line, summary
+from pkgupdate.report.report import Item, Report, package_line, summary_line
 
 Result: TypeAlias = "dict[str, Any]"
 Locate: TypeAlias = Callable[[str, str], "tuple[dict[str, str], int] | None"]
@@ -81,7 +81,7 @@ def report_results(report: Report, locate: Locate, *, collisions_fail: bool) -> 
         yield make_result(note, WARNING)
     for package in report.packages:
         yield make_result(package_line(package, report.dry_run), INFO)
-    yield make_result(summary(report), INFO)
+    yield make_result(summary_line(report), INFO)
 
 
 def needs_attention(decision: Decision) -> bool:

@@ -24,7 +24,7 @@ from pkgupdate.krm.resource_list import (
     serialize_document,
 )
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.identity import document_identity
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +64,7 @@ def apply_changes_to_items(
     last: dict[str, int] = {}
     for output in _match_documents_to_items(documents, package, sorted(touched), restored):
         if output.number is None:
-            tracking = package.annotations(output.path, output.index)
+            tracking = package.new_item_annotations(output.path, output.index)
             place = last.get(output.path, _insertion_index(package, output.path, len(items)))
             following[place].append(
                 _format_list_entry(add_tracking_annotations(output.text, tracking))
@@ -73,7 +73,7 @@ def apply_changes_to_items(
         last[output.path] = output.number
         tracking = package.existing_item_annotations(output.number, output.path, output.index)
         before = items[output.number]
-        is_same = output.text == package.document(output.number)
+        is_same = output.text == package.item_text(output.number)
         text = add_tracking_annotations(before.text if is_same else output.text, tracking)
         texts[output.number] = before.listed if text == before.text else _format_list_entry(text)
     return [
@@ -97,7 +97,7 @@ def _match_documents_to_items(
     """Find the item of each document: by its identity in the same file, then in another one."""
     free: dict[Hashable, list[int]] = defaultdict(list)
     for number in touched:
-        for key in _lookup_keys(package.item_path(number), package.document(number)):
+        for key in _lookup_keys(package.item_path(number), package.item_text(number)):
             free[key].append(number)
     taken: dict[int, int] = {}
     used: set[int] = set()
@@ -120,7 +120,7 @@ def _match_documents_to_items(
 
 def _lookup_keys(path: str, text: str) -> list[Hashable]:
     """Return a document's lookup keys, the most specific first."""
-    identity = identity_of_part(Part(text, path, 1))
+    identity = document_identity(Part(text, path, 1))
     return [(path, identity), identity] if identity and identity.is_named else [(path, identity)]
 
 

@@ -264,10 +264,10 @@ class Decision(NamedTuple):
     @property
     def config_format(self) -> str:
         """The format of the config file whose key this concerns; empty for other decisions."""
-        from pkgupdate.document.config_files import format_of
+        from pkgupdate.document.config_files import config_format_by_name
 
         is_key = self.subject is Subject.VALUE and len(self.path) > len(self.text or ())
-        return format_of(self.text[-1] if self.text else self.file) if is_key else ""
+        return config_format_by_name(self.text[-1] if self.text else self.file) if is_key else ""
 
     @property
     def is_about_lines(self) -> bool:

@@ -21,6 +21,6 @@ def duplicate_warning(case: Case, message: str) -> Decision:
     return note._replace(check="possible-duplicate")
 
 
-def duplicates_in(decisions: Iterable[Decision], depth: int = 0) -> tuple[str, ...]:
+def nested_duplicate_warnings(decisions: Iterable[Decision], depth: int = 0) -> tuple[str, ...]:
     """Restate the warnings inside a value for the value itself, whose path has length `depth`."""
     return tuple(f"at `{format_path(d.path[depth:])}`, {d.note}" for d in decisions if d.check)

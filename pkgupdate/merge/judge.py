@@ -16,7 +16,7 @@ from collections.abc import Iterator
 from enum import Enum
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.document.template_tags import has_own_expression
+from pkgupdate.document.template_tags import has_local_template_tag
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.merge.decisions import (
     WHOLES,
@@ -55,7 +55,7 @@ class Case(NamedTuple):
     """False if the sides' values are versions of different things."""
 
     @property
-    def is_whole(self) -> bool:
+    def is_whole_object(self) -> bool:
         """Whether it is an entire file, resource or package."""
         return self.subject in WHOLES and not self.path
 
@@ -124,13 +124,15 @@ PROTECTED: Final = Restriction(Allowed.NOTHING, Rule.PROTECTED)
 ASKED: Final = Restriction(Allowed.ALL, is_asked=True)
 
 
-def judge(outcome: Outcome, policy: Policy, case: Case, at: Restriction | None = None) -> Verdict:
+def pick_winner(
+    outcome: Outcome, policy: Policy, case: Case, at: Restriction | None = None
+) -> Verdict:
     """Pick the winner of a case. `at` is the restriction, if the caller already knows it.
 
     An upstream change to a locally deleted file or resource, or to a value that local setters
     supply, is `withheld`: worth reporting, but with nothing to decide.
     """
-    choice = choice_for(policy, case)
+    choice = user_choice(policy, case)
     if choice is not None:
         choice = "local" if choice == "protect" else choice
         kind, rule, winner = _kind_after_choice(outcome.kind, choice), Rule.CHOICE, choice
@@ -138,26 +140,26 @@ def judge(outcome: Outcome, policy: Policy, case: Case, at: Restriction | None =
         return _verdict_from_rule(outcome, policy, case, ruling)
     elif withheld_by := _withholding_rule(outcome, policy, case, at):
         return Verdict(case, Kind.WITHHELD, withheld_by, "local")
-    elif not (at and at.is_asked) and (ruling := applicable_ruling(outcome, policy, case)):
+    elif not (at and at.is_asked) and (ruling := matching_policy_rule(outcome, policy, case)):
         return _verdict_from_rule(outcome, policy, case, ruling)
     elif newer := newer_side(outcome, policy, case):
         return Verdict(case, Kind.COLLISION, Rule.NEWER_VERSION, newer)
     else:
-        kind, rule, winner = outcome.kind, outcome.rule, winner_of(outcome, policy, case)
+        kind, rule, winner = outcome.kind, outcome.rule, default_winner(outcome, policy, case)
         is_kept = policy.ends_collision(in_secret=case.is_secret) is not policy.on_conflict
         rule = Rule.SECRET if is_kept and rule is Rule.EDIT_EDIT else rule
-    is_gone = outcome.rule is Rule.EDIT_DELETE and case.is_whole
+    is_gone = outcome.rule is Rule.EDIT_DELETE and case.is_whole_object
     is_of_setters = outcome.kind is Kind.KEPT and outcome.rule is Rule.DERIVED
     if winner == "local" and (is_gone or is_of_setters):
         kind = Kind.WITHHELD
     return Verdict(case, kind, rule, winner)
 
 
-def judge_key(outcome: Outcome, policy: Policy, case: Case) -> Verdict:
+def pick_config_key_winner(outcome: Outcome, policy: Policy, case: Case) -> Verdict:
     """Judge a key of a config file. Protecting part of an inline table protects all of it."""
     is_table = isinstance(case.values.local, dict | list)
     is_protected = is_table and policy.protects_inside(case.place, case.path, case.values)
-    return judge(outcome, policy, case, PROTECTED if is_protected else None)
+    return pick_winner(outcome, policy, case, PROTECTED if is_protected else None)
 
 
 def newer_side(outcome: Outcome, policy: Policy, case: Case) -> Winner | None:
@@ -174,7 +176,7 @@ def newer_side(outcome: Outcome, policy: Policy, case: Case) -> Winner | None:
     return None if not order else "upstream" if order > 0 else "local"
 
 
-def applicable_ruling(outcome: Outcome, policy: Policy, case: Case) -> Ruling | None:
+def matching_policy_rule(outcome: Outcome, policy: Policy, case: Case) -> Ruling | None:
     """Return the first matching policy rule, if it can affect this outcome."""
     if not policy.rules or outcome.kind is Kind.AGREED:
         return None
@@ -187,7 +189,7 @@ def _verdict_from_rule(outcome: Outcome, policy: Policy, case: Case, ruling: Rul
     """Return the verdict that a policy rule dictates."""
     collides = outcome.kind is Kind.COLLISION
     if ruling.is_open:
-        winner = winner_of(outcome, policy, case)
+        winner = default_winner(outcome, policy, case)
         return Verdict(case, Kind.COLLISION, Rule.POLICY_RULE, winner, ruling)
     if ruling.then is Then.UPSTREAM:
         kind = Kind.COLLISION if collides else Kind.APPLIED
@@ -203,7 +205,7 @@ def note_decision(
     return Verdict(case, Kind.KEPT, rule, "local").decision(result=result, note=note)
 
 
-def applied_parts(
+def clean_change_decisions(
     place: Place, before: MaybeValue, after: MaybeValue, path: Path = ()
 ) -> Iterator[Decision]:
     """Yield a decision for upstream's clean changes to a string that also has collisions."""
@@ -242,7 +244,7 @@ def _withholding_rule(
     """Return the rule that blocks upstream's change. One protected field blocks a deletion."""
     if outcome.kind not in (Kind.APPLIED, Kind.COLLISION):
         return None
-    is_deletion = case.is_whole and isinstance(case.values.upstream, Missing)
+    is_deletion = case.is_whole_object and isinstance(case.values.upstream, Missing)
     found = at or restriction_at(policy, case.place, case.path, is_leaf=not is_deletion)
     return found.rule if found.allowed is Allowed.NOTHING or (is_deletion and found.rule) else None
 
@@ -254,7 +256,7 @@ def _kind_after_choice(kind: Kind, choice: Choice) -> Kind:
     return Kind.APPLIED if kind is Kind.KEPT and choice == "upstream" else kind
 
 
-def winner_of(outcome: Outcome, policy: Policy, case: Case) -> Winner:
+def default_winner(outcome: Outcome, policy: Policy, case: Case) -> Winner:
     """Return the winner according to `on_conflict` and the merge rules."""
     if outcome.kind is not Kind.COLLISION:
         return outcome.winner
@@ -263,11 +265,11 @@ def winner_of(outcome: Outcome, policy: Policy, case: Case) -> Winner:
         return "upstream" if on_conflict is OnConflict.UPSTREAM else "local"
     if case.subject is Subject.VALUE and not policy.refinements.spares_edits:
         return "upstream"
-    is_templated = not policy.kpt_compat and has_own_expression(*case.values)
+    is_templated = not policy.kpt_compat and has_local_template_tag(*case.values)
     return "local" if is_templated else outcome.winner
 
 
-def choice_for(policy: Policy, case: Case) -> Choice | None:
+def user_choice(policy: Policy, case: Case) -> Choice | None:
     """Return the user's choice for a case."""
     if not policy.choices:
         return None

@@ -14,9 +14,9 @@ from pkgupdate.paths import (
     Path,
     Pattern,
     Segment,
-    covers,
+    covers_path,
     format_path,
-    may_cover_below,
+    may_match_descendant,
     parse_pattern,
     patterns_selecting_items,
 )
@@ -91,7 +91,9 @@ class WarningRule(NamedTuple):
     target: Target = Target("*")
 
 
-def rules_inside(rules: tuple[WarningRule, ...], directory: str) -> tuple[WarningRule, ...]:
+def rules_for_subdirectory(
+    rules: tuple[WarningRule, ...], directory: str
+) -> tuple[WarningRule, ...]:
     """Return the warning rules with file patterns relative to a subdirectory."""
     return tuple(r._replace(target=inner) for r in rules if (inner := r.target.inside(directory)))
 
@@ -233,11 +235,13 @@ class Policy:
         """Return the first policy rule that matches a change."""
         if not self.rules:
             return None
-        from pkgupdate.merge.policy_rules import first_ruling
+        from pkgupdate.merge.policy_rules import first_matching_rule
 
         origin = self.origin_of(asked.place, asked.path) if self.origin_of else None
         has_history = self.origin_of is not None
-        return first_ruling(self.rules, asked._replace(origin=origin), has_history=has_history)
+        return first_matching_rule(
+            self.rules, asked._replace(origin=origin), has_history=has_history
+        )
 
     def is_detailed(self, file: str, resource: str | None = None) -> bool:
         """Return whether the file or resource needs a decision for each field."""
@@ -289,12 +293,12 @@ class Policy:
 
     def is_protected(self, resource: str, file: str, path: Path) -> bool:
         """Return whether the path or one of its ancestors is protected."""
-        return any(t.names(resource, file) and covers(t.path, path) for t in self.protected)
+        return any(t.names(resource, file) and covers_path(t.path, path) for t in self.protected)
 
     def protects_below(self, resource: str, file: str, path: Path) -> bool:
         """Return whether a descendant of the path may be protected."""
         return any(
-            t.names(resource, file) and may_cover_below(t.path, path) for t in self.protected
+            t.names(resource, file) and may_match_descendant(t.path, path) for t in self.protected
         )
 
     def protects_inside(self, place: Place, path: Path, content: object) -> bool:
@@ -302,15 +306,17 @@ class Policy:
         return any(
             not isinstance(t.path[-1], str) or t.path[-1] in str(content).replace("\\", "")
             for t in self.protected
-            if t.path and t.names(place.resource, place.file) and may_cover_below(t.path, path)
+            if t.path and t.names(place.resource, place.file) and may_match_descendant(t.path, path)
         )
 
     def in_scope(self, resource: str, file: str, path: Path) -> bool:
         """Return whether the entire value at the path is in scope."""
         return not self.scope or any(
-            t.names(resource, file) and covers(t.path, path) for t in self.scope
+            t.names(resource, file) and covers_path(t.path, path) for t in self.scope
         )
 
     def scope_below(self, resource: str, file: str, path: Path) -> bool:
         """Return whether a descendant of the path may be in scope."""
-        return any(t.names(resource, file) and may_cover_below(t.path, path) for t in self.scope)
+        return any(
+            t.names(resource, file) and may_match_descendant(t.path, path) for t in self.scope
+        )

@@ -37,26 +37,26 @@ class PolicyRule(NamedTuple):
     then: Then
     asks_history: bool = False
 
-    def inside(self, directory: str) -> PolicyRule:
+    def for_subdirectory(self, directory: str) -> PolicyRule:
         """Adapt the rule to a subdirectory, so that the condition still sees full file paths."""
 
-        def rule_holds_inside(asked: Asked) -> bool:
+        def matches_from_subdirectory(asked: Asked) -> bool:
             place = asked.place._replace(file=f"{directory}/{asked.place.file}")
             return self.holds(asked._replace(place=place))
 
-        return self._replace(holds=rule_holds_inside)
+        return self._replace(holds=matches_from_subdirectory)
 
-    def outside(self, directory: str) -> PolicyRule:
+    def for_parent_directory(self, directory: str) -> PolicyRule:
         """Adapt the rule of a subdirectory to file paths that start above it."""
 
-        def rule_holds_outside(asked: Asked) -> bool:
+        def matches_from_parent(asked: Asked) -> bool:
             place = asked.place._replace(file=asked.place.file.removeprefix(f"{directory}/"))
             return self.holds(asked._replace(place=place))
 
-        return self._replace(holds=rule_holds_outside)
+        return self._replace(holds=matches_from_parent)
 
 
-def first_ruling(
+def first_matching_rule(
     rules: tuple[PolicyRule, ...], asked: Asked, *, has_history: bool = True
 ) -> Ruling | None:
     """Return the first rule that matches, or that cannot be evaluated."""
@@ -71,9 +71,9 @@ def first_ruling(
     return None
 
 
-def _is_local(asked: Asked) -> bool:
+def _is_changed_locally(asked: Asked) -> bool:
     return asked.values.local != asked.values.original
 
 
-KEEP_LOCAL: Final = PolicyRule("--keep-local", _is_local, Then.WITHHOLD)
+KEEP_LOCAL: Final = PolicyRule("--keep-local", _is_changed_locally, Then.WITHHOLD)
 """Withholds upstream's change wherever the local value also changed."""

@@ -7,7 +7,7 @@ from functools import cached_property
 from itertools import takewhile
 from typing import TYPE_CHECKING, Final, TypeAlias
 
-from pkgupdate.document.config_files import format_of
+from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.values import MISSING, MaybeValue, Value
 from pkgupdate.document.write.edits import Edit
 from pkgupdate.merge.decisions import Choice, Decision, Kind, MatchedBy, Place, Rule, Subject, Then
@@ -19,17 +19,17 @@ from pkgupdate.merge.judge import (
     Case,
     Restriction,
     Verdict,
-    applicable_ruling,
-    choice_for,
-    judge,
+    matching_policy_rule,
     note_decision,
+    pick_winner,
     restriction_at,
+    user_choice,
 )
 from pkgupdate.merge.match.item_names import item_keys, item_names
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import Outcome, decide
-from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path, positions_in
+from pkgupdate.merge.three_way import Outcome, decide_three_way
+from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
 from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
@@ -73,7 +73,7 @@ class Record:
         self._shadowing = shadowing
         self.is_restricted = bool(policy.protected or policy.scope)
 
-    def as_written(self, comment: str) -> str:
+    def comment_as_written(self, comment: str) -> str:
         """Restore a comment's trailing whitespace, preferring the local version."""
         return self._comments_as_written.get(comment, comment)
 
@@ -101,22 +101,22 @@ class Record:
         if not is_leaf:
             return Restriction(Allowed.PART, Rule.POLICY_RULE)
         ruling = None
-        if values and (outcome := decide(*values)):
-            ruling = applicable_ruling(outcome, self.policy, self.case(path, values))
+        if values and (outcome := decide_three_way(*values)):
+            ruling = matching_policy_rule(outcome, self.policy, self.make_case(path, values))
         if ruling is None or ruling.then is Then.UPSTREAM:
             return found
         return Restriction(Allowed.NOTHING, Rule.POLICY_RULE, ruling)
 
     def protects_key(self, path: Path, values: Sides[MaybeValue]) -> bool:
         """Return whether the local value is a config file that may have a protected key."""
-        is_file = self.policy.protected and path and format_of(path[-1])
+        is_file = self.policy.protected and path and config_format_by_name(path[-1])
         return (
             bool(is_file)
             and values.local is not MISSING
             and self.policy.protects_inside(self.place, path, values)
         )
 
-    def name_items(
+    def register_item_names(
         self,
         path: Path,
         rows: Iterable[Sides[int | None]],
@@ -130,19 +130,21 @@ class Record:
                 path, segment, known.difference(segments) | {segment}
             )
 
-    def choice(self, path: Path) -> Choice | None:
+    def user_choice(self, path: Path) -> Choice | None:
         """Return the user's choice for the value at the path."""
-        return choice_for(self.policy, Case(self.place, path))
+        return user_choice(self.policy, Case(self.place, path))
 
-    def case(self, path: Path, values: Sides[MaybeValue], subject: Subject = Subject.VALUE) -> Case:
+    def make_case(
+        self, path: Path, values: Sides[MaybeValue], subject: Subject = Subject.VALUE
+    ) -> Case:
         """Build a case in this document."""
         return Case(self.place, path, subject, values, self._is_secret(path, values))
 
-    def judge(self, outcome: Outcome, case: Case, at: Restriction | None = None) -> Verdict:
+    def pick_winner(self, outcome: Outcome, case: Case, at: Restriction | None = None) -> Verdict:
         """Pick the winner of a case under the current policy."""
-        return judge(outcome, self.policy, case, at)
+        return pick_winner(outcome, self.policy, case, at)
 
-    def add(
+    def add_verdict(
         self,
         verdict: Verdict,
         edits: tuple[Edit, ...] = (),
@@ -155,16 +157,16 @@ class Record:
         decision = verdict.decision(result=result, edits=edits, note=note)
         self.decisions.append(decision._replace(parts=parts) if parts else decision)
 
-    def note(self, path: Path, values: Sides[MaybeValue], rule: Rule, text: str) -> None:
+    def add_note(self, path: Path, values: Sides[MaybeValue], rule: Rule, text: str) -> None:
         """Record a note that changes nothing."""
-        self.decisions.append(note_decision(self.case(path, values), rule, text))
+        self.decisions.append(note_decision(self.make_case(path, values), rule, text))
 
     def warn_of_duplicate(self, path: Path, message: str) -> None:
         """Record that the result has two additions that are nearly the same."""
         case = Case(self.place, path, is_secret=self._is_secret(path))
         self.decisions.append(duplicate_warning(case, message))
 
-    def finished(self) -> list[Decision]:
+    def final_decisions(self) -> list[Decision]:
         """Return all decisions, with Secret values flagged and list items named."""
         if not self.decisions or not (self._secret_locations or self.lists):
             return self.decisions
@@ -178,7 +180,7 @@ class Record:
     def _add_item_names(self, decision: Decision) -> Decision:
         """Add the names of the list items on the decision's path."""
         path = decision.path
-        labels = [self._item_label(path[:end], path[end]) for end in positions_in(path)]
+        labels = [self._item_label(path[:end], path[end]) for end in positional_segments(path)]
         if not any(name for name, _ in labels):
             return decision
         names, keys = (tuple(each) for each in zip(*labels, strict=True))
@@ -205,19 +207,19 @@ class Record:
         """Return whether the path leads to a Secret value, including one in a nested resource."""
         if not self._secret_locations:
             return False
-        from pkgupdate.secrets import is_hidden
+        from pkgupdate.secrets import is_secret_value
 
-        return is_hidden(path, self._secret_locations, values)
+        return is_secret_value(path, self._secret_locations, values)
 
     @cached_property
     def _secret_locations(self) -> Places:
         """The locations of Secrets in the documents."""
-        from pkgupdate.secrets import may_have_places, secret_places
+        from pkgupdate.secrets import may_have_secret_fields, secret_locations
 
         documents = {id(document): document for document in self.present}.values()
-        if not any(len(d.text) > _LONG_TEXT or may_have_places(d.text) for d in documents):
+        if not any(len(d.text) > _LONG_TEXT or may_have_secret_fields(d.text) for d in documents):
             return {}
-        return secret_places(document.data for document in documents)
+        return secret_locations(document.data for document in documents)
 
 
 def _masked_match(decision: Decision) -> MatchedBy | None:

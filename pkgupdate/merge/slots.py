@@ -17,7 +17,7 @@ from pkgupdate.document.nodes import (
     tagged_value,
 )
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Typed, Value
-from pkgupdate.document.write.anchors import is_same_place
+from pkgupdate.document.write.anchors import have_same_path
 from pkgupdate.document.write.edits import (
     Content,
     DeleteEntry,
@@ -44,7 +44,7 @@ class Slot(NamedTuple):
     position: int
     node: Node
 
-    def content(self) -> FromEntry | FromRoot:
+    def as_edit_content(self) -> FromEntry | FromRoot:
         """Return the value as content for an edit of another document."""
         if self.collection is None:
             return FromRoot(self.document)
@@ -58,7 +58,7 @@ class InsertionPoint(NamedTuple):
     after: int
     key: Value | None
 
-    def insert(self, content: Content) -> InsertEntry:
+    def insert_edit(self, content: Content) -> InsertEntry:
         """Return the edit that inserts the content."""
         return InsertEntry(*self, content)
 
@@ -73,7 +73,7 @@ def root_slot(document: Document | None) -> Slot | Missing:
     return Slot(document, None, 0, document.root)
 
 
-def collection_in(slot: Slot) -> Collection:
+def slot_collection(slot: Slot) -> Collection:
     """Return the map or list in the slot."""
     assert isinstance(slot.node, Mapping | Sequence)
     return slot.node
@@ -81,16 +81,16 @@ def collection_in(slot: Slot) -> Collection:
 
 def child_slot(slot: Slot, index: int) -> Slot:
     """Return entry `index` of the collection in the slot."""
-    collection = collection_in(slot)
+    collection = slot_collection(slot)
     return Slot(slot.document, collection, index, collection.entries[index].value)
 
 
-def data_of(slot: Slot | Missing) -> MaybeValue:
+def slot_value(slot: Slot | Missing) -> MaybeValue:
     """Return the canonical value, or `MISSING`."""
     return MISSING if isinstance(slot, Missing) else slot.node.data
 
 
-def edits_for(
+def edits_to_set_value(
     content: Content | None, local: Slot | Missing, insertion_point: InsertionPoint | None
 ) -> tuple[Edit, ...]:
     """Return the edits that set the local value to `content`; None deletes it."""
@@ -98,7 +98,9 @@ def edits_for(
         if content is None:
             return ()
         return (
-            insertion_point.insert(content) if insertion_point is not None else SetRoot(content),
+            insertion_point.insert_edit(content)
+            if insertion_point is not None
+            else SetRoot(content),
         )
     if local.collection is None:
         return (SetRoot(FromData(NULL) if content is None else content),)
@@ -129,7 +131,7 @@ def is_alias(slot: Slot | Missing) -> TypeGuard[Slot]:
 def value_with_aliases(slot: Slot | Missing) -> MaybeValue:
     """Return the value with aliases that display as `*name`."""
     if isinstance(slot, Missing) or not slot.document.tree.aliases:
-        return data_of(slot)
+        return slot_value(slot)
     return replace_aliases(slot.node, lambda alias: Typed("alias", alias.data, f"*{alias.name}"))
 
 
@@ -166,7 +168,7 @@ def same_value(a: Slot, b: Slot) -> bool:
         )
     if not isinstance(a.node, Alias) or not isinstance(b.node, Alias):
         return False
-    return (a.node.name == b.node.name and a.node.data == b.node.data) or is_same_place(
+    return (a.node.name == b.node.name and a.node.data == b.node.data) or have_same_path(
         a.document, a.node.target, b.document, b.node.target
     )
 
@@ -190,14 +192,18 @@ def _same_entries(a: Slot, b: Slot) -> bool:
     )
 
 
-def in_local_style(content: Content | None, sides: SlotSides) -> Content | None:
+def apply_local_string_style(content: Content | None, sides: SlotSides) -> Content | None:
     """Restyle upstream's string if local changed only its quoting or indentation."""
-    if not isinstance(content, FromEntry) or data_of(sides.original) != data_of(sides.local):
+    if not isinstance(content, FromEntry) or slot_value(sides.original) != slot_value(sides.local):
         return content
     if sides.original == sides.local:  # an unedited document is parsed only once
         return content
     before, new, now = map(string_formatting, sides)
-    if not (before and new and now) or now.is_like(before) or new.style != before.style:
+    if (
+        not (before and new and now)
+        or now.has_same_source_text(before)
+        or new.style != before.style
+    ):
         return content
     is_folded = now.style != "|" and len(now.lines) > 1 and "\n" not in now.text
     value = content.collection.entries[content.index].value
@@ -209,17 +215,17 @@ def string_formatting(slot: Slot | Missing) -> Written | None:
     if isinstance(slot, Missing) or slot.collection is None or not isinstance(slot.node, Scalar):
         return None
     is_text = isinstance(slot.node.data, str) or slot.node.tag.startswith("!")
-    return Written.at(slot.document, slot.collection, slot.position) if is_text else None
+    return Written.from_entry(slot.document, slot.collection, slot.position) if is_text else None
 
 
-def freeze(value: Value) -> Hashable:
+def to_hashable(value: Value) -> Hashable:
     """Return a hashable equivalent that preserves equality."""
     if isinstance(value, dict):
-        return frozenset((key, freeze(item)) for key, item in value.items())
+        return frozenset((key, to_hashable(item)) for key, item in value.items())
     if isinstance(value, list):
-        return ("[]", *map(freeze, value))
+        return ("[]", *map(to_hashable, value))
     if isinstance(value, Typed) and isinstance(value.value, dict | list):
-        return (value.tag, freeze(value.value))
+        return (value.tag, to_hashable(value.value))
     return value
 
 

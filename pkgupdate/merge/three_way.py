@@ -25,7 +25,7 @@ def forced_collision(rule: Rule, winner: Winner) -> Outcome:
     return Outcome(Kind.COLLISION, rule, winner)
 
 
-def decide(
+def decide_three_way(
     original: Any,
     upstream: Any,
     local: Any,

@@ -39,7 +39,7 @@ def compare_versions(one: MaybeValue, other: MaybeValue, path: Path = ()) -> int
     return _compare_strings(one, other, path[-1] if path and isinstance(path[-1], str) else "")
 
 
-def downgrades_in(decisions: Iterable[Decision]) -> Iterator[Decision]:
+def find_downgrades(decisions: Iterable[Decision]) -> Iterator[Decision]:
     """Yield collisions that lower a local version, unless its chart or image is replaced too."""
     places = [place for decision in decisions for place in decision.places]
     replaced = {(d.file, d.resource, d.path[:-1]) for d in places if _replaces_owner(d)}

@@ -30,37 +30,37 @@ from pkgupdate.merge.comments.by_node import (
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import ASKED, Allowed, Verdict
 from pkgupdate.merge.match.guesses import Guesses
-from pkgupdate.merge.match.item_names import KeyOf, keys_of, policy_names_of
+from pkgupdate.merge.match.item_names import KeyOf, item_policy_selectors, keys_of_all_items
 from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.match.order import common_orders, insertion_points
-from pkgupdate.merge.match.rows import ListMatching, Row, items_of, row_orders, slots_of
+from pkgupdate.merge.match.rows import ListMatching, Row, list_items, row_orders, row_slots
 from pkgupdate.merge.match.split_join import Regrouped
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import EditFilter, Record
 from pkgupdate.merge.rules import maps, partial_policy
 from pkgupdate.merge.rules.additions import report_near_duplicates
 from pkgupdate.merge.rules.context import Context, Node, Options, Proposal
-from pkgupdate.merge.rules.renamed_keys import merge_key, renamed_keys
+from pkgupdate.merge.rules.renamed_keys import merge_renamed_key, renamed_keys
 from pkgupdate.merge.rules.secrets import shadowing_paths
 from pkgupdate.merge.rules.setters import (
     Setters,
     Substitution,
 )
-from pkgupdate.merge.rules.shapes import Shape, shape_of
-from pkgupdate.merge.rules.unions import merge_exclusive
+from pkgupdate.merge.rules.shapes import Shape, choose_merge_shape
+from pkgupdate.merge.rules.unions import merge_exclusive_fields
 from pkgupdate.merge.rules.values import propose_outcome, record_value
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import (
     InsertionPoint,
     Slot,
     SlotSides,
-    collection_in,
-    data_of,
     is_untouched_flow,
     root_slot,
+    slot_collection,
+    slot_value,
     value_with_aliases,
 )
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema, SchemaSet
 from pkgupdate.schema.stated import IN_COMMENT
@@ -152,16 +152,16 @@ class DocumentMerge:
         )
         self._moved_values: Sides[dict[int, Slot]] | None = None
         if documents.local and documents.local.tree.aliases:
-            from pkgupdate.merge.rules.aliases import moved_values
+            from pkgupdate.merge.rules.aliases import swapped_anchor_values
 
-            self._moved_values = moved_values(documents)
+            self._moved_values = swapped_anchor_values(documents)
         self._has_schema_comments = any(IN_COMMENT.search(d.text) for d in self.record.present)
 
     def run(self, schema: Schema) -> list[Decision]:
         """Merge from the root down."""
         before = list(self.record.decisions)
         with _raised_recursion_limit():
-            found = self._run(schema)
+            found = self._merge_root(schema)
             if not any(document.tree.aliases for document in self.record.present):
                 return found
             from pkgupdate.merge.rules.aliases import expand_unsafe_aliases
@@ -170,18 +170,18 @@ class DocumentMerge:
                 walk = copy(self)
                 walk._prepare_merge(documents, self.record.place)
                 walk.record.decisions += before
-                return walk._run(schema)
+                return walk._merge_root(schema)
 
             return expand_unsafe_aliases(self._documents, self.record.place, merge_document, found)
 
-    def _run(self, schema: Schema) -> list[Decision]:
-        if self.merge(self._documents.map(root_slot), (), schema) and self._commented:
+    def _merge_root(self, schema: Schema) -> list[Decision]:
+        if self.merge_value(self._documents.map(root_slot), (), schema) and self._commented:
             merge_document_comments(self.record, self._documents)
         self.record.decisions[:] = map(self._guesses.mark, self.record.decisions)
-        found = self.record.finished()
-        return [self._context.substitution.apply(decision) for decision in found]
+        found = self.record.final_decisions()
+        return [self._context.substitution.substitute_in_edits(decision) for decision in found]
 
-    def merge(
+    def merge_value(
         self,
         sides: SlotSides,
         path: Path,
@@ -201,12 +201,12 @@ class DocumentMerge:
             sides = Sides(*moved)
         if self._has_schema_comments:
             schema = schema_from_comment(sides) or schema
-        node = Node(self._context, sides, sides.map(data_of), path, schema, insertion_point)
+        node = Node(self._context, sides, sides.map(slot_value), path, schema, insertion_point)
         first = len(self.record.decisions)
-        shape = Shape("atomic") if path in self._guesses.atomic else shape_of(node)
+        shape = Shape("atomic") if path in self._guesses.atomic else choose_merge_shape(node)
         survives = self._merge_with_shape(node, shape)
         if shape.is_open:
-            maps.relabel_as_free_keys(self.record, first)
+            maps.relabel_map_key_deletions(self.record, first)
         if len(self.record.decisions) > first and is_untouched_flow(sides):
             self._copy_flow_text(first, sides)
         if survives and self._commented:
@@ -241,15 +241,15 @@ class DocumentMerge:
         """Decide one value, splitting it only if the policy withholds part of it."""
         proposal = propose_outcome(node, collision)
         if proposal.combined and node.path in self._guesses.atomic:
-            proposal = Proposal(decide(*node.values))
+            proposal = Proposal(decide_three_way(*node.values))
         if (outcome := proposal.outcome) is None:
             return True
-        restriction = self.record.restriction_at(node.path, is_leaf=not node.has_parts)
-        if restriction.allowed is Allowed.PART and partial_policy.takes_upstream(node, outcome):
+        restriction = self.record.restriction_at(node.path, is_leaf=not node.has_collection)
+        if restriction.allowed is Allowed.PART and partial_policy.upstream_would_win(node, outcome):
             if partial_policy.deletes_withheld_field(node, outcome):
                 self._merge_fields(node.sides, node.path, node.schema)
                 return True
-            if partial_policy.take_allowed_part(node, outcome):
+            if partial_policy.apply_unprotected_part(node, outcome):
                 return True
             restriction = ASKED
         return record_value(node, proposal, restriction)
@@ -258,7 +258,7 @@ class DocumentMerge:
         """Copy upstream's flow collection, with its comments, if all its changes were applied."""
         _, upstream, local = sides
         assert isinstance(upstream, Slot) and isinstance(local, Slot) and local.collection
-        edits = (SetValue(local.collection, local.position, upstream.content()),)
+        edits = (SetValue(local.collection, local.position, upstream.as_edit_content()),)
         taken = []
         for d in self.record.decisions[first:]:
             if d.kind is Kind.KEPT and d.rule is Rule.COMMENT and d.original == d.local:
@@ -277,7 +277,7 @@ class DocumentMerge:
             and names.local not in self._upstream_anchors
         ):
             note = f"the anchor stays &{names.local}; upstream renamed it to &{names.upstream}"
-            self.record.note(path, sides.map(value_with_aliases), Rule.UPSTREAM_ONLY, note)
+            self.record.add_note(path, sides.map(value_with_aliases), Rule.UPSTREAM_ONLY, note)
 
     def _merge_fields(self, sides: SlotSides, path: Path, schema: Schema) -> None:
         """Merge a map field by field; a field that only one side has is added or deleted whole."""
@@ -287,14 +287,16 @@ class DocumentMerge:
             else []
         )
         for names in renamed:
-            merge_key(self.record, sides, path, names)
+            merge_renamed_key(self.record, sides, path, names)
         fields = Fields(sides, appends=not self._refinements.keeps_neighbours, renamed=renamed)
         original, upstream, local = fields.data
-        decided = merge_exclusive(self.record, fields, path, schema, self._options.as_fetched)
+        decided = merge_exclusive_fields(
+            self.record, fields, path, schema, self._options.as_fetched
+        )
         keys = fields.keys
         for key in (key for key in keys if key in decided and self._commented):
             place = (*path, key_text(key))
-            merge_comments(self.record, self._commented, fields.slots(key), place)
+            merge_comments(self.record, self._commented, fields.slots_by_side(key), place)
         if last := maps.fields_merged_last(schema.type_name):
             keys.sort(key=lambda key: key in local and key in last)
         for key in keys:
@@ -306,10 +308,14 @@ class DocumentMerge:
                 continue
             name = key_text(key)
             insertion_point = fields.insertion_point(key) if key in upstream else None
-            self.merge(fields.slots(key), (*path, name), schema.field(name), insertion_point)
+            self.merge_value(
+                fields.slots_by_side(key), (*path, name), schema.field(name), insertion_point
+            )
         for key in fields.requoted:
             note = "upstream changed the quoting of this key; the local quoting is kept"
-            self.record.note((*path, key_text(key)), fields.values(key), Rule.UPSTREAM_ONLY, note)
+            self.record.add_note(
+                (*path, key_text(key)), fields.values_by_side(key), Rule.UPSTREAM_ONLY, note
+            )
 
     def merge_items(
         self,
@@ -322,8 +328,8 @@ class DocumentMerge:
         """Merge matched items and their order. `name_of` overrides item names for policies."""
         local = sides.local
         assert isinstance(local, Slot)
-        items = sides.map(items_of)
-        matching = self._guesses.review_items(matching, items, path)
+        items = sides.map(list_items)
+        matching = self._guesses.review_item_matches(matching, items, path)
         self._record_match_evidence(sides, path, matching)
         places = row_orders(matching.rows)
         merged, verdict = self._merge_order(matching, places, path)
@@ -331,16 +337,19 @@ class DocumentMerge:
         self.record.lists[path] = items
         if self.record.is_restricted:
             names = items.map(
-                lambda side: (name_of and keys_of(side, name_of)) or policy_names_of(side, schema)
+                lambda side: (
+                    (name_of and keys_of_all_items(side, name_of))
+                    or item_policy_selectors(side, schema)
+                )
             )
-            self.record.name_items(path, matching.rows, matching.segments, names)
+            self.record.register_item_names(path, matching.rows, matching.segments, names)
         rows = dict(zip(matching.segments, matching.rows, strict=True))
-        for place, note in self._regrouped.search(path, items, rows):
-            self.record.note(place, Sides(MISSING, MISSING, MISSING), Rule.UPSTREAM_ONLY, note)
+        for place, note in self._regrouped.record_moved_entries(path, items, rows):
+            self.record.add_note(place, Sides(MISSING, MISSING, MISSING), Rule.UPSTREAM_ONLY, note)
         deleted: set[int] = set()
         for number, (segment, row) in enumerate(rows.items()):
             slots = self._item_slots(sides, (*path, segment), matching, row)
-            values = slots.map(data_of)
+            values = slots.map(slot_value)
             if not self._visits_unchanged and values.original == values.upstream == values.local:
                 continue
             insertion_point = None
@@ -349,30 +358,34 @@ class DocumentMerge:
                 point = matching.insertion_index(row, matching.local_index(neighbour))
                 if not self._refinements.keeps_neighbours:
                     point = len(items.local) - 1
-                insertion_point = InsertionPoint(collection_in(local), point, None)
+                insertion_point = InsertionPoint(slot_collection(local), point, None)
             item_schema = _resolve_nested_schema(self._schemas, schema.items(), values)
-            if not self.merge(slots, (*path, segment), item_schema, insertion_point):
+            if not self.merge_value(slots, (*path, segment), item_schema, insertion_point):
                 deleted.add(number)
         if verdict is not None:
             order = tuple(
                 matching.local_index(number) for number in merged if number not in deleted
             )
             moved = any(a > b for a, b in pairwise(order))
-            edits = (Reorder(collection_in(local), order),) if moved else ()
-            self.record.add(verdict, edits, result=matching.names(merged))
+            edits = (Reorder(slot_collection(local), order),) if moved else ()
+            self.record.add_verdict(verdict, edits, result=matching.format_row_names(merged))
 
     def _item_slots(
         self, sides: SlotSides, path: Path, matching: ListMatching, row: Row
     ) -> SlotSides:
         """Return the versions of an item, adjusting the original of one that depends on others."""
-        slots = slots_of(sides, row)
+        slots = row_slots(sides, row)
         for flag in matching.respelled:
             last = next(
                 (d for d in reversed(self.record.decisions) if d.subject is Subject.VALUE), None
             )
-            slots = flag.rebase(row, slots, last is not None and last.result == last.upstream)
-        regrouped = self._regrouped.with_original(path[:-1], slots)
-        if regrouped is not slots and not self._guesses.review_regrouped(slots.map(data_of), path):
+            slots = flag.choose_original(
+                row, slots, last is not None and last.result == last.upstream
+            )
+        regrouped = self._regrouped.add_original_version(path[:-1], slots)
+        if regrouped is not slots and not self._guesses.follows_moved_entry(
+            slots.map(slot_value), path
+        ):
             self._context.contested[path] = "the other side may have moved it to this item"
         return regrouped
 
@@ -380,8 +393,8 @@ class DocumentMerge:
         """Record what matching found out, for the report and for the value rules."""
         if matching.has_repeats:
             note = "merge keys repeat in this list, so its items were merged by position"
-            self.record.note(
-                path, sides.map(lambda s: items_of(s) or MISSING), Rule.REPEATED_KEYS, note
+            self.record.add_note(
+                path, sides.map(lambda s: list_items(s) or MISSING), Rule.REPEATED_KEYS, note
             )
         self._context.renamed_keys.update((*path, *key) for key in matching.new_keys)
         for segment in matching.edited_options:
@@ -394,16 +407,18 @@ class DocumentMerge:
         if not self._refinements.orders_items:
             return places.local, None
         found = common_orders(places)
-        outcome = decide(*found.common)
+        outcome = decide_three_way(*found.common)
         if outcome is None:
             return places.local, None
         if outcome.kind is Kind.COLLISION:
             outcome = outcome._replace(winner="local")
         if outcome.kind is not Kind.AGREED:
             outcome = outcome._replace(rule=Rule.ORDER)
-        names = places.map(matching.names)
-        verdict = self.record.judge(outcome, self.record.case(path, names, Subject.ORDER))
-        merged = found.upstream_first() if verdict.winner == "upstream" else places.local
+        names = places.map(matching.format_row_names)
+        verdict = self.record.pick_winner(
+            outcome, self.record.make_case(path, names, Subject.ORDER)
+        )
+        merged = found.entries_in_upstream_order() if verdict.winner == "upstream" else places.local
         return merged, verdict
 
 

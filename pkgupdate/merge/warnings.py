@@ -68,7 +68,7 @@ class MergeWarning(NamedTuple):
         return self._replace(file=normpath(f"{directory}/{self.file}")) if directory else self
 
 
-def under_policy(warnings: Iterable[MergeWarning], policy: Policy) -> list[MergeWarning]:
+def apply_warning_rules(warnings: Iterable[MergeWarning], policy: Policy) -> list[MergeWarning]:
     """Drop ignored and repeated warnings, mark fatal ones, and add default hints."""
     kept = []
     for warning in dict.fromkeys(warnings):
@@ -91,12 +91,12 @@ def is_ignored_everywhere(check: str, policy: Policy) -> bool:
     return rule is not None and rule == WarningRule(rule.check, "ignore")
 
 
-def only_checks(*checks: str) -> tuple[WarningRule, ...]:
+def rules_enabling_only(*checks: str) -> tuple[WarningRule, ...]:
     """Return the warning rules that disable all other checks."""
     return (*(WarningRule(check, "warn") for check in checks), WarningRule("*", "ignore"))
 
 
-def warning_refusal(warnings: Iterable[MergeWarning]) -> PkgUpdateError | None:
+def fatal_warning_error(warnings: Iterable[MergeWarning]) -> PkgUpdateError | None:
     """Return the error `warnings` if any of them is fatal."""
     fatal = [warning for warning in warnings if warning.is_fatal]
     if not fatal:

@@ -23,8 +23,8 @@ from pkgupdate.kptfile.kptfile import (
 from pkgupdate.operations.adopt_copy import Adoption, LocalCopy, require_good_match
 from pkgupdate.operations.adopt_git import adopt_from_git, git_address
 from pkgupdate.package.changes import Stats
-from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.load.resource_index import file_documents
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.planning.repositories import Repositories
@@ -132,11 +132,11 @@ def _adopt_snapshot(
     new = snapshot.new
     if files:
         new = new._replace(files=dict(zip(files, new.files.values(), strict=False)))
-    candidates = [Candidate(new.id, "", new.version, new.version, explained)]
+    candidates = [Candidate(new.content_hash, "", new.version, new.version, explained)]
     source = address.source or "the generator's output"
     if options.original is None:
         require_good_match(copy, source, candidates)
-    tracking = snapshot.tracking | copy.tracking(files) | {"base": new.id}
+    tracking = snapshot.tracking | copy.tracking(files) | {"base": new.content_hash}
     record_snapshot(copy.workspace, snapshot._replace(new=new, tracking=tracking))
     return copy.result(source, candidates, files, tree)
 
@@ -147,13 +147,15 @@ def _require_same_folder(copy: LocalCopy, adoption: Adoption) -> None:
     Heuristic: all resources moved out of one subfolder, and files outside it were not copied.
     """
     changes = adoption.local_changes
-    moved = [d.place.file for d in changes if d.change == "moved" and d.place.resource]
+    moved = [d.place.file for d in changes if d.change_type == "moved" and d.place.resource]
     if not moved or len(moved) < _count_matched_resources(copy, adoption):
         return
     folder = os.path.commonpath([Path(file).parent for file in moved])
     if not folder or any(name.startswith(f"{folder}/") for name in copy.contents):
         return
-    if any(d.change == "deleted" and not d.place.file.startswith(f"{folder}/") for d in changes):
+    if any(
+        d.change_type == "deleted" and not d.place.file.startswith(f"{folder}/") for d in changes
+    ):
         raise PackageError(
             "base-not-found",
             f"{copy.path} is a copy of the subfolder {printable(folder)} of {adoption.source}",
@@ -185,13 +187,13 @@ def _format_original_flag(adoption: Adoption) -> str:
 
 def _count_changed_kinds(adoption: Adoption, change: str) -> Counter[str]:
     """Count the resources that were added or deleted locally, by kind."""
-    places = (d.place for d in adoption.local_changes if d.change == change)
+    places = (d.place for d in adoption.local_changes if d.change_type == change)
     return Counter(kind_and_name(p.resource)[0] for p in places if p.resource and p.is_whole)
 
 
 def _count_matched_resources(copy: LocalCopy, adoption: Adoption) -> int:
     """Count the local resources that have a counterpart in the base."""
     files = PackageVersion(copy.tree, Stats())
-    names = (name for name in adoption.files or copy.contents if route_of(name) is not Route.PLAIN)
-    total = sum(bool(each.identity) for name in names for each in resources_of(files, name))
+    names = (name for name in adoption.files or copy.contents if file_type(name) is not Route.PLAIN)
+    total = sum(bool(each.identity) for name in names for each in file_documents(files, name))
     return max(0, total - _count_changed_kinds(adoption, "added").total())

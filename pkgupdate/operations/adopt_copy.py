@@ -20,7 +20,7 @@ from pkgupdate.kptfile.kptfile import (
 )
 from pkgupdate.kptfile.rewrite import set_name
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.comparison import Difference, differences
+from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import fetched_files, own_files
@@ -29,7 +29,7 @@ from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.views import local_view
 from pkgupdate.printable import printable
 from pkgupdate.repository import find_repository
-from pkgupdate.settings.policy_file import POLICY_FILES, UNDEPLOYED_POLICY, policy_among
+from pkgupdate.settings.policy_file import POLICY_FILES, UNDEPLOYED_POLICY, find_policy_file
 from pkgupdate.upstream.versions import parse_version
 
 MIN_EXPLAINED: Final = 0.85
@@ -67,7 +67,7 @@ class LocalCopy:
         self.workspace = Workspace(self.tree)
         if KPTFILE not in self.workspace:
             named = set_name(read_kptfile(NEW_KPTFILE), self.root.resolve().name)
-            self.workspace.plan(KPTFILE, FileState.whole(FileKind.FILE, named))
+            self.workspace.set_file(KPTFILE, FileState.whole(FileKind.FILE, named))
         self.kptfile = read_kptfile(self.workspace.read(KPTFILE), str(self.root / KPTFILE))
         listed = self.kptfile.tracking.get("files") or self.kptfile.tracking.get("file")
         self.tracked = listed.split("\n") if listed else []
@@ -75,7 +75,7 @@ class LocalCopy:
         names = [name for name in self.tree.entries if name not in skipped]
         if path.is_file():
             names = [name for name in names if name == path.name]
-        names = [name for name in names if name not in self.checkout.ignored] or names
+        names = [name for name in names if name not in self.checkout.ignored_files] or names
         self.contents = {name: self.tree.read(name) for name in names}
         if not self.contents:
             raise PackageError(
@@ -94,12 +94,17 @@ class LocalCopy:
                 hint="name two files or two folders",
             )
         default = UNDEPLOYED_POLICY if KPTFILE not in self.tree.entries else ""
-        name = policy_among(self.tree.entries) or self.kptfile.tracking.get("policy-file", default)
+        name = find_policy_file(self.tree.entries) or self.kptfile.tracking.get(
+            "policy-file", default
+        )
         return found | ({"policy-file": name} if name == UNDEPLOYED_POLICY else {})
 
     def last_commit_time(self) -> float:
         """Return the time of the copy's last commit; infinity if it has uncommitted changes."""
-        if not find_repository(self.root) or self.checkout.states.keys() & self.contents.keys():
+        if (
+            not find_repository(self.root)
+            or self.checkout.git_status_codes.keys() & self.contents.keys()
+        ):
             return math.inf
         path = f":(literal){self.path.name}" if self.is_file else "."
         time = Git(self.root).run("rev-list", "-1", "--timestamp", "HEAD", "--", path).text
@@ -112,7 +117,7 @@ class LocalCopy:
         kptfile = read_kptfile(self.workspace.read(KPTFILE))
         original = fetched_files(base, self.left_out, kptfile)
         local = local_view(self.workspace.tree(""), kptfile, original)
-        found = differences(original, local)
+        found = diff_trees(original, local)
         lock = kptfile.require_lock()
         is_pinned = lock.ref in (lock.commit, candidates[0].tag) or parse_version(lock.ref)
         targets = {"generator": "@LABEL --from -", "url": "@VERSION"}

@@ -15,16 +15,18 @@ from pkgupdate.package.checks.refusals import oversized_in_file
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.tree import FileState
-from pkgupdate.references.fields import get
+from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.index import Manifest, is_built_in_group
-from pkgupdate.sources.previous_values import resources_in
+from pkgupdate.sources.previous_values import list_resources
 
 _CRD: Final = "CustomResourceDefinition"
 
 
 def kubectl_apply_command(folder: str, files: Mapping[str, FileState]) -> str:
     """Return the command, or an empty string if the package has other YAML than resources."""
-    found = resources_in({p: s for p, s in files.items() if p.endswith((".yaml", ".yml", ".json"))})
+    found = list_resources(
+        {p: s for p, s in files.items() if p.endswith((".yaml", ".yml", ".json"))}
+    )
     apply = ["kubectl", "apply"]
     apply += ["--server-side"] * any(
         any(oversized_in_file(file, part.text)) for file, _, part in found
@@ -36,7 +38,9 @@ def kubectl_apply_command(folder: str, files: Mapping[str, FileState]) -> str:
     identities = [identity for _, identity, _ in found]
     crds = [(file, Manifest(part, None).data) for file, one, part in found if one.kind == _CRD]
     scopes = {
-        (get(crd, "spec.group"), get(crd, "spec.names.kind")): get(crd, "spec.scope")
+        (value_at_path(crd, "spec.group"), value_at_path(crd, "spec.names.kind")): value_at_path(
+            crd, "spec.scope"
+        )
         for _, crd in crds
     }
     namespaces = {i.namespace for i in identities if _is_namespaced(i, scopes)}
@@ -52,7 +56,11 @@ def kubectl_apply_command(folder: str, files: Mapping[str, FileState]) -> str:
     everything = [*apply, *["-R"] * any("/" in file for file, _, _ in found), "-f", folder]
     # kubectl reads files in alphabetical order, and fails on a namespace or kind that comes later.
     used = {(i.group, i.kind) for i in identities} & scopes.keys()
-    first = {f for f, crd in crds if (get(crd, "spec.group"), get(crd, "spec.names.kind")) in used}
+    first = {
+        f
+        for f, crd in crds
+        if (value_at_path(crd, "spec.group"), value_at_path(crd, "spec.names.kind")) in used
+    }
     first |= {
         f
         for f, identity, _ in found

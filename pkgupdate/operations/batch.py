@@ -35,7 +35,7 @@ def for_each_package(
     if not targets.are_many:
         return [work(targets.packages[0], None, None, {})]
     done: list[PackageReport] = []
-    options = ui.options(ui.load_config(None))
+    options = ui.update_options(ui.load_config(None))
     if options.source and (options.source.paths or options.source.helm):
         raise UsageError("usage", "--from and Helm options apply to one package", hint="name it")
     with Repositories(options) as repositories:
@@ -81,7 +81,7 @@ def _plan_in_parallel(
     settings: Callable[[PackageTarget], UpdateOptions | None],
 ) -> dict[PackageTarget, Plan]:
     """Plan packages from the cache in workers, unless they are nested or Git is traced."""
-    from pkgupdate.package.workers import OnlyInParent, processes, shared_out
+    from pkgupdate.package.workers import OnlyInParent, map_in_workers, worker_count
 
     def defer_to_parent(_note: str) -> None:
         raise OnlyInParent
@@ -100,9 +100,9 @@ def _plan_in_parallel(
 
     roots = {target.root.resolve() for target in targets}
     is_nested = any(not roots.isdisjoint(root.parents) for root in roots)
-    if is_nested or ui.is_tracing or (number := processes()) == 1:
+    if is_nested or ui.is_tracing or (number := worker_count()) == 1:
         return {}
-    return shared_out(plan_target, targets, number, is_apart=True)
+    return map_in_workers(plan_target, targets, number, is_apart=True)
 
 
 def _progress_message(target: PackageTarget, targets: Sequence[PackageTarget]) -> str:

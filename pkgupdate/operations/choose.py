@@ -13,7 +13,7 @@ from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.changes import FileChange
 from pkgupdate.paths import format_path
 from pkgupdate.planning.last_update import LastUpdate
-from pkgupdate.planning.policies import with_protections
+from pkgupdate.planning.policies import add_protection_changes
 from pkgupdate.planning.write_file import store_schema
 from pkgupdate.report.report import Report, make_report
 from pkgupdate.review.answers import place_to_protect
@@ -23,7 +23,7 @@ def amend_last_update(
     root: Path, last: LastUpdate, answers: Choices, protected: Sequence[Target]
 ) -> list[FileChange]:
     """Write answers and protections. One `undo` reverts them with an update from the journal."""
-    changes = with_protections(root, last.changes(answers), protected)
+    changes = add_protection_changes(root, last.changes_for_answers(answers), protected)
     apply_changes(root, changes, amends=not last.commit)
     if protected:
         store_schema(root)
@@ -43,7 +43,7 @@ def suggest_commit_commands(root: Path, last: LastUpdate) -> tuple[str, ...]:
 def list_collisions(last: LastUpdate, root: Path) -> Report:
     """Report the current state of each collision, and the options that change it."""
     plan = last.current_plan({})
-    last.name_commits(plan)
+    last.attach_commit_origins(plan)
     questions = [place for decision in plan.collisions for place in decision.questions]
     lost = [place for place in questions if place.result != place.local]
     command, steps = f"pkgupdate choose {quote(str(root))}", []

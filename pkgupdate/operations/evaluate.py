@@ -14,10 +14,10 @@ from pkgupdate.journal.state import lock_package, require_no_unfinished_change
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.refusals import check_clean
+from pkgupdate.planning.refusals import require_clean_work_tree
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.report import Report, make_report
-from pkgupdate.repository import place_in_repository
+from pkgupdate.repository import path_in_repository
 
 
 def evaluate_function(
@@ -31,11 +31,11 @@ def evaluate_function(
         checkout, message = Checkout(root), ""
         if commit:
             check_commit(root)
-            check_clean(
+            require_clean_work_tree(
                 checkout, allow_dirty=False
             )  # the commit must hold only the function's work
-            message = _commit_message(invocation._replace(directory=place_in_repository(root)))
-        files = FilteredTree(checkout.files, lambda path: path not in checkout.ignored)
+            message = _commit_message(invocation._replace(directory=path_in_repository(root)))
+        files = FilteredTree(checkout.files, lambda path: path not in checkout.ignored_files)
         changes = invocation.run(files, settings)
         steps: list[str] = []
         if changes and not dry_run:

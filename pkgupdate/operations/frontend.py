@@ -27,7 +27,7 @@ class Frontend(Protocol):
     def load_config(self, root: Path | None, flags: Mapping[str, Any] | None = None) -> Config:
         """Load the settings of a package, optionally with different flags."""
 
-    def options(
+    def update_options(
         self, config: Config, ref: str | None = None, choices: Choices | None = None
     ) -> UpdateOptions:
         """Convert settings to planner options."""

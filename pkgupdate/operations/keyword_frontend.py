@@ -68,11 +68,11 @@ class KeywordFrontend:
             return self.load_config(root, {**flags, "on_conflict": "fail"})
         return config
 
-    def options(
+    def update_options(
         self, config: Config, ref: str | None = None, choices: Choices | None = None
     ) -> UpdateOptions:
         """Convert settings to planner options."""
-        options = UpdateOptions.of(config, ref, choices)
+        options = UpdateOptions.from_config(config, ref, choices)
         return options._replace(range=config["range"], **self._overrides)
 
     def merge_with_prompts(

@@ -9,7 +9,7 @@ from difflib import get_close_matches
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from pkgupdate.document.config_files import format_of
+from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.config_files.parse import parse_config
 from pkgupdate.document.values import NULL, Value, key_text
 from pkgupdate.errors import DocumentError, UsageError
@@ -21,12 +21,12 @@ from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.match.item_names import (
     KeyOf,
-    fields_of,
     item_keys,
     item_names,
+    item_path_segments,
     key_by_identity,
-    keys_of,
-    segments_of,
+    keys_of_all_items,
+    scalar_fields_key,
 )
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.policy import short_name as in_short
@@ -34,16 +34,16 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.crds import PackageSchemas
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.load.templates import LocalVersion
 from pkgupdate.package.model.file_types import Route
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.paths import Path as FieldPath
-from pkgupdate.paths import Wildcard, format_path, matches, parse_pattern, positions_in
-from pkgupdate.planning.packages import convert_read_errors, packages_in
+from pkgupdate.paths import Wildcard, format_path, matches_path, parse_pattern, positional_segments
+from pkgupdate.planning.packages import convert_read_errors, find_updatable_packages
 from pkgupdate.printable import printable
-from pkgupdate.report.brief import kind_and_name, resource_of, short_name, short_place
+from pkgupdate.report.brief import kind_and_name, resource_location, short_field_name, short_name
 from pkgupdate.report.message import pipeline_location
 from pkgupdate.review.answers import place_to_protect
 from pkgupdate.schema import Schema
@@ -107,10 +107,10 @@ class NamedPlaces:
             self._entries = [_NamedEntry(path) for path in sorted(files.paths)]
             for path, *_ in self._entries.copy():
                 is_link = tree.entries[path].kind is FileKind.LINK
-                if not (is_link or files.route(path) is Route.PLAIN or ignore.covers(path)):
+                if not (is_link or files.file_type(path) is Route.PLAIN or ignore.is_ignored(path)):
                     self._entries += (
                         _NamedEntry(path, str(resource.identity or ""), resource)
-                        for resource in resources_of(files, path)
+                        for resource in file_documents(files, path)
                         if not resource.part.is_empty
                     )
 
@@ -126,7 +126,9 @@ class NamedPlaces:
         if not target.path:
             return ""
         places = [place for entry in found for place in self._list_values(entry)]
-        if any(matches(target.path, path) for p in places for path in (p.about.path, p.fields)):
+        if any(
+            matches_path(target.path, path) for p in places for path in (p.about.path, p.fields)
+        ):
             return ""
         paths = {place.about.path for place in places}
         name = format_path(target.path)
@@ -172,7 +174,7 @@ class NamedPlaces:
 
     def replace_indexes_with_keys(self, target: Target) -> Target:
         """Replace list indexes in the target with identifying fields."""
-        for entry in self._entries if positions_in(target.path) else ():
+        for entry in self._entries if positional_segments(target.path) else ():
             if target.names(entry.policy_name, entry.file):
                 for place in self._list_values(entry):
                     if place.about.path == target.path:
@@ -226,7 +228,7 @@ class NamedPlaces:
                 continue
             for place in self._list_values(entry):
                 path = place.about.path
-                short = short_place(place.about) if path else ""
+                short = short_field_name(place.about) if path else ""
                 if path[: len(start)] != start:
                     continue  # of another resource in the list
                 whole = (
@@ -249,7 +251,7 @@ class NamedPlaces:
             for name in sorted(entry.report_names, key=len, reverse=True):
                 if text.startswith(f"{name} "):
                     places = {
-                        short_place(p.about) for p in self._list_values(entry) if p.about.path
+                        short_field_name(p.about) for p in self._list_values(entry) if p.about.path
                     }
                     if near := get_close_matches(text[len(name) + 1 :], sorted(places), n=1):
                         return f"{_NEAR} {name} {printable(near[0])}?"
@@ -260,7 +262,7 @@ class NamedPlaces:
         for entry in self._entries:
             yield entry, entry.report_names, ()
             for place in self._list_values(entry) if entry.name.endswith("List") else ():
-                _, name, path = resource_of(place.about)
+                _, name, path = resource_location(place.about)
                 if path == ("kind",) and name != entry.name:  # once per resource
                     yield entry, _NamedEntry(entry.file, name).report_names, place.about.path[:2]
 
@@ -273,7 +275,7 @@ class NamedPlaces:
             root = _Place(about, data)
             if not isinstance(data, dict):
                 yield root
-                if format := format_of(file):
+                if format := config_format_by_name(file):
                     yield from _config_keys(root, self._text(file) or "", format)
                 return
             state = [key_text(data.get(key, "")) for key in ("apiVersion", "kind")]
@@ -288,7 +290,7 @@ class NamedPlaces:
 def unmatched_protection_notes(policy: SettingsFile) -> Iterator[str]:
     """Yield a message for each protection that matches nothing in any package."""
     folder = policy.path.parent
-    packages = [folder] if (folder / KPTFILE).is_file() else packages_in(folder)
+    packages = [folder] if (folder / KPTFILE).is_file() else find_updatable_packages(folder)
     places = {package: NamedPlaces(package) for package in packages if policy.protected}
     for target in policy.protected:
         hints = []
@@ -308,7 +310,7 @@ def _descendants(place: _Place, schema: Schema, functions: KeyOf | None) -> Iter
     """Yield a value and its descendants. functions: the merge key of pipeline functions."""
     yield place
     about, value, positions, fields = place
-    if isinstance(value, str) and about.path and (format := format_of(about.path[-1])):
+    if isinstance(value, str) and about.path and (format := config_format_by_name(about.path[-1])):
         yield from _config_keys(place, value, format)
     elif isinstance(value, dict):
         for key, item in value.items():
@@ -320,11 +322,11 @@ def _descendants(place: _Place, schema: Schema, functions: KeyOf | None) -> Iter
                 functions,
             )
     elif isinstance(value, list):
-        segments = segments_of(value, schema)
+        segments = item_path_segments(value, schema)
         if schema.items().is_resource:
-            segments = keys_of(value, key_by_identity) or segments
+            segments = keys_of_all_items(value, key_by_identity) or segments
         if functions and about.path in FUNCTION_LISTS:
-            segments = keys_of(value, functions) or segments
+            segments = keys_of_all_items(value, functions) or segments
         names, keys = item_names(value), item_keys(value)
         for number, (segment, item) in enumerate(zip(segments, value, strict=True)):
             has_key = segment != number
@@ -334,7 +336,7 @@ def _descendants(place: _Place, schema: Schema, functions: KeyOf | None) -> Iter
                 keys=about.keys if has_key else (*about.keys, keys[number]),
                 function=function_name(item) if about.path in FUNCTION_LISTS else about.function,
             )
-            identifier = segment if has_key else fields_of(item)
+            identifier = segment if has_key else scalar_fields_key(item)
             place = _Place(inner, item, (*positions, number), (*fields, identifier))
             yield from _descendants(place, schema.items(), functions)
 
@@ -369,7 +371,7 @@ def _report_names(target: Target) -> set[str]:
     if path != target.path:
         return set()
     about = note_decision(Case(Place("", target.resource), path), Rule.LOCAL_ONLY, "")
-    place = short_place(about) if path else ""
+    place = short_field_name(about) if path else ""
     return {f"{name} {place}".rstrip() for name in _NamedEntry("", target.resource).report_names}
 
 

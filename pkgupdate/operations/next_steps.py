@@ -11,11 +11,11 @@ from pkgupdate.merge.decisions import Decision
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan
-from pkgupdate.planning.policies import makes_policy
+from pkgupdate.planning.policies import creates_policy_file
 from pkgupdate.report.report import PackageReport, short_ref
 from pkgupdate.repository import find_repository
-from pkgupdate.settings.policy_file import schema_place
-from pkgupdate.upstream.remote import is_source
+from pkgupdate.settings.policy_file import policy_schema_path
+from pkgupdate.upstream.remote import is_non_git_source
 
 FEW = 4
 """Maximum number of packages that a suggested command lists individually."""
@@ -63,7 +63,9 @@ def next_steps(
         for name in (each if len(each) <= FEW else ["PKG"])
     ]
     steps += [f"pkgupdate undo {names}   # {effect}"] if has_undo else []
-    schemas = {schema_place(r) for r, changes in written.items() if makes_policy(changes)}
+    schemas = {
+        policy_schema_path(r) for r, changes in written.items() if creates_policy_file(changes)
+    }
     git, places = git_prefix_and_paths([*written, *filter(Path.exists, schemas)])
     if not git:
         return tuple(steps)
@@ -75,7 +77,7 @@ def next_steps(
         hidden = [
             str(Path(places[root], path))
             for root, changes in written.items()
-            for path in Checkout(root).ignored_among(changes)
+            for path in Checkout(root).ignored_new_files(changes)
         ]
         force = f"{git} add --force -- {shlex.join(hidden)} && " if hidden else ""
         look = f"{force}{git} add -- {where} && {git} diff --cached"  # which shows new files, too
@@ -104,10 +106,10 @@ def next_steps_after_get(plan: Plan) -> Iterator[str]:
     folder = shlex.quote(str(root.relative_to(here) if root.is_relative_to(here) else root))
     if find_repository(root):
         message = shlex.quote(f"Fetch {root.name} {short_ref(plan.packages[0].to_ref)}")
-        hidden = Checkout(root).ignored_among(plan.changes)
+        hidden = Checkout(root).ignored_new_files(plan.changes)
         add, why = ("add --force", "   # Git ignores some of its files") if hidden else ("add", "")
         yield f"git {add} -- {folder} && git commit --message {message}{why}"
-    if is_source(plan.packages[0].repo):
+    if is_non_git_source(plan.packages[0].repo):
         from pkgupdate.operations.apply_command import kubectl_apply_command
 
         files = {change.path: change.after for change in plan.changes if change.after}

@@ -18,7 +18,7 @@ from pkgupdate.operations.target import PackageTarget, Targets, apply_plan_comma
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.plan import Plan, is_single_resource_merge, normalized_plan, plan_update
-from pkgupdate.planning.policies import makes_policy
+from pkgupdate.planning.policies import creates_policy_file
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import Merge, run_update
 from pkgupdate.planning.update_options import UpdateOptions
@@ -44,7 +44,7 @@ def plan_packages(
         config = ui.load_config(root)
 
         def update_options(choices: Choices | None = None) -> UpdateOptions:
-            return ui.options(config, ref, choices)._replace(planned=planned)
+            return ui.update_options(config, ref, choices)._replace(planned=planned)
 
         def plan_with_choices(choices: Choices) -> Plan:
             return (
@@ -82,7 +82,7 @@ def plan_packages(
         ui,
         targets,
         plan_package,
-        lambda t: None if edit else ui.options(ui.load_config(t.root), t.ref),
+        lambda t: None if edit else ui.update_options(ui.load_config(t.root), t.ref),
     )
     if stored:
         store_plans(output, stored, are_many=targets.are_many)
@@ -104,7 +104,7 @@ def _incremental_merger(
     from pkgupdate.review.deciding import Review
     from pkgupdate.review.package_texts import upstream_versions
 
-    with Repositories.shared(repositories, options({})) as opened:
+    with Repositories.borrow_or_open(repositories, options({})) as opened:
         versions = upstream_versions(first, opened)
     return Review(
         DiskTree(root),
@@ -137,7 +137,7 @@ def apply_stored_plan(
                 hint="omit --commit, then run: pkgupdate resolve",
             )
     apply_changes(folder, report.changes)
-    if makes_policy(report.changes):
+    if creates_policy_file(report.changes):
         store_schema(folder)
     if not (commits and report.changes):
         return ()

@@ -16,22 +16,22 @@ from shlex import quote
 from typing import TYPE_CHECKING, Any, Final
 
 from pkgupdate.document.encoding import decode_utf8, lenient_text
-from pkgupdate.errors import DocumentError, Location, PackageError, UsageError, newer_format
+from pkgupdate.errors import DocumentError, Location, PackageError, UsageError, newer_format_error
 from pkgupdate.journal.state import make_state_directory
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.lines import bare_lines
+from pkgupdate.lines import plain_lines
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.operations.target import default_plan_path, enclosing_package
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.tree import DiskTree, FileKind, FileState, blob_id, state_in
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, blob_id, read_file_state
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.write_file import write_file
-from pkgupdate.report.as_json import API_VERSION, report_data
-from pkgupdate.report.stored import odd_values, read_report
-from pkgupdate.repository import place_in_repository
-from pkgupdate.settings.policy_file import folders_around, policy_path, read_policy_files
+from pkgupdate.report.as_json import API_VERSION, report_json
+from pkgupdate.report.stored import non_json_values, read_report
+from pkgupdate.repository import path_in_repository
+from pkgupdate.settings.policy_file import folder_and_parents, policy_path, read_policy_files
 
 if TYPE_CHECKING:
     from pkgupdate.report.report import Report
@@ -62,8 +62,10 @@ def package_hash(root: Path, plan: Path) -> str:
 
 def _policy_hash(root: Path) -> str:
     """Hash the policy files of the parent folders, which `package_hash` does not cover."""
-    files = [(below, policy_path(folder)) for folder, below in folders_around(root) if below]
-    texts = [(below, bare_lines(lenient_text(f.read_bytes()))) for below, f in files if f.is_file()]
+    files = [(below, policy_path(folder)) for folder, below in folder_and_parents(root) if below]
+    texts = [
+        (below, plain_lines(lenient_text(f.read_bytes()))) for below, f in files if f.is_file()
+    ]
     return hashlib.sha256(json.dumps(texts).encode()).hexdigest()
 
 
@@ -95,10 +97,10 @@ def _overrules_policy(folder: Path, changes: Sequence[FileChange]) -> bool:
 
 def serialize_plan(root: Path, report: Report, plan: Path) -> dict[str, Any]:
     """Serialize an update for storage at `plan`."""
-    data = report_data(report)
+    data = report_json(report)
     del data["command"], data["dryRun"]
     for item, decision in zip(report.items, data["decisions"], strict=True):
-        if odd := odd_values(item):
+        if odd := non_json_values(item):
             decision["yaml"] = odd
     return data | {
         "kind": KIND,
@@ -141,7 +143,7 @@ def read_plans(path: Path, root: Path | None) -> tuple[list[StoredPlan], bool]:
         is_list = data["kind"] == LIST
         version = str(data["apiVersion"])
         if version != API_VERSION and version.startswith("pkgupdate.dev/"):
-            raise newer_format("the plan", str(path), version)
+            raise newer_format_error("the plan", str(path), version)
         if version != API_VERSION or data["kind"] not in (KIND, LIST):
             raise ValueError(f"it is not an {KIND} of {API_VERSION}")
         if is_list and root:
@@ -189,9 +191,9 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
             if is_there
             else f"give its new path: pkgupdate apply {quote(str(path))} PKG",
         )
-    changes = [FileChange(p, state_in(tree, p), after) for p, _, after in files]
+    changes = [FileChange(p, read_file_state(tree, p), after) for p, _, after in files]
     _check_policy(folder, data.get("policyHash"), changes)
-    directory = place_in_repository(folder)
+    directory = path_in_repository(folder)
     report = read_report(data, changes, command="plan", directory=directory)
     return StoredPlan(folder, changes, report)
 
@@ -203,7 +205,7 @@ def _describe_outdated_plan(
     what = "the package has changed since it was planned"
     if not (folder / KPTFILE).is_file():
         return what, f"it has no {KPTFILE}" if folder.is_dir() else "there is no such folder"
-    if files and all(state_in(tree, p) == after for p, _, after in files):
+    if files and all(read_file_state(tree, p) == after for p, _, after in files):
         return "the plan was already applied", ""
     for path, before, _ in files:
         now = tree.entries[path].oid if path in tree.entries else None

@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 from shlex import join, quote
 
-from pkgupdate.document.encoding import encode_for, encode_like, lenient_text
+from pkgupdate.document.encoding import encode_for_file, encode_like_previous, lenient_text
 from pkgupdate.errors import Location, PackageError, PkgUpdateError, PolicyError, UsageError
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import KPTFILE
@@ -20,7 +20,7 @@ from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout
-from pkgupdate.planning.packages import packages_in
+from pkgupdate.planning.packages import find_updatable_packages
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.write_file import store_schema, write_file
 from pkgupdate.review.answers import enclosing_list
@@ -30,11 +30,11 @@ from pkgupdate.settings.policy_file import (
     POLICY_FILES,
     SCHEMA,
     UNDEPLOYED_POLICY,
-    folders_with,
+    folders_containing,
     policy_path,
+    policy_schema_path,
     read_policy_file,
     read_policy_files,
-    schema_place,
 )
 
 _YAML_POLICIES = tuple(name for name in POLICY_FILES if name != UNDEPLOYED_POLICY)
@@ -108,7 +108,9 @@ def use_undeployed_policy(package: Path, note: Note) -> None:
     text = _read_policy_text(package) if read_policy_file(package) else ""
     kptfile = read_kptfile(path.read_bytes(), str(path))
     declared = set_tracking(kptfile, kptfile.tracking | {"policy-file": UNDEPLOYED_POLICY})
-    write_file(path, FileState.whole(FileKind.FILE, encode_like(path.read_bytes(), declared)))
+    write_file(
+        path, FileState.whole(FileKind.FILE, encode_like_previous(path.read_bytes(), declared))
+    )
     if text and old.name != UNDEPLOYED_POLICY:
         old.rename(package / UNDEPLOYED_POLICY)
         _write_policy_file(
@@ -167,8 +169,8 @@ def suggest_policy_commit(package: Path, title: str, note: Note, *, is_moved: bo
     with suppress(PkgUpdateError):
         files = [
             file
-            for file in (policy, schema_place(package), *(others if is_moved else ()))
-            if Checkout(file.parent).states.get(file.name, IGNORED) != IGNORED
+            for file in (policy, policy_schema_path(package), *(others if is_moved else ()))
+            if Checkout(file.parent).git_status_codes.get(file.name, IGNORED) != IGNORED
         ]
         if policy in files:
             message = quote(f"{title} in {package.resolve().name}")
@@ -191,7 +193,7 @@ def _require_package(package: Path, *command: str) -> None:
     try:
         check_package(package)
     except PackageError as error:
-        if error.code == "kptfile-missing" and (near := packages_in(package)):
+        if error.code == "kptfile-missing" and (near := find_updatable_packages(package)):
             name, first, *rest = command
             if (package / first / KPTFILE).is_file():
                 near, rest = [package / first], rest or ["PLACE"]
@@ -204,11 +206,11 @@ def _require_package(package: Path, *command: str) -> None:
 
 def _remove_schema(package: Path) -> None:
     """Delete an uncommitted schema once no policy file needs it."""
-    place = schema_place(package)
+    place = policy_schema_path(package)
     top = place.parent.parent
     with suppress(PkgUpdateError, OSError):
-        is_new = Checkout(place.parent).states.get(place.name) == "??"
-        if is_new and not any(folders_with(_YAML_POLICIES, top)):
+        is_new = Checkout(place.parent).git_status_codes.get(place.name) == "??"
+        if is_new and not any(folders_containing(_YAML_POLICIES, top)):
             place.unlink()
             place.parent.rmdir()
 
@@ -220,5 +222,5 @@ def _read_policy_text(package: Path) -> str:
 def _write_policy_file(package: Path, text: str) -> None:
     """Write the policy file, or delete it if the text is empty."""
     path = policy_path(package)
-    state = FileState.whole(FileKind.FILE, encode_for(path, text)) if text else None
+    state = FileState.whole(FileKind.FILE, encode_for_file(path, text)) if text else None
     write_file(path, state)

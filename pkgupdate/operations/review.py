@@ -25,17 +25,17 @@ from pkgupdate.operations.plan_file import (
     store_plans,
 )
 from pkgupdate.operations.target import apply_plan_command
-from pkgupdate.package.assemble.manual_values import written_at
+from pkgupdate.package.assemble.manual_values import value_source_text
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.plan import (
     Plan,
-    exclusive,
     is_single_resource_merge,
+    lock_and_recover,
     normalized_plan,
     plan_update,
 )
-from pkgupdate.planning.policies import protections_after, with_protections
+from pkgupdate.planning.policies import add_protection_changes, planned_protections
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_with_options
 from pkgupdate.planning.trees import changed_tree
@@ -43,7 +43,7 @@ from pkgupdate.planning.update import Merge, run_update
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.report.display import count
-from pkgupdate.report.report import Report, package_line, package_lines, report_plan, summary
+from pkgupdate.report.report import Report, package_line, package_lines, report_plan, summary_line
 from pkgupdate.review.answers import draft_of_result, place_to_protect
 from pkgupdate.review.deciding import FirstFiles, Review
 from pkgupdate.review.git_conflicts import GitConflicts
@@ -71,7 +71,7 @@ def review_update(  # noqa: C901
 
     def update_options(choices: Choices) -> UpdateOptions:
         # Only the first merge looks up who set each value.
-        return ui.options(config, ref, choices)._replace(
+        return ui.update_options(config, ref, choices)._replace(
             root=root, recorded=recorded, trace_all=not choices
         )
 
@@ -122,7 +122,7 @@ def review_update(  # noqa: C901
             is_planned = report is None or report.dry_run
             prefix = "Before your answers: " if is_planned and decided.can_undo else ""
             title = package_line(package_lines(first)[0], dry_run=is_planned)
-            return title, prefix + summary(report) if report else ""
+            return title, prefix + summary_line(report) if report else ""
 
         def plan_remaining() -> Callable[[], None]:
             nonlocal first, report
@@ -189,16 +189,16 @@ def review_last_update(
 ) -> str:
     """Review the last update again and write the effects of changed answers."""
     last = LastUpdate(root, settings)
-    standing = last.standing
+    standing = last.current_answers
     first = last.plan(standing)
-    last.name_commits(first)
+    last.attach_commit_origins(first)
     with Repositories(settings) as repositories:
         versions = upstream_versions(first, repositories)
     decided = Review(
         last.before,
         versions,
         lambda choices: first if choices == standing else last.plan(choices),
-        last.merge_alone if is_single_resource_merge(first) else None,
+        last.merge_file_subset if is_single_resource_merge(first) else None,
         choices=standing,
         begin_with=draft_of_result,
         is_done=True,
@@ -207,7 +207,7 @@ def review_last_update(
 
     def apply_changed_answers() -> str:
         answers = {k: new for k, new in decided.choices.items() if standing.get(k) != new}
-        with exclusive(root):
+        with lock_and_recover(root):
             changes = amend_last_update(
                 root, LastUpdate(root, settings), answers, decided.protected_targets
             )
@@ -232,12 +232,12 @@ def read_single_plan(path: Path) -> StoredPlan:
 def _stored_choices(stored: StoredPlan) -> dict[DecisionKey, Choice]:
     """Recover the answers that a stored plan was made with."""
     found: dict[DecisionKey, Choice] = {}
-    protected = protections_after(stored.folder, stored.changes)
+    protected = planned_protections(stored.folder, stored.changes)
     files = {change.path: change.after for change in stored.changes}
     for decision, winner, *_ in (i for i in stored.report.items if i.decision.rule is Rule.CHOICE):
         file, value = files.get(decision.file), decision.result
         text = (decode(file.content) if file else "") or ""
-        by_hand = FreeValue(value, written_at(text, decision, value))
+        by_hand = FreeValue(value, value_source_text(text, decision, value))
         if winner == "local":
             found[decision.key] = "protect" if place_to_protect(decision) in protected else "local"
         else:
@@ -247,9 +247,9 @@ def _stored_choices(stored: StoredPlan) -> dict[DecisionKey, Choice]:
 
 def _stored_protections(plan: Plan, stored: StoredPlan) -> list[Target]:
     """Return the protections that `stored` adds. Any other difference is `plan-outdated`."""
-    known = protections_after(stored.folder, plan.changes)
-    found = [t for t in protections_after(stored.folder, stored.changes) if t not in known]
-    changes = with_protections(stored.folder, plan.changes, found)
+    known = planned_protections(stored.folder, plan.changes)
+    found = [t for t in planned_protections(stored.folder, stored.changes) if t not in known]
+    changes = add_protection_changes(stored.folder, plan.changes, found)
     if {c.path: c.after for c in changes} != {c.path: c.after for c in stored.changes}:
         raise PackageError(
             "plan-outdated",

@@ -42,6 +42,6 @@ def source_address(text: str | None, chart: str | None, given: SourceInput) -> S
         from pkgupdate.sources.helm import parse_chart
 
         address = parse_chart(chart)
-    given.check(address.type if address else "")
+    given.require_applicable_options(address.type if address else "")
     given.userinfo = address.userinfo if address else ""
     return address

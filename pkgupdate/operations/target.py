@@ -151,6 +151,6 @@ def apply_plan_command(path: Path) -> str:
 
 
 def _find_packages_in(folder: Path) -> list[Path]:
-    from pkgupdate.planning.packages import packages_in
+    from pkgupdate.planning.packages import find_updatable_packages
 
-    return packages_in(folder)
+    return find_updatable_packages(folder)

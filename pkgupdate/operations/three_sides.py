@@ -19,7 +19,7 @@ from pkgupdate.package.tree import (
     FileState,
     MemoryTree,
     Tree,
-    state_in,
+    read_file_state,
 )
 from pkgupdate.planning.write_file import write_file
 
@@ -127,16 +127,16 @@ class ThreeSides:
             ) from e
 
     def _merged_file(self, merged: PackageMerge) -> FileState | None:
-        return merged.result(self._name, state_in(self.trees.local, self._name))
+        return merged.result(self._name, read_file_state(self.trees.local, self._name))
 
     def _output_changes(self, target: Tree, merged: PackageMerge) -> Iterator[FileChange]:
         """Yield the changes that turn the output folder into the merge result."""
         wanted = {change.path: change.after for change in merged.changes}
         for path in [p for p in self.trees.local.entries if p not in wanted]:
             if target.entries.get(path) != self.trees.local.entries[path]:
-                wanted[path] = state_in(self.trees.local, path)
+                wanted[path] = read_file_state(self.trees.local, path)
         for path, after in wanted.items():
-            before = state_in(target, path)
+            before = read_file_state(target, path)
             if before != after:
                 yield FileChange(path, before, after)
 

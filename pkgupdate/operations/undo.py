@@ -14,7 +14,7 @@ from pkgupdate.journal.stopped_walk import load_stopped_walk, save_walk_progress
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.protect import Note, suggest_policy_commit
-from pkgupdate.planning.packages import packages_in
+from pkgupdate.planning.packages import find_updatable_packages
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.settings.policy_file import POLICY_FILES
 
@@ -22,7 +22,7 @@ from pkgupdate.settings.policy_file import POLICY_FILES
 def updated_packages(folder: Path) -> list[Path]:
     """Return the package at `folder`, or else those below it with an update to revert."""
     found = []
-    for package in [] if (folder / KPTFILE).exists() else packages_in(folder):
+    for package in [] if (folder / KPTFILE).exists() else find_updatable_packages(folder):
         try:
             undo_changes(package)
         except ApplyError as error:

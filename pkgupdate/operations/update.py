@@ -16,7 +16,7 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.operations.batch import Planned, for_each_package
 from pkgupdate.operations.next_steps import keep_functions_hint, next_steps
 from pkgupdate.operations.target import PackageTarget, Targets
-from pkgupdate.paths import covers
+from pkgupdate.paths import covers_path
 from pkgupdate.planning.plan import Plan, plan_update
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.repositories import Repositories
@@ -79,7 +79,7 @@ class PackageUpdates:
     ) -> UpdateOptions | None:
         """Return the planner options, or None if the package is walked."""
         config = config or self.ui.load_config(target.root)
-        options = self.ui.options(config, target.ref)
+        options = self.ui.update_options(config, target.ref)
         walks = config["walk"] != "false" and not (options.accept_upstream or self.one_commit)
         return None if walks or self.resume else options
 
@@ -113,7 +113,7 @@ class PackageUpdates:
                 return ready
             ui.show_task(f"updating {root}")
             return plan_update(
-                root, ui.options(config, ref, choices)._replace(planned=planned), opened
+                root, ui.update_options(config, ref, choices)._replace(planned=planned), opened
             )
 
         def commit_result(result: UpdateResult) -> None:
@@ -165,7 +165,7 @@ def _unused_protections(plan: Plan, given: Sequence[Target]) -> Iterator[str]:
 
     def is_unused(target: Target) -> bool:
         return not any(
-            target.names(d.resource, d.file) and covers(target.path, d.path) for d in kept_out
+            target.names(d.resource, d.file) and covers_path(target.path, d.path) for d in kept_out
         )
 
     if policy:

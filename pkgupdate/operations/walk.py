@@ -27,12 +27,12 @@ from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk
 from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.merge.decisions import Choices, Kind
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.warnings import warning_refusal
+from pkgupdate.merge.warnings import fatal_warning_error
 from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.plan import Plan, exclusive, ref_in_range
-from pkgupdate.planning.refusals import check_clean, check_package, collisions_error
+from pkgupdate.planning.plan import Plan, lock_and_recover, ref_in_range
+from pkgupdate.planning.refusals import check_package, collisions_error, require_clean_work_tree
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, plan_and_ask
 from pkgupdate.printable import printable
@@ -55,7 +55,7 @@ def targets_with_stopped_walk(targets: Targets) -> Targets:
 def abort_walks(targets: Targets) -> Iterator[str]:
     """Revert the files and commits of stopped walks, yielding a summary of each."""
     for root, _ in reversed(targets.packages):  # newest commits first
-        with exclusive(root):
+        with lock_and_recover(root):
             back = abort_walk(root)
         yield "\n".join(_abort_summary(root, back)) + "\n"
 
@@ -96,7 +96,9 @@ def _start_or_resume_walk(
     root, ref = target
     if not resume:
         state, config = new_walk_state(root, ref, ui.flags), ui.load_config(root)
-        return _Settings(config, config), state._replace(base=ui.options(config).original or "")
+        return _Settings(config, config), state._replace(
+            base=ui.update_options(config).original or ""
+        )
     state = require_stopped_walk(root)
     if ref is not None:
         raise UsageError(
@@ -124,7 +126,7 @@ def update_stepwise(
     """Update a package one upstream commit at a time, making at most `most` commits."""
     settings, state = _start_or_resume_walk(ui, target, resume=resume)
     root, config = target.root, settings.later
-    options = ui.options(config, state.target)._replace(
+    options = ui.update_options(config, state.target)._replace(
         original=None, accept_upstream=False, trace_all=False, trace_sources=False
     )
     if options.policy.conflict_markers:
@@ -136,8 +138,8 @@ def update_stepwise(
     error: PkgUpdateError | None = None
     notes: list[str] = []
     with (
-        Repositories.shared(repositories, options) as opened,
-        nullcontext(notes) if dry_run else exclusive(root) as notes,
+        Repositories.borrow_or_open(repositories, options) as opened,
+        nullcontext(notes) if dry_run else lock_and_recover(root) as notes,
     ):
         check_package(root)
         if not dry_run:
@@ -152,7 +154,7 @@ def update_stepwise(
                 "the walk was interrupted between steps, so there is no step to skip",
                 hint=f"pkgupdate update {quote(str(root))} --continue",
             )
-        check_clean(Checkout(root), allow_dirty=options.allow_dirty)
+        require_clean_work_tree(Checkout(root), allow_dirty=options.allow_dirty)
         ui.show_task(f"fetching the upstream history of {root}")
         pace = Pace.CHANGES if config["walk"] == "false" else Pace(config["walk"])
         kptfile = read_package_kptfile(root)
@@ -194,9 +196,9 @@ def _squash_notes(walk: Walk) -> list[str]:
 
 def _walk_stopped_error(root: Path, walk: Walk) -> PkgUpdateError:
     step, report = walk.steps[-1], walk.reports[-1]
-    found = report.of_kind(Kind.COLLISION)
+    found = report.items_of_kind(Kind.COLLISION)
     again = f"pkgupdate update {quote(str(root))}"
-    if error := warning_refusal(report.warnings):
+    if error := fatal_warning_error(report.warnings):
         error.what = f"a warning stopped the walk before {step.commit[:7]}"
         error.hint = f"{again} --continue --no-fail-on-warning, or --skip, or --abort"
         return error

@@ -12,17 +12,17 @@ from typing import Literal
 from pkgupdate.document.encoding import decode, lenient_text
 from pkgupdate.document.values import MISSING, NULL, MaybeValue
 from pkgupdate.merge.decisions import Decision, DecisionKey, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, judge
+from pkgupdate.merge.judge import Case, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.package.load.links import without_uncreated_links
 from pkgupdate.package.load.normalize import (
     IDENTIFIER,
     drop_comments_lost_by_kpt,
     strip_fetch_annotations,
 )
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import Tree
 
@@ -40,7 +40,7 @@ class Difference:
     after: MaybeValue
 
     @property
-    def change(self) -> Change:
+    def change_type(self) -> Change:
         """The kind of change."""
         if self.place.rule in _MOVED:
             return "moved"
@@ -54,7 +54,7 @@ class Difference:
         return self.place.key
 
 
-def differences(before: Tree, after: Tree) -> list[Difference]:
+def diff_trees(before: Tree, after: Tree) -> list[Difference]:
     """List the changes between two versions, sorted by file and resource.
 
     The effects of fetching are ignored: the Kptfile's name, `upstream` and `upstreamLock`, fetch
@@ -91,7 +91,7 @@ class _AsFetched:
     def is_written_by_kpt(self, path: str) -> bool:
         """Return whether only the later version of a file has kpt's identifiers."""
         entry, later = self.entries.get(path), self._after.entries.get(path)
-        if route_of(path) is not Route.RESOURCES or not entry or not later or entry == later:
+        if file_type(path) is not Route.RESOURCES or not entry or not later or entry == later:
             return False
         before = decode(self._before.read(path))
         return self.has_identifiers(path) and IDENTIFIER not in (before or IDENTIFIER)
@@ -121,7 +121,7 @@ def _decision_differences(decision: Decision) -> Iterator[Difference]:
     if decision.subject is Subject.MODE:
         return  # `_mode_differences` reports these
     is_comment = decision.subject.value.startswith("comment")
-    if is_comment and route_of(decision.file) is Route.KPTFILE:
+    if is_comment and file_type(decision.file) is Route.KPTFILE:
         return  # each fetch by kpt writes the Kptfile without its comments
     if before != after or decision.rule in _MOVED:
         yield Difference(decision._replace(edits=()), before, after)
@@ -132,6 +132,6 @@ def _mode_differences(before: Tree, after: Tree) -> Iterator[Difference]:
         old, new = before.entries[path].kind.value, after.entries[path].kind.value
         if old != new:
             case = Case(Place(path), subject=Subject.MODE, values=Sides(old, new, old))
-            outcome = decide(*case.values)
+            outcome = decide_three_way(*case.values)
             assert outcome is not None
-            yield Difference(judge(outcome, Policy(), case).decision(), old, new)
+            yield Difference(pick_winner(outcome, Policy(), case).decision(), old, new)

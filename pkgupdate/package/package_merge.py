@@ -11,18 +11,22 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.assemble.path_clashes import settle_clashes
-from pkgupdate.package.assemble.stage import assemble, file_changes
+from pkgupdate.package.assemble.stage import assemble_package, file_changes
 from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.checks.context import CheckContext
 from pkgupdate.package.checks.stage import run_checks
-from pkgupdate.package.combine.stage import Draft, combine
-from pkgupdate.package.load.stage import Loaded, MergeOptions, load
+from pkgupdate.package.combine.stage import Draft, merge_files_and_resources
+from pkgupdate.package.load.stage import Loaded, MergeOptions, load_package
 from pkgupdate.package.match.directories import Successors
-from pkgupdate.package.match.stage import align_directories, align_subpackages, match
+from pkgupdate.package.match.stage import (
+    align_directories,
+    align_subpackages,
+    match_files_and_resources,
+)
 from pkgupdate.package.match.subpackages import add_subpackage_moves
 from pkgupdate.package.model.file_types import NotMergeable
-from pkgupdate.package.model.subpackages import without
-from pkgupdate.package.tree import FileState, Tree, state_in
+from pkgupdate.package.model.subpackages import without_directories
+from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
 
 if TYPE_CHECKING:
@@ -53,7 +57,7 @@ def merge_trees(
     around: the setters of enclosing packages.
     """
     directories = tuple(exclude_dirs)
-    trees = sides.map(lambda tree: without(tree, directories))
+    trees = sides.map(lambda tree: without_directories(tree, directories))
     check_upstream_paths(frozenset(trees.upstream.entries))
     aligned, renamed, guesses, decisions = align_subpackages(trees, policy)
     options = MergeOptions(tuple(schema_entries), is_root, merge_comments, writes, around, renamed)
@@ -68,7 +72,7 @@ def check_result(sides: Sides[Tree], result: Tree, policy: Policy) -> list[Merge
     options = MergeOptions((), True, False, True, None, Sides({}, {}, {}), reads_templates=False)
     loaded = Loaded(sides, policy, options)
     files = {
-        path: state_in(result, path)
+        path: read_file_state(result, path)
         for path in {*sides.local.entries, *result.entries}
         for entries in [(sides.local.entries.get(path), result.entries.get(path))]
         if entries[0] != entries[1] and all(entry.kind.is_file for entry in entries if entry)
@@ -79,14 +83,14 @@ def check_result(sides: Sides[Tree], result: Tree, policy: Policy) -> list[Merge
 
 
 def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> PackageMerge:
-    """Run the stages. An unparsable file or a file/directory clash restarts at `match`."""
-    loaded = align_directories(load(trees, policy, options))
+    """Run the stages. An unparsable file or a file/directory clash restarts at matching."""
+    loaded = align_directories(load_package(trees, policy, options))
     clashes: list[Decision] = []
     while True:
         try:
-            matched = match(loaded)
-            combined = combine(loaded, matched)
-            written = result = assemble(loaded, matched, combined)
+            matched = match_files_and_resources(loaded)
+            combined = merge_files_and_resources(loaded, matched)
+            written = result = assemble_package(loaded, matched, combined)
             if loaded.local.templates:
                 from pkgupdate.package.assemble.templates import restore_templates
 
@@ -115,7 +119,7 @@ def _run_post_merge_checks(
         renamed_folders=loaded.options.folders,
         setters=lambda: loaded.setters,
         local_successors=lambda: in_local,
-        is_ignored=loaded.ignore.covers,
+        is_ignored=loaded.ignore.is_ignored,
         is_complete=loaded.options.writes,
     )
     return run_checks(context, loaded.stats)

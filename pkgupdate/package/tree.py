@@ -16,7 +16,7 @@ from functools import cache
 from pathlib import Path
 from typing import Final, NamedTuple, Protocol
 
-from pkgupdate.limits import check_size, read_limited
+from pkgupdate.limits import check_size_limit, read_limited
 from pkgupdate.locks import open_file
 
 
@@ -98,7 +98,7 @@ class Entries(Mapping[str, FileEntry]):
         return len(self._paths)
 
 
-def state_in(tree: Tree, path: str) -> FileState | None:
+def read_file_state(tree: Tree, path: str) -> FileState | None:
     """Return a file with its content, or None if it is absent."""
     entry = tree.entries.get(path)
     return FileState(entry.kind, tree.read(path), entry.oid) if entry else None
@@ -196,7 +196,7 @@ class DiskTree:
 
             @cache
             def look_up_entry(path: str) -> FileEntry:
-                return FileEntry(kinds[path], self._oids.get(path) or self.hash(path))
+                return FileEntry(kinds[path], self._oids.get(path) or self.compute_blob_id(path))
 
             self._entries = Entries(kinds, look_up_entry)
         return self._entries
@@ -213,14 +213,14 @@ class DiskTree:
         """Return a file's path on disk."""
         return os.path.join(os.fspath(self._root), path)  # noqa: PTH118
 
-    def hash(self, path: str) -> str:
+    def compute_blob_id(self, path: str) -> str:
         """Compute a file's blob id in chunks. Raises OSError, and `too-large`."""
         full = self.full_path(path)
         if stat.S_ISLNK(os.lstat(full).st_mode):
             return blob_id(os.fsencode(os.readlink(full)))  # noqa: PTH115
         with open_file(full, os.O_NOFOLLOW) as file:
             size = os.fstat(file.fileno()).st_size
-            check_size(size, path)
+            check_size_limit(size, path)
             digest = hashlib.sha1(b"blob %d\0" % size, usedforsecurity=False)
             while piece := file.read(1 << 20):
                 digest.update(piece)

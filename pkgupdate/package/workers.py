@@ -44,7 +44,7 @@ def refuse_in_worker() -> None:
         raise OnlyInParent
 
 
-def processes() -> int:
+def worker_count() -> int:
     """Return how many processes to use; 1 if forking is unavailable or unsafe.
 
     It is unsafe with other threads, whose locks a fork inherits, and with macOS's system libraries.
@@ -56,7 +56,7 @@ def processes() -> int:
     return min(len(os.sched_getaffinity(0)), _MAX_PROCESSES)
 
 
-def shared_out(
+def map_in_workers(
     work: Callable[[T], R], items: Sequence[T], workers: int, *, is_apart: bool = False
 ) -> dict[T, R]:
     """Map items to results, using this process and up to `workers - 1` forks.
@@ -92,7 +92,7 @@ def in_background(work: Callable[[], R]) -> Iterator[Callable[[], R]]:
     That function does the work itself if there is no second CPU or the worker fails.
     """
     with _Workers() as pool:
-        if processes() > 1:
+        if worker_count() > 1:
             with suppress(OSError):
                 pool.start(lambda: (work() for _ in range(1)), is_apart=False)
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from pkgupdate.patch import directives
 from pkgupdate.patch.element_order import item_type
 from pkgupdate.patch.field_rules import Field, list_field_strategy, map_field_strategy
-from pkgupdate.patch.json_values import Data, Map, json_equal, text
+from pkgupdate.patch.json_values import Data, Map, json_equal, key_string
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
 
@@ -64,8 +64,8 @@ def _list_conflict(left: list[Data], right: list[Data], field: Field, path: Path
     if field.merge and not is_maps:
         return None
     if field.merge:
-        others = {text(item.get(field.merge_key)): item for item in right}
-        pairs = ((text(item.get(field.merge_key)), item) for item in left)
+        others = {key_string(item.get(field.merge_key)): item for item in right}
+        pairs = ((key_string(item.get(field.merge_key)), item) for item in left)
         return _first_conflict(
             find_strategic_patch_conflict(
                 item, others[name], field.schema, (*path, Keyed(((field.merge_key, name),)))
@@ -76,7 +76,7 @@ def _list_conflict(left: list[Data], right: list[Data], field: Field, path: Path
     if len(left) != len(right):
         return path
     if not is_maps:
-        return None if sorted(map(text, left)) == sorted(map(text, right)) else path
+        return None if sorted(map(key_string, left)) == sorted(map(key_string, right)) else path
     return _first_conflict(
         find_strategic_patch_conflict(item, right[i], field.schema, (*path, i))
         for i, item in enumerate(left)

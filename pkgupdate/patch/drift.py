@@ -14,7 +14,7 @@ from pkgupdate.patch.ignore_options import Option, ignore_claim_templates, ignor
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.kubernetes_data import ByIdentity, resource_identity
 from pkgupdate.patch.maker import PatchMaker
-from pkgupdate.secrets import Places, secret_places
+from pkgupdate.secrets import Places, secret_locations
 
 SERVER_OPTIONS: tuple[Option, ...] = (
     ignore_status(),
@@ -81,4 +81,4 @@ def _compare_with_live(
     )
     if not found:
         return Match(identity, State.IN_SYNC)
-    return Match(identity, State.DIFFERS, found, result.patch, secret_places((live, desired)))
+    return Match(identity, State.DIFFERS, found, result.patch, secret_locations((live, desired)))

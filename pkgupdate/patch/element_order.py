@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, TypeAlias
 
 from pkgupdate.patch.directives import DELETE, PATCH
-from pkgupdate.patch.json_values import Data, json_type, patch_error, text, typed_key
+from pkgupdate.patch.json_values import Data, json_type, key_string, patch_error, typed_key
 from pkgupdate.paths import Path
 
 Token: TypeAlias = "tuple[type, Any]"
@@ -177,4 +177,4 @@ def _is_deletion(item: Data) -> bool:
 
 
 def _format_keys(keys: Sequence[Token]) -> str:
-    return "[" + ", ".join(text(value) for _, value in keys) + "]"
+    return "[" + ", ".join(key_string(value) for _, value in keys) + "]"

@@ -10,7 +10,7 @@ import base64
 from dataclasses import dataclass, replace
 
 from pkgupdate.patch.ignore_options import Operands, Option
-from pkgupdate.patch.json_values import Data, Map, json_equal, text
+from pkgupdate.patch.json_values import Data, Map, json_equal, key_string
 from pkgupdate.patch.server import NEVER_FILLED, QUANTITIES, ZERO_IS_ABSENT, is_zero
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.quantity import parse_quantity
@@ -30,7 +30,9 @@ def ignore_server_changes() -> Option:
 def _normalize_like_server(operands: Operands) -> Map:
     desired = _fold_string_data(operands.modified)
     original = _fold_string_data(operands.original)
-    return _Normalizer(atomic=False).map(desired, operands.current, original, operands.schema)
+    return _Normalizer(atomic=False).normalize_map(
+        desired, operands.current, original, operands.schema
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +41,7 @@ class _Normalizer:
 
     atomic: bool
 
-    def map(self, desired: Map, live: Map, original: Data, schema: Schema) -> Map:
+    def normalize_map(self, desired: Map, live: Map, original: Data, schema: Schema) -> Map:
         applied = original if isinstance(original, dict) else {}
         stored: Map = {}
         for key, value in desired.items():
@@ -60,7 +62,7 @@ class _Normalizer:
                 return {k: _live_quantity_format(v, live.get(k)) for k, v in value.items()}
             return _live_quantity_format(value, live)
         if isinstance(value, dict) and isinstance(live, dict):
-            stored = self.map(value, live, original, field)
+            stored = self.normalize_map(value, live, original, field)
             return self._keep_union_defaults(stored, live, original, field)
         if isinstance(value, list) and isinstance(live, list):
             if "merge" in field.patch_strategies and not self.atomic:
@@ -91,7 +93,7 @@ class _Normalizer:
                 stored.append(item)
                 continue
             before = applied.get(name)
-            written = self.map(item, live_item, before, field.items())
+            written = self.normalize_map(item, live_item, before, field.items())
             stored.append(self._keep_union_defaults(written, live_item, before, field))
         return stored
 
@@ -112,7 +114,7 @@ class _Normalizer:
             if not isinstance(item, dict) or not isinstance(live_item, dict):
                 stored.append(item)
                 continue
-            written = inside.map(item, live_item, before, field.items())
+            written = inside.normalize_map(item, live_item, before, field.items())
             stored.append(live_item if json_equal(written, live_item) else item)
         return stored
 
@@ -137,7 +139,7 @@ def _index_by_merge_keys(items: list[Data], rule: ListRule) -> dict[tuple[str, .
 def _merge_key_values(item: Data, rule: ListRule) -> tuple[str, ...]:
     if not isinstance(item, dict):
         return ()
-    return tuple(text(item.get(key, rule.defaults.get(key))) for key in rule.keys)
+    return tuple(key_string(item.get(key, rule.defaults.get(key))) for key in rule.keys)
 
 
 def _fold_string_data(resource: Map) -> Map:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from pkgupdate.document.values import MISSING
-from pkgupdate.patch.json_values import Data, json_equal, text
+from pkgupdate.patch.json_values import Data, json_equal, key_string
 from pkgupdate.patch.server import NEVER_FILLED
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
@@ -98,7 +98,7 @@ def _index_by_merge_key(items: list[Data], schema: Schema) -> dict[Keyed, Data] 
     found: dict[Keyed, Data] = {}
     for item in items:
         values = {key: item.get(key, rule.defaults.get(key)) for key in rule.keys}
-        pairs = tuple((k, text(v)) for k, v in values.items() if v is not None)
+        pairs = tuple((k, key_string(v)) for k, v in values.items() if v is not None)
         if not pairs or Keyed(pairs) in found:
             return None
         found[Keyed(pairs)] = item

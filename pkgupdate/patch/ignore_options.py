@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from typing import TypeAlias
 
 from pkgupdate.document.values import MISSING
-from pkgupdate.patch.json_values import Data, Map, text
+from pkgupdate.patch.json_values import Data, Map, key_string
 from pkgupdate.paths import ANY, ANY_DEPTH, Keyed, Pattern, Segment, Wildcard, parse_pattern
 from pkgupdate.schema import Schema
 
@@ -113,6 +113,6 @@ def _segment_matches(segment: Segment | Wildcard, key: str | int, value: Data) -
         return (
             isinstance(key, int)
             and isinstance(value, dict)
-            and all(k in value and text(value[k]) == v for k, v in segment.pairs)
+            and all(k in value and key_string(value[k]) == v for k, v in segment.pairs)
         )
     return segment == key and type(segment) is type(key)

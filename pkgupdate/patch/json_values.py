@@ -6,7 +6,7 @@ from typing import Any, TypeAlias
 
 from pkgupdate.document.values import from_plain
 from pkgupdate.document.write.json_style import to_json_value
-from pkgupdate.document.write.render import spread_lines
+from pkgupdate.document.write.render import multiline_flow_lines
 from pkgupdate.errors import Location, PatchError
 from pkgupdate.paths import Path, format_path
 
@@ -42,7 +42,7 @@ def json_equal(left: Data, right: Data, *, as_written: bool = False) -> bool:
 def to_json(data: Data) -> str:
     """Format data as indented JSON, keeping number formatting where JSON allows it."""
     value = to_json_value(from_plain(data))
-    return "\n".join(spread_lines(value, json_style=True, indent=2))
+    return "\n".join(multiline_flow_lines(value, json_style=True, indent=2))
 
 
 def json_type(value: Data) -> type:
@@ -70,7 +70,7 @@ def typed_key(value: Data, path: Path) -> tuple[type, Data]:
     return json_type(value), value
 
 
-def text(value: Data) -> str:
+def key_string(value: Data) -> str:
     """Convert a scalar to the string by which Kubernetes compares and sorts merge keys."""
     if isinstance(value, bool):
         return "true" if value else "false"

@@ -8,8 +8,8 @@ from typing import Any, Generic, TypeVar
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value, from_plain, to_plain
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import Identity, identity_of
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import Identity, parse_identity
 from pkgupdate.patch.json_values import Map
 
 Item = TypeVar("Item")
@@ -19,7 +19,7 @@ _LOCAL_CONFIG = "config.kubernetes.io/local-config"
 
 def resource_data(value: Value, path: str) -> Any:
     """Convert a value to plain data. kpt reads a Kptfile as YAML 1.2, where `yes` is a string."""
-    if route_of(path) is Route.KPTFILE:
+    if file_type(path) is Route.KPTFILE:
         return to_plain(value)
     return kubernetes_data(value)
 
@@ -52,7 +52,7 @@ def resource_identity(resource: Map) -> Identity | None:
     metadata = resource.get("metadata")
     named = metadata if isinstance(metadata, dict) else {}
     names = {key: named[key] for key in ("name", "generateName", "namespace") if key in named}
-    return identity_of(from_plain({**fields, "metadata": names}))
+    return parse_identity(from_plain({**fields, "metadata": names}))
 
 
 def is_local_config(resource: Map) -> bool:
@@ -78,7 +78,7 @@ class ByIdentity(Generic[Item]):
         self._all: dict[Identity, dict[str, Item]] = {}
         for identity, item in items:
             if identity is not None:
-                anywhere = identity.renamed("", identity.name)
+                anywhere = identity.with_name("", identity.name)
                 self._all.setdefault(anywhere, {})[identity.namespace] = item
 
     def find(self, wanted: Identity) -> Item | None:
@@ -86,7 +86,7 @@ class ByIdentity(Generic[Item]):
 
         Without a namespace, prefer an item that has none, then a unique match, then `default`.
         """
-        found = self._all.get(wanted.renamed("", wanted.name), {})
+        found = self._all.get(wanted.with_name("", wanted.name), {})
         if wanted.namespace or "" in found:
             return found.get(wanted.namespace)
         return next(iter(found.values())) if len(found) == 1 else found.get("default")

@@ -15,7 +15,7 @@ from pkgupdate.patch.last_applied import Annotator
 from pkgupdate.patch.preconditions import Precondition, check_preconditions
 from pkgupdate.patch.server import UNSET_PORTS
 from pkgupdate.schema import Schema, SchemaSet
-from pkgupdate.secrets import hide_secrets, secret_places
+from pkgupdate.secrets import hide_secrets, secret_locations
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -49,7 +49,7 @@ class PatchResult:
 
     def __repr__(self) -> str:
         kind = str(self.modified.get("kind", ""))
-        shown = hide_secrets(self.patch, (), secret_places((self.current, self.modified)))
+        shown = hide_secrets(self.patch, (), secret_locations((self.current, self.modified)))
         return f"PatchResult({kind}, patch={json.dumps(shown)})"
 
 

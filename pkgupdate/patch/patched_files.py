@@ -9,11 +9,11 @@ from typing import Literal, TypeAlias
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
-from pkgupdate.document.write.joined_check import check_text, documents_after
+from pkgupdate.document.write.joined_check import check_text, expected_documents
 from pkgupdate.errors import Location, PatchError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import Identity, identity_of
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import Identity, parse_identity
 from pkgupdate.package.upstream_paths import path_problem
 from pkgupdate.patch import json_merge, json_patch, strategic
 from pkgupdate.patch.directives import DELETE, PATCH, REPLACE
@@ -23,7 +23,7 @@ from pkgupdate.patch.local import to_yaml
 from pkgupdate.patch.writeback import update_document_text
 from pkgupdate.schema import SchemaSet
 from pkgupdate.secrets import HIDDEN
-from pkgupdate.settings.policy_file import KIND, POLICY_FILE, policy_among
+from pkgupdate.settings.policy_file import KIND, POLICY_FILE, find_policy_file
 
 PatchType: TypeAlias = Literal["strategic", "merge", "json"]
 
@@ -127,7 +127,7 @@ def apply_patches(
 
 def _file_resources(path: str, stream: Stream) -> Iterator[_Resource]:
     for i, part in enumerate(stream.parts):
-        if not part.is_empty and identity_of(part.document.data) is not None:
+        if not part.is_empty and parse_identity(part.document.data) is not None:
             yield _Resource(path, i, resource_data(part.document.data, path))
 
 
@@ -241,7 +241,7 @@ def _write_added_resources(
         name = path or (next(iter(files)) if is_single_file else _file_name(resource, files))
         present = texts.get(name, changed.get(name, files.get(name)))
         stream = Stream(present or "", name=name)
-        text = f"{to_json(resource)}\n" if route_of(name) is Route.JSON else to_yaml([resource])
+        text = f"{to_json(resource)}\n" if file_type(name) is Route.JSON else to_yaml([resource])
         addition = (len(stream.parts) - 1, text)
         texts[name] = _render_and_verify(stream, {}, [addition]) if present else text
     return texts
@@ -253,14 +253,14 @@ def _render_and_verify(
     """Render and verify the changed file. Raises WriteCheckError `write-check`."""
     text = stream.render(replacements, additions)
     documents = [part.text for part in stream.parts]
-    check_text(stream.name, text, documents_after(documents, replacements, additions))
+    check_text(stream.name, text, expected_documents(documents, replacements, additions))
     return text
 
 
 def _file_name(resource: Map, taken: Mapping[str, str]) -> str:
     identity = resource_identity(resource)
     if KPTFILE in taken and resource.get("kind") == KIND:
-        if present := policy_among(taken):
+        if present := find_policy_file(taken):
             raise _missing_target_error(f"the policy in {present} has a different name")
         return POLICY_FILE
     words = (identity.kind, identity.namespace, identity.name) if identity else ()

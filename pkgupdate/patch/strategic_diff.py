@@ -14,7 +14,7 @@ from pkgupdate.patch.element_order import (
     sort_by_order,
 )
 from pkgupdate.patch.field_rules import Field, list_field_strategy, map_field_strategy
-from pkgupdate.patch.json_values import Data, Map, json_equal, text
+from pkgupdate.patch.json_values import Data, Map, json_equal, key_string
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
 
@@ -157,7 +157,7 @@ def _changed_items(
 def _group_by_key_text(items: Sequence[Map], merge_key: str) -> dict[str, list[Map]]:
     found: dict[str, list[Map]] = {}
     for item in items:
-        found.setdefault(text(item[merge_key]), []).append(item)
+        found.setdefault(key_string(item[merge_key]), []).append(item)
     return found
 
 
@@ -173,7 +173,7 @@ def _scalar_list_patch(
         patch[key] = added
     if removed:
         unique = {token(item): item for item in removed}.values()
-        patch[directives.deletion_directive_key(key)] = sorted(unique, key=text)
+        patch[directives.deletion_directive_key(key)] = sorted(unique, key=key_string)
     if after and scope.order and (removed or (scope.changes and not json_equal(before, after))):
         patch[directives.order_directive_key(key)] = after
     return patch

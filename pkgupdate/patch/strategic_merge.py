@@ -22,7 +22,7 @@ from pkgupdate.patch.element_order import (
     order_merged_items,
 )
 from pkgupdate.patch.field_rules import Field, list_field_strategy, map_field_strategy
-from pkgupdate.patch.json_values import Data, Map, json_equal, patch_error, text
+from pkgupdate.patch.json_values import Data, Map, json_equal, key_string, patch_error
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
 
@@ -245,7 +245,7 @@ def _has_replace_directive(patch: list[Data]) -> bool:
 
 
 def _item_path(path: Path, item: Map, field: Field) -> Path:
-    return (*path, Keyed(((field.merge_key, text(item[field.merge_key])),)))
+    return (*path, Keyed(((field.merge_key, key_string(item[field.merge_key])),)))
 
 
 def _unknown_directive_error(item: Map, path: Path) -> PatchError:

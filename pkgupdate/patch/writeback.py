@@ -26,7 +26,7 @@ from pkgupdate.document.write.edits import (
     SetValue,
 )
 from pkgupdate.errors import DocumentError, Location
-from pkgupdate.patch.json_values import Data, Map, json_equal, text
+from pkgupdate.patch.json_values import Data, Map, json_equal, key_string
 from pkgupdate.schema import Schema
 
 
@@ -127,7 +127,8 @@ def _item_merge_keys(items: list[Data], schema: Schema) -> list[tuple[str, ...]]
     if rule is None or rule.kind != "map" or not all(isinstance(item, dict) for item in items):
         return None
     keys = [
-        tuple(text(item.get(key, rule.defaults.get(key))) for key in rule.keys) for item in items
+        tuple(key_string(item.get(key, rule.defaults.get(key))) for key in rule.keys)
+        for item in items
     ]
     return keys if len(set(keys)) == len(keys) else None
 

@@ -20,7 +20,7 @@ from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.file_types import Content, content_of
+from pkgupdate.package.model.file_types import Content, content_type
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.tree import (
     BLOB_ID_LENGTH,
@@ -33,7 +33,7 @@ from pkgupdate.package.tree import (
     Overlay,
     Tree,
     blob_id,
-    state_in,
+    read_file_state,
 )
 from pkgupdate.package.write_check import check_write
 from pkgupdate.regex import regex
@@ -54,7 +54,7 @@ IGNORED: Final = "!!"
 class Checkout:
     """The package at `root` in its repository. Outside a repository, nothing is converted.
 
-    lists_all: `listing` covers the entire repository with its untracked files.
+    lists_all: `ls_files_output` covers the entire repository with its untracked files.
     """
 
     def __init__(self, root: Path, *, lists_all: bool = False) -> None:
@@ -66,12 +66,14 @@ class Checkout:
 
     @cached_property
     def files(self) -> Tree:
-        """The package's files, including those outside a sparse checkout. Raises as `states`."""
+        """The package's files, even outside a sparse checkout. Raises as `git_status_codes`."""
         disk = DiskTree(self._root)
-        return Overlay(disk, _Blobs(self._hidden_files, self._run)) if self._hidden_files else disk
+        return (
+            Overlay(disk, _Blobs(self._hidden_files, self._run_git)) if self._hidden_files else disk
+        )
 
     @cached_property
-    def states(self) -> Mapping[str, str]:
+    def git_status_codes(self) -> Mapping[str, str]:
         """The two-letter `git status` code of each changed, untracked or ignored file.
 
         Raises PackageError `git-failed`, UpstreamError `git-missing`.
@@ -81,7 +83,7 @@ class Checkout:
         options = ("--porcelain", "-z", "--no-renames", "--ignore-submodules=all")
         others = ("--untracked-files=all", "--ignored")
         prefix, place = self._prefix_and_pathspec()
-        records = self._run("status", *options, *others, "--", place).split(b"\0")
+        records = self._run_git("status", *options, *others, "--", place).split(b"\0")
         return {
             os.fsdecode(record[3:]).removeprefix(prefix): record[:2].decode()
             for record in records
@@ -89,26 +91,29 @@ class Checkout:
         }
 
     @cached_property
-    def uncommitted(self) -> Mapping[str, bytes | None]:
+    def uncommitted_files(self) -> Mapping[str, bytes | None]:
         """The on-disk content of each file that differs from HEAD; None if it was deleted.
 
-        Raises as `states`.
+        Raises as `git_status_codes`.
         """
         disk = DiskTree(self._root)
         return {
             path: disk.read(path) if path in disk.entries else None
-            for path, state in self.states.items()
+            for path, state in self.git_status_codes.items()
             if state != IGNORED
         }
 
     @cached_property
-    def ignored(self) -> Set[str]:
-        """The files that Git ignores. Raises as `states`."""
-        return {path for path, state in self.states.items() if state == IGNORED}
+    def ignored_files(self) -> Set[str]:
+        """The files that Git ignores. Raises as `git_status_codes`."""
+        return {path for path, state in self.git_status_codes.items() if state == IGNORED}
 
     @cached_property
-    def listing(self) -> str:
-        """The output of `git ls-files -z -v --stage`, after a leading NUL. Raises as `states`."""
+    def ls_files_output(self) -> str:
+        """The output of `git ls-files -z -v --stage`, after a leading NUL.
+
+        Raises as `git_status_codes`.
+        """
         if self._repository is None:
             return ""
         scope = (
@@ -116,51 +121,62 @@ class Checkout:
             if self._lists_all
             else ("--", self._prefix_and_pathspec()[1])
         )
-        return "\0" + os.fsdecode(self._run("ls-files", "-z", "--full-name", "-v", "-s", *scope))
+        return "\0" + os.fsdecode(
+            self._run_git("ls-files", "-z", "--full-name", "-v", "-s", *scope)
+        )
 
     def committed_versions(self, name: str) -> Iterator[bytes]:
         """Yield the contents that a file has had on the current branch, newest first."""
-        return filter(None, (self.committed(commit, name) for commit in self.commits_to([name])))
+        return filter(
+            None, (self.committed_content(commit, name) for commit in self.commits_changing([name]))
+        )
 
-    def commits_to(self, names: Iterable[str]) -> list[str]:
+    def commits_changing(self, names: Iterable[str]) -> list[str]:
         """List the commits on the current branch that changed these files, newest first."""
         if self._repository is None:
             return []
         places = (self._prefix_and_pathspec()[1] + name for name in names)
         # A branch without commits has no HEAD.
-        return self._run("rev-list", "--ignore-missing", "HEAD", "--", *places).decode().split()
+        return self._run_git("rev-list", "--ignore-missing", "HEAD", "--", *places).decode().split()
 
-    def committed(self, revision: str, name: str) -> bytes | None:
+    def committed_content(self, revision: str, name: str) -> bytes | None:
         """Return a file's stored content; None if the revision or the file does not exist."""
         with suppress(PackageError):
-            return self._run(
+            return self._run_git(
                 "cat-file", "blob", f"{revision}:{self._prefix_and_pathspec()[0]}{name}"
             )
         return None
 
-    def changes_back_to(self, revision: str) -> list[FileChange]:
+    def changes_to_restore(self, revision: str) -> list[FileChange]:
         """Return the changes that give the files the content of a revision, in work tree form."""
         prefix, place = self._prefix_and_pathspec()
         options = ("--raw", "-z", "--no-renames", "--no-abbrev", "--ignore-submodules=all")
-        fields = os.fsdecode(self._run("diff", *options, revision, "--", place)).split("\0")
-        old: dict[str, FileState | None] = {p: None for p, s in self.states.items() if s == "??"}
+        fields = os.fsdecode(self._run_git("diff", *options, revision, "--", place)).split("\0")
+        old: dict[str, FileState | None] = {
+            p: None for p, s in self.git_status_codes.items() if s == "??"
+        }
         for about, name in zip(fields[::2], fields[1::2], strict=False):
             mode, _, oid, *_ = about.removeprefix(":").split()
             state = None
             if kind := _KINDS.get(mode):
                 form = ("--filters", f"--path={name}") if kind.is_file else ("blob",)
-                state = FileState.whole(kind, self._run("cat-file", *form, oid))
+                state = FileState.whole(kind, self._run_git("cat-file", *form, oid))
             old[name.removeprefix(prefix)] = state
-        return [FileChange(path, state_in(self.files, path), state) for path, state in old.items()]
+        return [
+            FileChange(path, read_file_state(self.files, path), state)
+            for path, state in old.items()
+        ]
 
-    def ignored_among(self, written: Iterable[FileChange]) -> list[str]:
+    def ignored_new_files(self, written: Iterable[FileChange]) -> list[str]:
         """Return the new files that Git ignores, which would be missing from a clone."""
         with suppress(PkgUpdateError):
-            return sorted(self.ignored & {each.path for each in written if each.before is None})
+            return sorted(
+                self.ignored_files & {each.path for each in written if each.before is None}
+            )
         return []
 
     @property
-    def is_hidden(self) -> bool:
+    def is_hidden_by_sparse_checkout(self) -> bool:
         """Whether a sparse checkout hides a package in or below this folder."""
         with suppress(PkgUpdateError):
             return self._repository is not None and any(
@@ -174,18 +190,18 @@ class Checkout:
     def submodule_command(self) -> str:
         """The command that checks out the enclosing submodule; empty if none is needed.
 
-        Raises as `states`.
+        Raises as `git_status_codes`.
         """
         if self._repository is None or not (self._repository[0] / ".gitmodules").is_file():
             return ""
         below = self._root.relative_to(self._repository[0]).as_posix()
         around = {below, *ancestors(below)}
-        listing = self._run("ls-files", "-z", "--full-name", "--stage", "--", ":(top)")
+        listing = self._run_git("ls-files", "-z", "--full-name", "--stage", "--", ":(top)")
         links = (line.partition(b"\t")[2] for line in listing.split(b"\0") if line[:6] == b"160000")
         submodule = next((path for path in map(os.fsdecode, links) if path in around), "")
         return f"git submodule update --init {shlex.quote(submodule)}" if submodule else ""
 
-    def as_stored(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
+    def sides_in_stored_form(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
         """Return the three trees of a package, with local files in Git's stored form."""
         if self._repository is None:
             return sides
@@ -195,13 +211,13 @@ class Checkout:
         local = self._stored_tree(directory, sides, changed | (paths & {KPTFILE}))
         return sides._replace(local=local)
 
-    def compared(self, local: Tree, original: Tree, upstream: Tree) -> Tree:
+    def tree_in_stored_form(self, local: Tree, original: Tree, upstream: Tree) -> Tree:
         """Return all local files in Git's stored form, for comparison."""
         if self._repository is None:
             return local
         return self._stored_tree("", Sides(original, upstream, local), local.entries.keys())
 
-    def on_disk(self, changes: Iterable[FileChange]) -> list[FileChange]:
+    def to_work_tree_form(self, changes: Iterable[FileChange]) -> list[FileChange]:
         """Convert changes to work tree form, applying smudge filters and line endings.
 
         Raises PackageError `sparse-checkout` for a skip-worktree or assume-unchanged file, whose
@@ -235,7 +251,7 @@ class Checkout:
                 before = replace(before, stored=stored.content)
             if after and after.kind is not FileKind.LINK:
                 kept = written = after.content
-                if path in filtered and content_of(kept) is not Content.LFS_POINTER:
+                if path in filtered and content_type(kept) is not Content.LFS_POINTER:
                     written = self._checkout_content(path, kept)
                 is_new = before is None and KPTFILE in self._with_crlf
                 if (is_new or path in self._with_crlf) and b"\0" not in kept:
@@ -255,7 +271,7 @@ class Checkout:
         local = sides.local
         known = sides.original.entries.keys() | sides.upstream.entries.keys()
         own = [path for path in local.entries if path not in known]
-        ignored = {path for path in own if path_in(directory, path) in self.ignored}
+        ignored = {path for path in own if path_in(directory, path) in self.ignored_files}
         stored = MemoryTree(dict(self._convert_to_stored_form(directory, sides, paths - ignored)))
         return Overlay(local, stored, without=ignored) if ignored or stored.entries else local
 
@@ -320,9 +336,13 @@ class Checkout:
     def _checkout_content(self, path: str, content: bytes) -> bytes:
         """Return the content that Git would check out for this stored content."""
         with self._scratch_gateway() as git:
-            oid = self._run("hash-object", "-w", "--stdin", stdin=content, git=git).decode().strip()
+            oid = (
+                self._run_git("hash-object", "-w", "--stdin", stdin=content, git=git)
+                .decode()
+                .strip()
+            )
             place = self._prefix_and_pathspec()[0] + path
-            return self._run("cat-file", "--filters", f"--path={place}", oid, git=git)
+            return self._run_git("cat-file", "--filters", f"--path={place}", oid, git=git)
 
     def _filtered_paths(self, paths: Iterable[str]) -> Set[str]:
         """Return the files for which Git converts more than line endings."""
@@ -330,7 +350,7 @@ class Checkout:
         listed = b"".join(os.fsencode(f"{prefix}{path}\0") for path in paths)
         if not listed:
             return set()
-        found = self._run("check-attr", "-z", "--stdin", *_FILTERS, stdin=listed).split(b"\0")
+        found = self._run_git("check-attr", "-z", "--stdin", *_FILTERS, stdin=listed).split(b"\0")
         named = zip(found[::3], found[2::3], strict=False)
         return {os.fsdecode(p).removeprefix(prefix) for p, value in named if value not in _OFF}
 
@@ -341,7 +361,7 @@ class Checkout:
         prefix, _ = self._prefix_and_pathspec()
         listed = b"\n".join(os.fsencode(prefix + path) for path in paths)
         command = ("hash-object", "--stdin-paths", *options)
-        return self._run(*command, stdin=listed, git=git).decode().split()
+        return self._run_git(*command, stdin=listed, git=git).decode().split()
 
     @cached_property
     def _hidden_files(self) -> Mapping[str, FileEntry]:
@@ -360,7 +380,7 @@ class Checkout:
         prefix, _ = self._prefix_and_pathspec()
         return {
             path.removeprefix(prefix): FileEntry(_KINDS[mode], oid)
-            for mode, oid, path in _UNCHANGED.findall(self.listing)
+            for mode, oid, path in _UNCHANGED.findall(self.ls_files_output)
             if mode in _KINDS and path.startswith(prefix)
         }
 
@@ -391,11 +411,11 @@ class Checkout:
         where = ("rev-parse", "--path-format=absolute", "--git-path", "objects")
         with TemporaryDirectory(prefix="pkgupdate-") as folder:
             (Path(folder) / "info").mkdir()
-            (Path(folder) / "info/alternates").write_bytes(self._run(*where))
+            (Path(folder) / "info/alternates").write_bytes(self._run_git(*where))
             yield Gateway(git_directory, work_tree=top, new_objects=Path(folder))
 
-    def _run(self, *arguments: str, stdin: bytes = b"", git: Gateway | None = None) -> bytes:
-        from pkgupdate.printable import clean
+    def _run_git(self, *arguments: str, stdin: bytes = b"", git: Gateway | None = None) -> bytes:
+        from pkgupdate.printable import sanitize_lines
         from pkgupdate.upstream.gateway import GitFailure
 
         try:
@@ -406,7 +426,7 @@ class Checkout:
             raise PackageError(
                 "git-failed",
                 f"cannot read the Git status of {self._root}",
-                why=clean(e.stderr),
+                why=sanitize_lines(e.stderr),
                 hint=f"if you trust the repository's owner: {trust}"
                 if "dubious ownership" in e.stderr
                 else "fix the problem that `git status` reports",

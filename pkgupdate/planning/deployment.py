@@ -13,12 +13,12 @@ from pkgupdate.builds.usage import (
     reader_with_tree,
 )
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.merge.warnings import MergeWarning, under_policy
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.trees import Workspace, changed_tree
-from pkgupdate.repository import find_repository, place_in_repository
+from pkgupdate.repository import find_repository, path_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
@@ -44,17 +44,17 @@ def check_deployment(
     root: Path, checkout: Checkout, planned: PlannedFiles, options: UpdateOptions
 ) -> BuildReport | None:
     """Build the kustomizations that use the package. Return None if there are none."""
-    package, repository = place_in_repository(root), find_repository(root)
+    package, repository = path_in_repository(root), find_repository(root)
     changed = [change.path for change in planned.changes]
     own = filter(is_kustomization, (*planned.before.entries, *changed))
-    paths = {*parse_ls_files(checkout.listing), *(path_in(package, p) for p in own)}
+    paths = {*parse_ls_files(checkout.ls_files_output), *(path_in(package, p) for p in own)}
     if not paths:
         return None
     disk = disk_reader(repository[0] if repository else root)
     for other, changes in options.planned.items():
         if repository and find_repository(other) == repository:
             tree = changed_tree(DiskTree(other), changes)
-            disk = reader_with_tree(disk, place_in_repository(other), tree)
+            disk = reader_with_tree(disk, path_in_repository(other), tree)
     before = reader_with_tree(disk, package, planned.before)
     after = reader_with_tree(disk, package, changed_tree(planned.before, planned.changes))
     if not (folders := kustomizations_using_package(package, paths, (before, after))):
@@ -74,7 +74,7 @@ def render_warnings(
     workspace: Workspace, tree: Tree, warnings: list[MergeWarning], options: UpdateOptions
 ) -> list[MergeWarning]:
     """Report additions to a rendered package that its built-in functions would change."""
-    kptfiles = (workspace.on_disk(path) or b"" for path in filter(is_kptfile, tree.entries))
+    kptfiles = (workspace.read_from_disk(path) or b"" for path in filter(is_kptfile, tree.entries))
     if options.render or not any(b"mutators" in text for text in kptfiles):
         return []
     from pkgupdate.functions.trial import unrendered_additions
@@ -84,4 +84,4 @@ def render_warnings(
     paths = unrendered_additions(tree, workspace.tree(""), changes)
     message = "the package's functions have not yet run on upstream's additions; use --render"
     found = (MergeWarning("render-pending", path, "", (), message) for path in paths)
-    return under_policy(found, options.policy)
+    return apply_warning_rules(found, options.policy)

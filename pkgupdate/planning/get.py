@@ -26,10 +26,10 @@ from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.package_walk import NestedPackages
 from pkgupdate.planning.plan import Plan, lfs_notes
-from pkgupdate.planning.planner import PackagePlan, Planner, written_ref
+from pkgupdate.planning.planner import PackagePlan, Planner, ref_to_record
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
-from pkgupdate.planning.strategies import DEFAULT_STRATEGY, strategy_named
+from pkgupdate.planning.strategies import DEFAULT_STRATEGY, find_strategy
 from pkgupdate.planning.trees import CommitTree, Workspace
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import upstream_view, with_git_upstream
@@ -96,7 +96,7 @@ def get_snapshot(
             hint="choose another folder; to track an existing copy, use: pkgupdate adopt",
         )
     workspace = Workspace(EMPTY_TREE)
-    workspace.plan(
+    workspace.set_file(
         KPTFILE, FileState.whole(FileKind.FILE, set_name(read_kptfile(NEW_KPTFILE), root.name))
     )
     ref = start_tracking(workspace, address, {"policy-file": UNDEPLOYED_POLICY, "where": where})
@@ -104,7 +104,7 @@ def get_snapshot(
     with _create_parent_folders(root), lock_package(root), Repositories(options) as repositories:
         _check_checkout(root)
         planner = Planner(workspace, repositories, options)
-        plan = Plan(root, [planner.update("", ref=ref)], workspace.changes(), planner.notes)
+        plan = Plan(root, [planner.plan_package("", ref=ref)], workspace.changes(), planner.notes)
         _check_filter(workspace, where)
         _write_new_package(root, plan.changes)
     if address.userinfo:
@@ -123,7 +123,7 @@ def _set_package_context_name(workspace: Workspace, name: str) -> None:
     from pkgupdate.functions.package_context import PACKAGE_CONTEXT, package_context
 
     content = package_context(workspace.tree(""), name)
-    workspace.plan(PACKAGE_CONTEXT, FileState.whole(FileKind.FILE, content))
+    workspace.set_file(PACKAGE_CONTEXT, FileState.whole(FileKind.FILE, content))
 
 
 def _adopt_hint(folder: Path, address: Address) -> str:
@@ -180,7 +180,7 @@ def _create_parent_folders(root: Path) -> Iterator[None]:
 def _check_checkout(root: Path) -> None:
     """Refuse a destination hidden by a sparse checkout or inside an uninitialized submodule."""
     checkout = Checkout(root)
-    if checkout.is_hidden:
+    if checkout.is_hidden_by_sparse_checkout:
         raise PackageError(
             "destination-exists",
             f"{root} already exists, and a sparse checkout hides it",
@@ -226,7 +226,7 @@ def _plan_new_package(
     if options.require_signed:
         upstream.verify_signature(resolved.commit, resolved.ref)
     strategy = options.strategy or DEFAULT_STRATEGY
-    strategy_named(strategy)
+    find_strategy(strategy)
     tree = CommitTree(upstream, resolved.commit, address.directory)
     settings = MergeSettings(options.policy, options.schema_entries, options.merge_comments)
     tracking = {"where": where} if where else {}
@@ -236,12 +236,12 @@ def _plan_new_package(
         sides, withheld = keep_links_inside(sides)
     merged = resource_merge(sides, settings)
     for change in merged.changes:
-        workspace.plan(change.path, change.after)
+        workspace.set_file(change.path, change.after)
     if KPTFILE not in workspace:
-        workspace.plan(KPTFILE, FileState.whole(FileKind.FILE, NEW_KPTFILE))
+        workspace.set_file(KPTFILE, FileState.whole(FileKind.FILE, NEW_KPTFILE))
     workspace.rewrite(KPTFILE, set_name(read_kptfile(workspace.read(KPTFILE)), root.name))
     repo, directory = address.public_repo, address.directory
-    follows = UpstreamSection(repo, directory, written_ref(address.ref, resolved), strategy)
+    follows = UpstreamSection(repo, directory, ref_to_record(address.ref, resolved), strategy)
     lock = LockSection(repo, directory, resolved.ref, resolved.commit)
     kptfile = read_kptfile(workspace.read(KPTFILE))
     is_file = upstream.is_file(resolved.commit, directory)
@@ -269,7 +269,7 @@ def _plan_new_package(
         )
     walk = NestedPackages(planner, strategy=options.strategy, recurse=options.recurse)
     if options.recurse:
-        walk.complete()
+        walk.fetch_subpackages()
     return Plan(root, [fetched, *walk.plans], workspace.changes(), planner.notes)
 
 

@@ -24,15 +24,15 @@ from pkgupdate.merge.decisions import FreeValue, Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff import track_lines
-from pkgupdate.package.assemble.manual_values import write_manual_values, written_at
+from pkgupdate.package.assemble.manual_values import value_source_text, write_manual_values
 from pkgupdate.package.changes import FileChange, Stats
-from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.load.templates import LocalVersion
 from pkgupdate.package.model.sources import PackageVersion, path_in
-from pkgupdate.package.model.subpackages import kptfile_in
+from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree
-from pkgupdate.planning.next_version import moves_between
+from pkgupdate.planning.next_version import followed_renames
 from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.plan import Plan, plan_tree
 from pkgupdate.planning.resource_merge import merge_with_options
@@ -65,7 +65,7 @@ class LastUpdate:
         changes, self.commit = find_last_update(root, self._now)
         self.before = changed_tree(self._now, changes)
         kptfile = read_kptfile(self._now.read(KPTFILE))
-        moved = moves_between(kptfile_in(self.before), kptfile)
+        moved = followed_renames(find_kptfile(self.before), kptfile)
         self._options = options._replace(
             root=root,
             ref=kptfile.require_lock().commit,
@@ -124,7 +124,7 @@ class LastUpdate:
             for n in range(1, max(map(len, contents.values()), default=0))
         ]
 
-    def name_commits(self, plan: Plan) -> None:
+    def attach_commit_origins(self, plan: Plan) -> None:
         """Attribute local values to commits, using only committed history."""
         files = {decision.file for decision in plan.decisions}
         with suppress(PackageError):
@@ -143,7 +143,7 @@ class LastUpdate:
                     for decision in package.decisions
                 ]
 
-    def merge_alone(self, sides: Sides[Tree], choices: Choices) -> PackageMerge:
+    def merge_file_subset(self, sides: Sides[Tree], choices: Choices) -> PackageMerge:
         """Merge a subset of the files with these answers."""
         merge = merge_with_options(sides, self._options_with_choices(choices))
         return replace(merge, decisions=self._mark_as_collisions(merge.decisions))
@@ -151,7 +151,7 @@ class LastUpdate:
     def current_plan(self, choices: Choices) -> Plan:
         """Plan with these answers, showing the current value for all other collisions."""
         plan = self.plan(choices)
-        left = {key: choice for key, choice in self.standing.items() if key not in choices}
+        left = {key: choice for key, choice in self.current_answers.items() if key not in choices}
         for package in plan.packages:
             package.decisions = [
                 _with_current_result(d, package.directory, left) for d in package.decisions
@@ -159,7 +159,7 @@ class LastUpdate:
         return plan
 
     @cached_property
-    def standing(self) -> Choices:
+    def current_answers(self) -> Choices:
         """The answers implied by the current files, where they differ from the default result."""
         found: dict[DecisionKey, Choice] = {}
         as_text, as_yaml = PackageVersion(self._now, Stats()), LocalVersion(self._now, Stats())
@@ -180,11 +180,11 @@ class LastUpdate:
             written = ""
             if decision.subject is Subject.VALUE:
                 path = decision.new_path or decision.file
-                written = written_at(files.text(path) or "", decision, value)
+                written = value_source_text(files.text(path) or "", decision, value)
             found[decision.key] = side if is_side else FreeValue(value, written)
         return found
 
-    def answers_of(self, policy: Policy) -> dict[DecisionKey, Choice]:
+    def answers_from_policy(self, policy: Policy) -> dict[DecisionKey, Choice]:
         """Return the answers that a different policy implies.
 
         If that policy names a winning side, every collision gets an answer.
@@ -214,7 +214,7 @@ class LastUpdate:
 
     def _current_hunk_text(self, files: PackageVersion, decision: Decision) -> MaybeValue | None:
         """Return the current text of colliding lines; None if they cannot be located."""
-        local_wins = type(files)(self._with_local_wins, Stats())
+        local_wins = type(files)(self._tree_with_local_wins, Stats())
         before, now = (_enclosing_text(source, decision) for source in (local_wins, files))
         *_, line = decision.path
         if not (isinstance(before, str) and isinstance(now, str) and isinstance(line, int)):
@@ -224,7 +224,7 @@ class LastUpdate:
         return MISSING if lines == "" else lines
 
     @cached_property
-    def _with_local_wins(self) -> Tree:
+    def _tree_with_local_wins(self) -> Tree:
         """The result with local winning, which the decisions' line numbers refer to."""
         policy = Policy(on_conflict=OnConflict.LOCAL)
         plan = plan_tree(self.before, self._options._replace(policy=policy))
@@ -234,7 +234,7 @@ class LastUpdate:
         policy = replace(self._options.policy, choices=choices)
         return self._options._replace(policy=policy)
 
-    def changes(self, answers: Choices) -> list[FileChange]:
+    def changes_for_answers(self, answers: Choices) -> list[FileChange]:
         """Return the changes that apply these answers to the current files."""
         others = {key: _opposite_side(choice) for key, choice in answers.items()}
         plan = self.plan({key: _without_text(choice) for key, choice in answers.items()})
@@ -246,7 +246,7 @@ class LastUpdate:
         merge = merge_trees(sides, policy=Policy(on_conflict=OnConflict.UPSTREAM))
         now, results = PackageVersion(self._now, Stats()), {c.path: c.after for c in merge.changes}
         write_manual_values(results, now, plan.decisions, answers)
-        changes = (FileChange(path, now.state(path), after) for path, after in results.items())
+        changes = (FileChange(path, now.file_state(path), after) for path, after in results.items())
         return [change for change in changes if change.before != change.after]
 
 
@@ -290,7 +290,7 @@ def _current_deletion_side(files: PackageVersion, decision: Decision) -> MaybeVa
     is_present = any(each == path or each.startswith(f"{path}/") for each in files.paths)
     if is_present and decision.resource:
         try:
-            found = resources_of(files, path)
+            found = file_documents(files, path)
         except DocumentError:
             return None
         is_present = any(str(each.identity or "") == decision.resource for each in found)
@@ -301,7 +301,7 @@ def _current_deletion_side(files: PackageVersion, decision: Decision) -> MaybeVa
 def _current_value(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     """Return the value at a decision's location; None if it is absent."""
     with suppress(DocumentError):
-        for document in resources_of(files, decision.new_path or decision.file):
+        for document in file_documents(files, decision.new_path or decision.file):
             if str(document.identity or "") == decision.resource:
                 data: Value = document.part.document.data
                 path = decision.path

@@ -11,8 +11,8 @@ from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.package.model.subpackages import kptfile_in
-from pkgupdate.package.tree import FileState, Tree, state_in
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.upstream.address import normal_directory
 
@@ -25,7 +25,7 @@ _MAX_VERSIONS: Final = 20
 """The number of earlier versions examined per file."""
 
 
-def with_older_bases(sides: Sides[Tree], upstream: Upstream, lock: LockSection) -> Sides[Tree]:
+def use_older_merge_bases(sides: Sides[Tree], upstream: Upstream, lock: LockSection) -> Sides[Tree]:
     """Replace the merge base of files that kpt left at an older version.
 
     kpt does not update files listed in `.krmignore`, or the Kptfile in a fast-forward. If such a
@@ -37,7 +37,9 @@ def with_older_bases(sides: Sides[Tree], upstream: Upstream, lock: LockSection) 
     left_behind = []
     for path in original.entries.keys() & local.entries.keys():
         is_kptfile = path == KPTFILE and _may_be_fast_forwarded(original, local)
-        if is_kptfile or (ignore.covers(path) and local.entries[path] != original.entries[path]):
+        if is_kptfile or (
+            ignore.is_ignored(path) and local.entries[path] != original.entries[path]
+        ):
             with suppress(UpstreamError):  # then it counts as edited
                 if former := _earlier_version(path, sides, upstream, lock):
                     left_behind.append(FileChange(path, None, former))
@@ -48,7 +50,7 @@ def with_older_bases(sides: Sides[Tree], upstream: Upstream, lock: LockSection) 
 
 def _may_be_fast_forwarded(original: Tree, local: Tree) -> bool:
     """Return whether a kpt fast-forward may have skipped the root Kptfile."""
-    before, now = kptfile_in(original), kptfile_in(local)
+    before, now = find_kptfile(original), find_kptfile(local)
     if (
         before is None
         or now is None
@@ -68,8 +70,8 @@ def _earlier_version(
     from pkgupdate.document.encoding import decode
 
     directory = normal_directory(lock.directory)
-    versions = upstream.versions(lock.commit, path_in(directory.strip("/"), path))
-    local = state_in(sides.local, path)
+    versions = upstream.file_versions(lock.commit, path_in(directory.strip("/"), path))
+    local = read_file_state(sides.local, path)
     if local is None or sides.local.entries[path].oid in versions:
         return local
     locked = sides.original.entries[path].oid

@@ -13,8 +13,8 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.selected_files import (
     SelectedFile,
+    files_for_next_version,
     format_paths,
-    next_files,
     selected_files,
     selected_tree,
 )
@@ -76,17 +76,17 @@ def next_version(
     notes = [_upstream_move_note(old_path, path)] if path != old_path else []
     found = NextVersion(CommitTree(upstream, target.commit, path), path, notes)
     if is_file and merging and lock and same_repo(lock.repo, upstream.repo):
-        from pkgupdate.planning.split_files import split_warnings
+        from pkgupdate.planning.split_files import split_file_warnings
         from pkgupdate.planning.views import tracked_sides
 
         old = SelectedFile(kptfile.tracking["file"], normal_directory(lock.directory), lock.commit)
         sides = tracked_sides(Sides(merging[0], found.tree, merging[1]), kptfile)
         new = SelectedFile(old.local, path, target.commit)
-        found.warnings += split_warnings(upstream, [old], [new], sides)
+        found.warnings += split_file_warnings(upstream, [old], [new], sides)
     return found
 
 
-def moves_between(before: Kptfile | None, after: Kptfile) -> dict[str, str]:
+def followed_renames(before: Kptfile | None, after: Kptfile) -> dict[str, str]:
     """Return the renames that an update followed, so that it can be repeated with the same ones."""
     if before is None or before.upstream is None or after.upstream is None:
         return {}
@@ -116,7 +116,7 @@ def _next_file_selection(
     merging: tuple[Tree, Tree] | None,
 ) -> NextVersion:
     before, lock = selected_files(kptfile.tracking), kptfile.require_lock()
-    files = next_files(upstream, kptfile, target.commit, chosen)
+    files = files_for_next_version(upstream, kptfile, target.commit, chosen)
     if not files:
         upstream.require_path(target.commit, before[0].path, lock, ref=target.ref)
     folder = normal_directory(lock.directory)
@@ -125,13 +125,13 @@ def _next_file_selection(
     found = NextVersion(selected_tree(upstream, files), folder)
     found.notes = _selection_notes(before, files, target)
     if merging:
-        from pkgupdate.planning.split_files import split_warnings
+        from pkgupdate.planning.split_files import split_file_warnings
 
         sides = Sides(merging[0], found.tree, merging[1])
         if added := _needed_files(upstream, lock, target.commit, files, sides, found):
             files += added
             found.tree = selected_tree(upstream, files)
-        found.warnings += split_warnings(
+        found.warnings += split_file_warnings(
             upstream, before, files, sides._replace(upstream=found.tree)
         )
     listed = [*kptfile.tracking.get("files", "").split("\n"), *(file.local for file in files)]

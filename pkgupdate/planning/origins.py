@@ -14,8 +14,8 @@ from pkgupdate.kptfile.kptfile import GIT_FILES, LockSection
 from pkgupdate.merge.decisions import Decision, Place, Subject
 from pkgupdate.merge.origin import Origin
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.package.model.subpackages import kptfile_in
-from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree, Tree, state_in
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree, Tree, read_file_state
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.repositories import Repositories
@@ -50,21 +50,21 @@ class PackageOrigins:
         `trace_package` does, UpstreamError `git-missing`.
         """
         self._root, self._repositories = root, repositories
-        kptfile = kptfile_in(DiskTree(root, paths=[KPTFILE])) if repositories else None
+        kptfile = find_kptfile(DiskTree(root, paths=[KPTFILE])) if repositories else None
         self._tracking = kptfile.tracking if kptfile else {}
         self._upstream: dict[str, Provenance | None] = {}
         self.local = trace_package(
-            root, Checkout(root).uncommitted, self._fetch_locked_trees, files
+            root, Checkout(root).uncommitted_files, self._fetch_locked_trees, files
         )
 
     def _fetch_locked_trees(self, locks: Iterable[LockSection]) -> Mapping[LockSection, Tree]:
         return locked_trees(self._root, self._repositories, locks) if self._repositories else {}
 
-    def of(self, place: Place, path: FieldPath) -> Origin | None:
+    def local_origin(self, place: Place, path: FieldPath) -> Origin | None:
         """Return the commit that set or removed a local value."""
         return self.local.field_origin(place.file, place.resource, path)
 
-    def in_upstream(self, line: Line) -> Origin | None:
+    def upstream_origin(self, line: Line) -> Origin | None:
         """Return the upstream commit that set a value, fetching upstream's history.
 
         Returns None for local values and for values at a different location upstream. Raises
@@ -72,14 +72,14 @@ class PackageOrigins:
         """
         fetched = line.origin.upstream_commit
         if fetched not in self._upstream:
-            lock = self.local.versions.get(fetched)
+            lock = self.local.locks_by_commit.get(fetched)
             self._upstream[fetched] = self._trace_upstream(lock) if lock else None
         provenance = self._upstream[fetched]
         file = self._tracking.get("path", "").rpartition("/")[2] or line[0]
         return provenance.field_origin(file, *line[1:3]) if provenance else None
 
-    def function(self, line: Line, upstream: Origin | None) -> str:
-        """Name the functions that wrote a value. upstream: the result of `in_upstream`."""
+    def writing_functions(self, line: Line, upstream: Origin | None) -> str:
+        """Name the functions that wrote a value. upstream: the result of `upstream_origin`."""
         if upstream and (provenance := self._upstream[line.origin.upstream_commit]):
             return provenance.writing_functions(upstream)
         return self.local.writing_functions(line.origin)
@@ -87,7 +87,7 @@ class PackageOrigins:
     def _trace_upstream(self, lock: LockSection) -> Provenance:
         assert self._repositories
         upstream, directory = self._repositories.open(lock.repo), normal_directory(lock.directory)
-        upstream.ensure_history([lock.commit])
+        upstream.cache_history([lock.commit])
         steps = package_history(upstream.git, directory.strip("/"), lock.commit)
         upstream.ensure_all((step.commit.commit, directory) for step in steps)
         read = lambda oids: (blob for _, blob in upstream.read(oids))  # noqa: E731
@@ -102,27 +102,29 @@ def locked_trees(
     """Return the upstream files of earlier locks, from Git or from the committed bases."""
     locks = list(locks)
     trees = dict(fetched_trees(repositories, locks))
-    kptfile = kptfile_in(DiskTree(root, paths=[KPTFILE]))
+    kptfile = find_kptfile(DiskTree(root, paths=[KPTFILE]))
     if kptfile is None or not kptfile.tracking:
         return trees
     if kptfile.stores_base:
         from pkgupdate.sources.base_file import parse_base
         from pkgupdate.sources.masking import Masker
 
-        attributes = state_in(DiskTree(root, paths=[ATTRIBUTES_FILE]), ATTRIBUTES_FILE)
+        attributes = read_file_state(DiskTree(root, paths=[ATTRIBUTES_FILE]), ATTRIBUTES_FILE)
         is_generated = attributes and attributes.content.strip() == GENERATED_BASE.encode()
         written_by_get = {ATTRIBUTES_FILE: attributes} if attributes and is_generated else {}
         checkout = Checkout(root)
-        pending = checkout.uncommitted.get(BASE_FILE)
+        pending = checkout.uncommitted_files.get(BASE_FILE)
         for content in filter(None, (pending, *checkout.committed_versions(BASE_FILE))):
             with suppress(PackageError):
                 base = parse_base(lenient_text(content))
                 tree = MemoryTree(
                     written_by_get
-                    | Masker(base.salt).restore(base.files, DiskTree(root))
+                    | Masker(base.salt).restore_secrets(base.files, DiskTree(root))
                     | {BASE_FILE: FileState.whole(FileKind.FILE, content)}
                 )
-                trees |= dict.fromkeys((lock for lock in locks if lock.commit == base.id), tree)
+                trees |= dict.fromkeys(
+                    (lock for lock in locks if lock.commit == base.content_hash), tree
+                )
         return trees
     for lock in trees:
         with suppress(UpstreamError):
@@ -131,7 +133,7 @@ def locked_trees(
     return {lock: upstream_view(tree, kptfile.tracking) for lock, tree in trees.items()}
 
 
-def try_provenance(root: Path, files: Collection[str]) -> Provenance | None:
+def provenance_if_available(root: Path, files: Collection[str]) -> Provenance | None:
     """Return the provenance of these files; None if history is unavailable."""
     try:
         return PackageOrigins(root, None, files).local
@@ -139,7 +141,7 @@ def try_provenance(root: Path, files: Collection[str]) -> Provenance | None:
         return None
 
 
-def try_origins(
+def origins_if_available(
     root: Path, repositories: Repositories | None, files: Collection[str] | None = None
 ) -> OriginOf | None:
     """Return an origin lookup for the package at `root`; None if history is unavailable."""
@@ -148,10 +150,10 @@ def try_origins(
     except PackageError:
         return None
     origins.local.load_documents()
-    return origins.of
+    return origins.local_origin
 
 
-def with_origin(decision: Decision, directory: str, origin_of: OriginOf) -> Decision:
+def attach_local_origin(decision: Decision, directory: str, origin_of: OriginOf) -> Decision:
     """Attach the local value's origin to a decision of the package in `directory`."""
     place = Place(path_in(directory, decision.file), decision.resource)
     return attach_origin(decision, origin_of(place, decision.path))

@@ -84,23 +84,23 @@ class NestedPackages:
         self._recurse = recurse
         self.plans: list[PackagePlan] = []
 
-    def update(self, ref: str | None) -> None:
+    def plan_update(self, ref: str | None) -> None:
         """Plan the root package's update to `ref`, then its subpackages."""
-        self._update("", ref, self._strategy, ())
+        self._plan_package("", ref, self._strategy, ())
 
-    def complete(self) -> None:
+    def fetch_subpackages(self) -> None:
         """Fetch the subpackages that a newly fetched root holds as bare Kptfiles."""
         follows = self._planner.kptfile("").require_upstream()
         self._plan_subpackages("", (_Parent(follows, follows.ref),))
 
-    def _update(
+    def _plan_package(
         self, directory: str, ref: str | None, strategy: str | None, around: tuple[_Parent, ...]
     ) -> None:
         if len(self.plans) >= MAX_PACKAGES:
             raise PackageError("too-many-packages", f"there are more than {MAX_PACKAGES} packages")
         follows = self._planner.kptfile(directory).require_upstream()
         left_out = partial(self._excluded_subpackages, directory, follows)
-        plan = self._planner.update(directory, ref=ref, strategy=strategy, left_out=left_out)
+        plan = self._planner.plan_package(directory, ref=ref, strategy=strategy, left_out=left_out)
         self.plans.append(plan)
         # An adopted file does not own the folders beside it.
         if self._recurse and "files" not in self._planner.kptfile(directory).tracking:
@@ -122,7 +122,7 @@ class NestedPackages:
                 raise
 
     def _plan_subpackage(self, directory: str, around: tuple[_Parent, ...]) -> None:
-        on_disk = self._planner.workspace.on_disk(path_in(directory, KPTFILE))
+        on_disk = self._planner.workspace.read_from_disk(path_in(directory, KPTFILE))
         try:
             kptfile = self._planner.kptfile(directory)
             kptfile.validate()
@@ -146,7 +146,7 @@ class NestedPackages:
                 (outer for outer in reversed(around) if outer.shares_new_ref(follows)), None
             )
             ref, strategy = (leader.new_ref, self._strategy) if leader else (None, None)
-            self._update(directory, ref, strategy, around)
+            self._plan_package(directory, ref, strategy, around)
 
     def _note_skipped(self, directory: str, why: str) -> None:
         self._planner.notes.append(f"{printable(directory)} is not fetched: {why}")

@@ -17,12 +17,12 @@ from pkgupdate.kptfile.kptfile import (
     read_package_kptfile,
 )
 from pkgupdate.kptfile.rewrite import set_tracking
-from pkgupdate.package.model.subpackages import package_dirs, without
+from pkgupdate.package.model.subpackages import package_dirs, without_directories
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.views import tracked_files, upstream_view
-from pkgupdate.settings.policy_file import folders_with
+from pkgupdate.settings.policy_file import folders_containing
 
 
 class LocalPackage(NamedTuple):
@@ -62,7 +62,7 @@ def find_packages(paths: Sequence[Path]) -> list[Path]:
     """
     found: dict[Path, Path] = {}
     for path in paths:
-        inside = list(folders_with((KPTFILE,), path)) if path.is_dir() else []
+        inside = list(folders_containing((KPTFILE,), path)) if path.is_dir() else []
         if not inside and len(paths) == 1:
             check_package(path)
         for root in inside or [path]:
@@ -70,14 +70,14 @@ def find_packages(paths: Sequence[Path]) -> list[Path]:
     return sorted(found.values())
 
 
-def packages_in(folder: Path) -> list[Path]:
+def find_updatable_packages(folder: Path) -> list[Path]:
     """Find the packages with an upstream at or below a folder, except those a parent updates.
 
     Packages with an unreadable Kptfile are included, so that opening them reports the error.
     """
     found: list[Path] = []
     recurses: dict[Path, bool] = {}
-    for root in folders_with((KPTFILE,), folder):
+    for root in folders_containing((KPTFILE,), folder):
         is_covered = next((recurses[p] for p in root.parents if p in recurses), False)
         try:
             kptfile = open_package(root).kptfile
@@ -96,7 +96,7 @@ def own_files(checkout: Checkout) -> tuple[Tree, list[str]]:
     """Return a package's files without its independent subpackages, and their directories."""
     tree = checkout.files
     independent = [path for path, is_independent in package_dirs(tree).items() if is_independent]
-    return without(tree, independent), independent
+    return without_directories(tree, independent), independent
 
 
 def fetched_files(tree: Tree, left_out: Iterable[str], kptfile: Kptfile) -> Tree:
@@ -104,7 +104,7 @@ def fetched_files(tree: Tree, left_out: Iterable[str], kptfile: Kptfile) -> Tree
 
     Independent subpackages are omitted, and a missing Kptfile is created.
     """
-    tree = upstream_view(without(tree, left_out), kptfile.tracking)
+    tree = upstream_view(without_directories(tree, left_out), kptfile.tracking)
     if KPTFILE in tree.entries:
         return tree
     made = initial_kptfile_content(kptfile)

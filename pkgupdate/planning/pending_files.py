@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile.kptfile import TRACKING_PREFIX, Kptfile, LockSection
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.tree import EMPTY_TREE, Tree, state_in
+from pkgupdate.package.tree import EMPTY_TREE, Tree, read_file_state
 from pkgupdate.planning.selected_files import locked_tree
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.upstream.address import normal_directory
@@ -28,30 +28,34 @@ _Bases = dict[tuple[str, str], list[str]]
 """The files of each merge base, which is a commit and a path in the repository."""
 
 
-def with_pending_bases(
+def apply_pending_bases(
     original: Tree, upstream: Upstream, lock: LockSection, kptfile: Kptfile
 ) -> Tree:
     """Return the locked tree with each pending file at its own merge base."""
-    for (commit, path), files in _read(kptfile).items():
+    for (commit, path), files in _parse_pending_annotation(kptfile).items():
         earlier: Tree = EMPTY_TREE
         if commit:
             upstream.ensure([commit], normal_directory(path))
             earlier = locked_tree(upstream, lock._replace(commit=commit, directory=path), kptfile)
         if "file" in kptfile.tracking:  # the tree still has upstream's name for the file
             return earlier
-        changes = (FileChange(f, state_in(original, f), state_in(earlier, f)) for f in files)
+        changes = (
+            FileChange(f, read_file_state(original, f), read_file_state(earlier, f)) for f in files
+        )
         original = changed_tree(original, changes)
     return original
 
 
 def pending_files(kptfile: Kptfile) -> list[str]:
     """List the files that the next update must deliver. Raises PackageError `kptfile-broken`."""
-    return sorted(file for files in _read(kptfile).values() for file in files)
+    return sorted(file for files in _parse_pending_annotation(kptfile).values() for file in files)
 
 
 def pending_annotation(before: Kptfile, skipped: Iterable[str]) -> str:
     """Return the annotation after an update of `before` that skipped these files."""
-    known = {file: base for base, files in _read(before).items() for file in files}
+    known = {
+        file: base for base, files in _parse_pending_annotation(before).items() for file in files
+    }
     locked = (before.lock.commit, before.lock.directory) if before.lock else ("", "")
     bases: _Bases = defaultdict(list)
     for file in sorted(skipped):
@@ -60,7 +64,7 @@ def pending_annotation(before: Kptfile, skipped: Iterable[str]) -> str:
     return json.dumps(entries) if entries else ""
 
 
-def _read(kptfile: Kptfile) -> _Bases:
+def _parse_pending_annotation(kptfile: Kptfile) -> _Bases:
     """Parse the annotation. Raises PackageError `kptfile-broken`."""
     try:
         entries = json.loads(kptfile.tracking.get(PENDING, "[]"))

@@ -15,13 +15,13 @@ from pkgupdate.journal.state import (
     require_no_unfinished_change,
 )
 from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.merge.warnings import MergeWarning, warning_refusal
+from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
 from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
-from pkgupdate.paths import positions_in
+from pkgupdate.paths import positional_segments
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.refusals import check_clean, check_package
+from pkgupdate.planning.refusals import check_package, require_clean_work_tree
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.preload import preload
@@ -105,19 +105,19 @@ def plan_update(
     require_no_unfinished_change(root)
     preload("ask upstream")
     checkout = Checkout(root, lists_all=options.build is not None)
-    check_clean(checkout, allow_dirty=options.allow_dirty)
+    require_clean_work_tree(checkout, allow_dirty=options.allow_dirty)
     from pkgupdate.planning.repositories import Repositories
 
     try:
-        with Repositories.shared(repositories, options) as opened:
+        with Repositories.borrow_or_open(repositories, options) as opened:
             options = _with_origin_lookup(root, options, opened)
 
             def stored_sides(directory: str, sides: Sides[Tree]) -> Sides[Tree]:
-                return checkout.as_stored(directory, narrow(directory, sides))
+                return checkout.sides_in_stored_form(directory, narrow(directory, sides))
 
             plan = plan_in_checkout(checkout, checkout.files, options, stored_sides, opened)
             _attach_origins(root, plan, options, opened)
-        plan.root, plan.changes = root, checkout.on_disk(plan.changes)
+        plan.root, plan.changes = root, checkout.to_work_tree_form(plan.changes)
         return plan
     except OSError as e:
         raise PackageError(
@@ -157,9 +157,11 @@ def _with_origin_lookup(root: Path, options: UpdateOptions, opened: Repositories
     """Add an origin lookup to the options if a policy rule needs history."""
     if not any(rule.asks_history for rule in options.policy.rules):
         return options
-    from pkgupdate.planning.origins import try_origins
+    from pkgupdate.planning.origins import origins_if_available
 
-    return options._replace(policy=replace(options.policy, origin_of=try_origins(root, opened)))
+    return options._replace(
+        policy=replace(options.policy, origin_of=origins_if_available(root, opened))
+    )
 
 
 def _attach_origins(root: Path, plan: Plan, options: UpdateOptions, opened: Repositories) -> None:
@@ -171,16 +173,16 @@ def _attach_origins(root: Path, plan: Plan, options: UpdateOptions, opened: Repo
     files = {decision.file for decision in plan.decisions if decision.kind in kinds}
     if not files:
         return
-    from pkgupdate.planning.origins import try_origins, with_origin
+    from pkgupdate.planning.origins import attach_local_origin, origins_if_available
 
     origin_of = options.policy.origin_of
     if origin_of is None:
         known = (opened, None) if options.trace_sources else (None, files)
-        origin_of = try_origins(root, *known)
+        origin_of = origins_if_available(root, *known)
     if origin_of:
         for package in plan.packages:
             package.decisions = [
-                with_origin(d, package.directory, origin_of) if d.kind in kinds else d
+                attach_local_origin(d, package.directory, origin_of) if d.kind in kinds else d
                 for d in package.decisions
             ]
 
@@ -198,21 +200,21 @@ def plan_tree(
     """
     from pkgupdate.planning.package_walk import NestedPackages
     from pkgupdate.planning.planner import Planner
-    from pkgupdate.planning.policies import with_inner_protections
+    from pkgupdate.planning.policies import add_subpackage_protections
     from pkgupdate.planning.repositories import Repositories
 
-    options = options._replace(policy=with_inner_protections(options.policy, tree))
+    options = options._replace(policy=add_subpackage_protections(options.policy, tree))
     workspace = Workspace(tree)
-    with Repositories.shared(repositories, options) as opened:
+    with Repositories.borrow_or_open(repositories, options) as opened:
         planner = Planner(workspace, opened, options, narrow)
         walk = NestedPackages(planner, strategy=options.strategy, recurse=options.recurse)
-        walk.update(options.ref or ref_in_range(planner.kptfile(""), options, opened))
+        walk.plan_update(options.ref or ref_in_range(planner.kptfile(""), options, opened))
         plan = Plan(Path(), walk.plans, [], planner.notes)
         if options.render:
             from pkgupdate.functions.kpt_render import run_pipelines
 
             rendering = run_pipelines(workspace.tree(""), options.render)
-            workspace.take("", rendering.changes)
+            workspace.add_changes("", rendering.changes)
             plan.notes += rendering.notes
             plan.is_rendered = bool(rendering.ran)
             plan.skipped_functions = rendering.left_out
@@ -223,7 +225,7 @@ def plan_tree(
             from pkgupdate.planning.deployment import render_warnings
 
             plan.packages[0].warnings += render_warnings(workspace, tree, plan.warnings, options)
-        if any(positions_in(target.path) for target in options.policy.protected):
+        if any(positional_segments(target.path) for target in options.policy.protected):
             from pkgupdate.planning.protected_positions import displaced_protection_notes
 
             plan.notes += displaced_protection_notes(options.policy.protected, plan.changes)
@@ -250,7 +252,7 @@ def plan_in_checkout(
             partial.append(directory)
         return narrowed
 
-    with Repositories.shared(repositories, options) as opened:
+    with Repositories.borrow_or_open(repositories, options) as opened:
         plan = plan_tree(tree, options, narrow_and_record, opened)
         if options.build is None or options.root is None or partial or not _changes_content(plan):
             return plan
@@ -311,7 +313,7 @@ def apply_plan(plan: Plan, *, is_step: bool = False) -> None:
         from pkgupdate.planning.refusals import collisions_error
 
         raise collisions_error(refused)
-    if error := warning_refusal(plan.warnings):
+    if error := fatal_warning_error(plan.warnings):
         raise error
     if plan.changes:
         from pkgupdate.journal.journal import apply_changes
@@ -320,7 +322,7 @@ def apply_plan(plan: Plan, *, is_step: bool = False) -> None:
 
 
 @contextmanager
-def exclusive(root: Path) -> Iterator[list[str]]:
+def lock_and_recover(root: Path) -> Iterator[list[str]]:
     """Lock the package, recover any interrupted update, and yield notes about the recovery.
 
     Raises ApplyError `package-locked`, and what `journal.recover` raises.

@@ -19,18 +19,18 @@ from pkgupdate.kptfile.kptfile import (
 from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
 from pkgupdate.merge.decisions import Rule, Subject, Then
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import MergeWarning, under_policy
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.load.links import keep_links_inside
 from pkgupdate.package.model.sources import ancestors, path_in
-from pkgupdate.package.model.subpackages import without
+from pkgupdate.package.model.subpackages import without_directories
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.next_version import NextVersion, next_version
-from pkgupdate.planning.policies import policy_in
+from pkgupdate.planning.policies import policy_for_subdirectory
 from pkgupdate.planning.repositories import Repositories, public_repo
-from pkgupdate.planning.resource_merge import MergeSettings, setters_above
+from pkgupdate.planning.resource_merge import MergeSettings, parent_setter_values
 from pkgupdate.planning.selected_files import has_own_bases, locked_tree
-from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, strategy_named
-from pkgupdate.planning.trees import CommitTree, Workspace, expect_changes
+from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, find_strategy
+from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.preload import preload
 from pkgupdate.printable import printable
@@ -41,7 +41,7 @@ from pkgupdate.upstream.refs import (
     package_versions,
     version_order,
 )
-from pkgupdate.upstream.remote import is_source, same_repo
+from pkgupdate.upstream.remote import is_non_git_source, same_repo
 from pkgupdate.upstream.versions import LATEST
 
 if TYPE_CHECKING:
@@ -118,7 +118,7 @@ class Planner:
         path = path_in(directory, KPTFILE)
         return read_kptfile(self.workspace.read(path), path)
 
-    def update(
+    def plan_package(
         self,
         directory: str,
         *,
@@ -135,7 +135,7 @@ class Planner:
         kptfile = self.kptfile(directory)
         follows = kptfile.require_upstream()
         if self._options.source and not directory:
-            self._options.source.check(kptfile.source_type)
+            self._options.source.require_applicable_options(kptfile.source_type)
         if kptfile.stores_base:
             return self._update_snapshot(kptfile, ref, strategy or DEFAULT_STRATEGY, left_out)
         request = self._resolve_base_and_target(directory, kptfile, ref)
@@ -151,9 +151,9 @@ class Planner:
             resolved.ref,
             resolved.commit,
         )
-        strategy_named(plan.strategy)
+        find_strategy(plan.strategy)
         following = follows._replace(
-            ref=written_ref(wanted, resolved, follows.ref),
+            ref=ref_to_record(wanted, resolved, follows.ref),
             strategy=plan.strategy if self._options.save_strategy else follows.strategy,
         )
         has_work = has_own_bases(kptfile) or request.path in self._options.moved
@@ -165,7 +165,7 @@ class Planner:
                     self._write_lock(directory, kptfile, following, resolved)
                 return plan
         sides, version = self._fetch_upstream_versions(directory, request)
-        self.merge(plan, sides, left_out)
+        self.merge_into_workspace(plan, sides, left_out)
         if version.path != request.path:
             plan.upstream_directory = version.path
             following = following._replace(directory=version.path)
@@ -177,8 +177,8 @@ class Planner:
         """Take over the notes, warnings and annotations that come with the new version."""
         place = f"{printable(plan.directory)}: " if plan.directory else ""
         self.notes += (place + note for note in version.notes)
-        policy = policy_in(self._options.policy, plan.directory)
-        plan.warnings += under_policy(version.warnings, policy)
+        policy = policy_for_subdirectory(self._options.policy, plan.directory)
+        plan.warnings += apply_warning_rules(version.warnings, policy)
         kptfile = self.kptfile(plan.directory)
         if version.tracking or "pending" in kptfile.tracking:
             content = set_tracking(kptfile, kptfile.tracking | version.tracking | {"pending": ""})
@@ -232,7 +232,7 @@ class Planner:
             if e.code != "commit-gone" or not self._options.accept_upstream:
                 raise
             fetched = self._fetch_sides(directory, request._replace(lock=None))
-        if lock and is_older(upstream, resolved, lock):
+        if lock and is_downgrade(upstream, resolved, lock):
             place = f"{printable(directory)}: " if directory else ""
             old, new = (
                 one.commit[:12] if is_commit_id(one.ref) else printable(one.ref or one.commit[:12])
@@ -256,7 +256,7 @@ class Planner:
         local = self.workspace.tree("")
         snapshot = take_snapshot(local, kptfile, ref, self._options, self._repositories)
         old, new = snapshot.old, snapshot.new
-        versions = old.version, old.id if old.files else "", new.version, new.id
+        versions = old.version, old.content_hash if old.files else "", new.version, new.content_hash
         plan = PackagePlan("", kptfile.name, public_repo(new.source), "/", strategy, *versions)
         plan.has_new_values = kptfile.source_type == "helm" and all(
             kptfile.tracking.get(key) == snapshot.tracking.get(key) for key in ("digest", "helm")
@@ -265,20 +265,22 @@ class Planner:
         plan.warnings += snapshot.warnings
         self.workspace.rewrite(KPTFILE, set_tracking(kptfile, snapshot.tracking))
         if new != old or strategy in RESETTING:
-            self.merge(plan, Sides(snapshot.original, snapshot.upstream, local), left_out)
+            self.merge_into_workspace(
+                plan, Sides(snapshot.original, snapshot.upstream, local), left_out
+            )
         record_snapshot(self.workspace, snapshot)
         return plan
 
-    def merge(
+    def merge_into_workspace(
         self, plan: PackagePlan, sides: Sides[Tree], left_out: Callable[[Sides[Tree]], list[str]]
     ) -> None:
         """Merge the trees of one package into the workspace, and add the decisions to its plan."""
         from pkgupdate.planning.views import tracked_sides
 
-        directory, merge = plan.directory, strategy_named(plan.strategy)
+        directory, merge = plan.directory, find_strategy(plan.strategy)
         kptfile = self.kptfile(directory)
         directories = left_out(sides)
-        taking_part: Sides[Tree] = sides.map(lambda tree: without(tree, directories))
+        taking_part: Sides[Tree] = sides.map(lambda tree: without_directories(tree, directories))
         taking_part = tracked_sides(taking_part, kptfile)
         if kptfile.source_type or "where" in kptfile.tracking:
             plan.texts = [{p: tree.read(p) for p in tree.entries} for tree in taking_part[:2]]
@@ -286,7 +288,7 @@ class Planner:
             taking_part, withheld = keep_links_inside(taking_part)
             plan.decisions += withheld
         settings = MergeSettings(
-            policy_in(self._options.policy, directory),
+            policy_for_subdirectory(self._options.policy, directory),
             self._options.schema_entries,
             self._options.merge_comments,
             self._parent_setters(directory),
@@ -305,11 +307,11 @@ class Planner:
         plan.decisions += merged.decisions
         plan.warnings += merged.warnings
         if "files" in kptfile.tracking:
-            from pkgupdate.planning.untracked_files import duplicates_beside
+            from pkgupdate.planning.untracked_files import duplicate_resource_warnings
 
-            found = duplicates_beside(sides.local, taking_part.local, merged.changes)
-            plan.warnings += under_policy(list(found), settings.policy)
-        self.workspace.take(directory, merged.changes)
+            found = duplicate_resource_warnings(sides.local, taking_part.local, merged.changes)
+            plan.warnings += apply_warning_rules(list(found), settings.policy)
+        self.workspace.add_changes(directory, merged.changes)
         self._note_skipped(plan)
         if "where" in kptfile.tracking:
             from pkgupdate.planning.resource_filter import unfiltered_notes
@@ -324,7 +326,7 @@ class Planner:
                 when = "without the filter"
             elif d.rule is Rule.PROTECTED and d.subject is Subject.FILE and d.note:
                 when = when or "once the withheld files can be merged by field"
-        if plan.from_commit and when and is_source(plan.repo):
+        if plan.from_commit and when and is_non_git_source(plan.repo):
             self.notes.append(
                 "later updates will not offer the skipped changes again; "
                 f"to apply them, undo this update and repeat it {when}"
@@ -351,11 +353,11 @@ class Planner:
                 return self.workspace.read(place) if place in self.workspace else None
 
             def read_from_disk(path: str, outer: str = outer) -> bytes | None:
-                return self.workspace.on_disk(path_in(outer, path))
+                return self.workspace.read_from_disk(path_in(outer, path))
 
             before |= function_config_values(read_from_disk)
             now |= function_config_values(read_planned)
-        above = setters_above(self._options.root)
+        above = parent_setter_values(self._options.root)
         return Setters({**before, **above}, {**now, **above})
 
     def _has_explicit_original(self, directory: str) -> bool:
@@ -381,7 +383,7 @@ class Planner:
                 return kptfile.lock
             except PackageError:
                 return None
-        is_added = self.workspace.on_disk(path_in(directory, KPTFILE)) is None
+        is_added = self.workspace.read_from_disk(path_in(directory, KPTFILE)) is None
         is_bare = set(self.workspace.tree(directory).entries) == {KPTFILE}
         return kptfile.lock if is_added or is_bare else kptfile.require_lock()
 
@@ -393,17 +395,17 @@ class Planner:
             holder, lock = self._fetch_base(lock, request)
             original = locked_tree(holder, lock, kptfile)
             if "pending" in kptfile.tracking and not self._has_explicit_original(directory):
-                from pkgupdate.planning.pending_files import with_pending_bases
+                from pkgupdate.planning.pending_files import apply_pending_bases
 
-                original = with_pending_bases(original, holder, lock, kptfile)
+                original = apply_pending_bases(original, holder, lock, kptfile)
         chosen = self._options.moved
         version = next_version(upstream, kptfile, lock, resolved, chosen, (original, local))
         sides = Sides(original, version.tree, local)
         if lock and isinstance(original, CommitTree) and isinstance(version.tree, CommitTree):
-            from pkgupdate.planning.left_behind import with_older_bases
+            from pkgupdate.planning.left_behind import use_older_merge_bases
 
-            expect_changes(original, version.tree)
-            sides = with_older_bases(sides, holder, lock)
+            prefetch_changed_files(original, version.tree)
+            sides = use_older_merge_bases(sides, holder, lock)
         return sides, version
 
     def _fetch_base(self, lock: LockSection, request: _Request) -> tuple[Upstream, LockSection]:
@@ -473,7 +475,7 @@ class Planner:
         """Add a note if the locked tag has moved. The locked commit remains the merge base."""
         if lock is None or resolved.kind == "commit" or not same_repo(lock.repo, follows.repo):
             return
-        now = upstream.tag_now(lock.ref.removeprefix("refs/tags/"))
+        now = upstream.current_tag_commit(lock.ref.removeprefix("refs/tags/"))
         if now and not now.startswith(lock.commit):
             place = f"{printable(directory)}: " if directory else ""
             self.notes.append(
@@ -489,7 +491,7 @@ def _has_only_branch(upstream: Upstream, follows: UpstreamSection) -> bool:
     return follows.ref in refs.branches and not package_versions(refs, follows.directory, "")
 
 
-def is_older(upstream: Upstream, resolved: ResolvedRef, lock: LockSection) -> bool:
+def is_downgrade(upstream: Upstream, resolved: ResolvedRef, lock: LockSection) -> bool:
     """Return whether the update is a downgrade, by version or else by commit history.
 
     A lower version that contains all of the locked version's changes is only a renumbering.
@@ -497,9 +499,9 @@ def is_older(upstream: Upstream, resolved: ResolvedRef, lock: LockSection) -> bo
     if not same_repo(lock.repo, upstream.repo):
         return False
     if order := version_order(resolved, lock):
-        return order < 0 and upstream.lacks(resolved.commit, lock.commit, lock.directory)
+        return order < 0 and upstream.lacks_changes(resolved.commit, lock.commit, lock.directory)
     is_next = resolved.kind == "branch" and resolved.ref == lock.ref
-    return upstream.is_older(resolved.commit, lock.commit, lock.directory, is_next=is_next)
+    return upstream.is_downgrade(resolved.commit, lock.commit, lock.directory, is_next=is_next)
 
 
 def _is_target_already_locked(
@@ -513,7 +515,7 @@ def _is_target_already_locked(
     )
 
 
-def written_ref(wanted: str, resolved: ResolvedRef, present: str = "") -> str:
+def ref_to_record(wanted: str, resolved: ResolvedRef, present: str = "") -> str:
     """Return the new `upstream.git.ref`: the requested ref, or the tag a constraint chose.
 
     present: the current value, which is kept if it names the same ref.

@@ -6,26 +6,26 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from pkgupdate.document.encoding import encode, encoding_of
+from pkgupdate.document.encoding import detect_encoding, encode
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.origin import Origin
-from pkgupdate.merge.policy import Policy, Target, rules_inside
+from pkgupdate.merge.policy import Policy, Target, rules_for_subdirectory
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, state_in
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.settings.field_reader import settings_text
 from pkgupdate.settings.policy_file import (
     POLICY_FILES,
     SCHEMA,
+    find_policy_file,
     is_policy_file,
     parse_policy,
-    policy_among,
     policy_path,
 )
 
 
-def with_inner_protections(policy: Policy, tree: Tree) -> Policy:
+def add_subpackage_protections(policy: Policy, tree: Tree) -> Policy:
     """Add the protections of subpackage policy files to a policy.
 
     Their other settings apply only when the subpackage is updated directly. Raises as
@@ -36,13 +36,13 @@ def with_inner_protections(policy: Policy, tree: Tree) -> Policy:
         directory = path.rpartition("/")[0]
         if f"{directory}/{KPTFILE}" not in tree.entries:
             continue
-        policy_among(tree.entries, directory)
+        find_policy_file(tree.entries, directory)
         protected = parse_policy(tree.read(path), path).protected
         found += [target._replace(directory=directory) for target in protected]
     return replace(policy, protected=(*policy.protected, *found)) if found else policy
 
 
-def with_protections(
+def add_protection_changes(
     root: Path, changes: Sequence[FileChange], targets: Sequence[Target]
 ) -> list[FileChange]:
     """Extend the planned changes to add protections to the package's policy file."""
@@ -55,18 +55,20 @@ def with_protections(
     text = settings_text(content, name)
     for target in dict.fromkeys(targets):
         text = with_protection(text, root, target)
-    after = FileState.whole(now.kind if now else FileKind.FILE, encode(text, encoding_of(content)))
+    after = FileState.whole(
+        now.kind if now else FileKind.FILE, encode(text, detect_encoding(content))
+    )
     others = [change for change in changes if change is not planned]
     return [FileChange(name, before, after), *others]
 
 
-def makes_policy(changes: Iterable[FileChange]) -> bool:
+def creates_policy_file(changes: Iterable[FileChange]) -> bool:
     """Return whether the changes create a policy file that references the JSON Schema."""
     made = (c.after for c in changes if c.path in POLICY_FILES and c.before is None)
     return any(after and SCHEMA.encode() in after.content for after in made)
 
 
-def protections_after(root: Path, changes: Sequence[FileChange]) -> tuple[Target, ...]:
+def planned_protections(root: Path, changes: Sequence[FileChange]) -> tuple[Target, ...]:
     """Return the protections in the package's policy file after these changes.
 
     Raises as `read_policy_file` does.
@@ -75,7 +77,7 @@ def protections_after(root: Path, changes: Sequence[FileChange]) -> tuple[Target
     return parse_policy(now.content).protected if now else ()
 
 
-def policy_in(policy: Policy, directory: str) -> Policy:
+def policy_for_subdirectory(policy: Policy, directory: str) -> Policy:
     """Return the policy with its file paths made relative to a subdirectory."""
     if not directory:
         return policy
@@ -99,8 +101,8 @@ def policy_in(policy: Policy, directory: str) -> Policy:
         protected=protected,
         scope=scope,
         choices=choices,
-        warning_rules=rules_inside(policy.warning_rules, directory),
-        rules=tuple(rule.inside(directory) for rule in policy.rules),
+        warning_rules=rules_for_subdirectory(policy.warning_rules, directory),
+        rules=tuple(rule.for_subdirectory(directory) for rule in policy.rules),
         origin_of=inner_origin if origin_of else None,
     )
 
@@ -111,5 +113,5 @@ def _planned_policy_change(
     """Return the policy file's planned change, and its state before and after."""
     name = policy_path(root).name
     planned = next((change for change in changes if change.path == name), None)
-    before = planned.before if planned else state_in(DiskTree(root), name)
+    before = planned.before if planned else read_file_state(DiskTree(root), name)
     return planned, before, planned.after if planned else before

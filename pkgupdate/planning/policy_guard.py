@@ -15,13 +15,13 @@ from pkgupdate.document.values import MISSING, Value
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import PROTECTED, Case, judge
+from pkgupdate.merge.judge import PROTECTED, Case, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.package.tree import FileState, Tree, fingerprint, state_in
+from pkgupdate.package.tree import FileState, Tree, fingerprint, read_file_state
 from pkgupdate.settings.field_reader import settings_text
 from pkgupdate.settings.policy_file import (
     POLICY_FILES,
@@ -72,7 +72,7 @@ def _refusal_reasons(
     present = [path for path in paths if path in local.entries]
     if not (present or changes.keys() & paths):
         return {}
-    after = changes[kptfile].after if kptfile in changes else state_in(local, kptfile)
+    after = changes[kptfile].after if kptfile in changes else read_file_state(local, kptfile)
     if (
         folder
         and after is None
@@ -127,4 +127,4 @@ def _withheld_decision(change: FileChange, why: str) -> Decision:
     before, after = (fingerprint(state.content) if state else MISSING for state in change[1:])
     case = Case(Place(change.path), subject=Subject.FILE, values=Sides(before, after, before))
     outcome = Outcome(Kind.APPLIED, Rule.UPSTREAM_ONLY, "upstream")
-    return judge(outcome, Policy(), case, PROTECTED).decision(note=why)
+    return pick_winner(outcome, Policy(), case, PROTECTED).decision(note=why)

@@ -16,10 +16,10 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.merge.match.item_names import item_keys
 from pkgupdate.merge.policy import Target
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.tree import FileState
-from pkgupdate.paths import Pattern, Wildcard, format_path, positions_in
+from pkgupdate.paths import Pattern, Wildcard, format_path, positional_segments
 from pkgupdate.provenance.marks import origins_at_path
 
 
@@ -27,9 +27,9 @@ def displaced_protection_notes(
     protected: Iterable[Target], changes: Iterable[FileChange]
 ) -> Iterator[str]:
     """Yield a note for each protection that these changes shift to a different item."""
-    targets = [target for target in protected if positions_in(target.path)]
+    targets = [target for target in protected if positional_segments(target.path)]
     for change in changes if targets else ():
-        if not (change.before and change.after) or route_of(change.path) is not Route.RESOURCES:
+        if not (change.before and change.after) or file_type(change.path) is not Route.RESOURCES:
             continue
         before, after = _parse_resources(change.before), _parse_resources(change.after)
         for resource in before.keys() & after.keys():
@@ -46,7 +46,7 @@ def displaced_protection_notes(
 def _keyed_path(pattern: Pattern, before: Value, after: Value) -> str:
     """Return an item's key-based path if a different item now has its index; else empty."""
     path = tuple(key for key in pattern if not isinstance(key, Wildcard))
-    place = positions_in(path)[0]
+    place = positional_segments(path)[0]
     position = path[place]
     if len(path) < len(pattern) or not isinstance(position, int):
         return ""
@@ -62,6 +62,6 @@ def _parse_resources(state: FileState) -> dict[str, Value]:
     found = {}
     with suppress(DocumentError):
         for part in Stream(decode(state.content) or "").parts:
-            if identity := identity_of_part(part):
+            if identity := document_identity(part):
                 found[str(identity)] = part.document.data
     return found

@@ -28,7 +28,7 @@ def check_package(root: Path) -> None:
     nearby), `kptfile-broken`.
     """
     if not root.is_dir():
-        if Checkout(root).is_hidden:
+        if Checkout(root).is_hidden_by_sparse_checkout:
             raise PackageError(
                 "sparse-checkout",
                 f"a sparse checkout hides {root}",
@@ -52,7 +52,7 @@ def check_package(root: Path) -> None:
         )
     if not kptfile.is_file():
         near = [str(path) for path in _nearby_packages(root)]
-        if not near and Checkout(root).is_hidden:
+        if not near and Checkout(root).is_hidden_by_sparse_checkout:
             raise PackageError(
                 "sparse-checkout",
                 f"a sparse checkout hides the packages in {root}",
@@ -83,14 +83,14 @@ def _submodule_hint(root: Path) -> str:
     return f"check the submodule out: {command}" if command else ""
 
 
-def check_clean(checkout: Checkout, *, allow_dirty: bool) -> None:
+def require_clean_work_tree(checkout: Checkout, *, allow_dirty: bool) -> None:
     """Refuse a package with uncommitted work in its Git repository, if it is in one.
 
     Ignored files, files outside the package and its policy file are exempt.
     Raises PackageError `package-unmerged` (always), `package-dirty` (unless `allow_dirty`);
     UpstreamError `git-missing`.
     """
-    states = {path: state for path, state in checkout.states.items() if state != IGNORED}
+    states = {path: state for path, state in checkout.git_status_codes.items() if state != IGNORED}
     unmerged = sorted(path for path, state in states.items() if state in _UNMERGED)
     if unmerged:
         raise PackageError(
@@ -102,10 +102,10 @@ def check_clean(checkout: Checkout, *, allow_dirty: bool) -> None:
         )
     dirty = sorted(states.keys() - {*POLICY_FILES, SCHEMA})
     if dirty and not allow_dirty:
-        from pkgupdate.package.model.subpackages import kptfile_in
+        from pkgupdate.package.model.subpackages import find_kptfile
         from pkgupdate.planning.views import tracked_files
 
-        if (kptfile := kptfile_in(checkout.files)) and (tracked := tracked_files(kptfile)):
+        if (kptfile := find_kptfile(checkout.files)) and (tracked := tracked_files(kptfile)):
             dirty = [path for path in dirty if path in tracked]
     if dirty and not allow_dirty:
         raise PackageError(

@@ -15,7 +15,7 @@ from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.assemble.layout import replace_documents
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.identity import Identity, identity_of_part
+from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.tree import FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.trees import changed_tree
@@ -48,7 +48,7 @@ def use_upstream_identities(
         stream = Stream(text, name=change.path)
         marked: dict[int, str] = {}
         for index, part in enumerate(stream.parts):
-            identity = identity_of_part(part)
+            identity = document_identity(part)
             if not identity or identity not in names:
                 continue
             if read_merge_comment(part.text) == identity.merge_comment:
@@ -64,7 +64,7 @@ def _renamed_identities(changes: Iterable[FileChange]) -> Iterator[tuple[Identit
     for change in changes:
         if change.before and change.after:
             texts = (lenient_text(state.content) for state in (change.before, change.after))
-            before, after = ([identity_of_part(p) for p in Stream(t).parts] for t in texts)
+            before, after = ([document_identity(p) for p in Stream(t).parts] for t in texts)
             for old, new in zip(before, after, strict=False):
                 if old and new and old != new:
                     yield new, old

@@ -11,7 +11,7 @@ from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection, read_package_kptfile
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.address import check_ref, normal_directory
-from pkgupdate.upstream.remote import is_source, parse_remote, same_repo
+from pkgupdate.upstream.remote import is_non_git_source, parse_remote, same_repo
 
 if TYPE_CHECKING:
     from pkgupdate.upstream.repository import Upstream
@@ -32,7 +32,7 @@ class Repositories:
         self._stack.close()
 
     @classmethod
-    def shared(
+    def borrow_or_open(
         cls, repositories: Repositories | None, options: UpdateOptions
     ) -> AbstractContextManager[Repositories]:
         """Borrow the given repositories without closing them, or open new ones."""
@@ -43,7 +43,7 @@ class Repositories:
         from pkgupdate.upstream.repository import Upstream
 
         key = parse_remote(repo).key
-        if key not in self._open and is_source(repo):
+        if key not in self._open and is_non_git_source(repo):
             from pkgupdate.planning.source_adapters import version_list
 
             self._open[key] = version_list(repo, self._options, self.open)
@@ -103,4 +103,4 @@ class Repositories:
 def public_repo(repo: str) -> str:
     """Return the address to store in a lock: as written, without credentials."""
     remote = parse_remote(repo)
-    return remote.public if remote.secrets else repo
+    return remote.public_url if remote.secrets else repo

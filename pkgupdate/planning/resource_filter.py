@@ -14,18 +14,18 @@ from typing import NamedTuple
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import decode, encode_like
+from pkgupdate.document.encoding import decode, encode_like_previous
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry
 from pkgupdate.errors import DocumentError, PolicyError
-from pkgupdate.package.load.setters import texts_of
-from pkgupdate.package.model.file_types import Route, is_kustomization, route_of, why_template
-from pkgupdate.package.model.identity import identity_of
+from pkgupdate.package.load.setters import config_strings
+from pkgupdate.package.model.file_types import Route, file_type, is_kustomization, why_template
+from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.package.model.krmignore import Ignore
-from pkgupdate.package.model.subpackages import kptfile_in, package_dirs, without
+from pkgupdate.package.model.subpackages import find_kptfile, package_dirs, without_directories
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.patch.kubernetes_data import is_local_config
 from pkgupdate.printable import printable
@@ -90,7 +90,7 @@ class _Selector:
 
     def filter_document(self, path: str, document: Document) -> str | None:
         """Keep or drop a resource. The items of a `List` are filtered individually."""
-        identity, root = identity_of(document.data), document.root
+        identity, root = parse_identity(document.data), document.root
         items = root.get("items") if isinstance(root, nodes.Mapping) else None
         if not (identity and identity.kind.endswith("List") and isinstance(items, nodes.Sequence)):
             return document.text if self._keeps_resource(path, document.data) else None
@@ -104,13 +104,17 @@ class _Selector:
         return apply_edits(document, deletions) if len(deletions) < len(items.entries) else None
 
     def _keeps_resource(self, path: str, data: Value) -> bool:
-        identity = identity_of(data)
+        identity = parse_identity(data)
         metadata = data.get("metadata") if isinstance(data, dict) else None
         if not (identity and identity.is_named and isinstance(metadata, dict)):
             return True
         if is_local_config({"metadata": kubernetes_data(metadata)}):
             return True
-        facts = {**identity._asdict(), "file": path, "labels": texts_of(metadata.get("labels", {}))}
+        facts = {
+            **identity._asdict(),
+            "file": path,
+            "labels": config_strings(metadata.get("labels", {})),
+        }
         is_match = self._condition(facts)
         self.matches += is_match
         return is_match
@@ -121,16 +125,18 @@ def _files_to_filter(tree: Tree) -> Iterator[str]:
     packages = package_dirs(tree)
     configs = {path for directory in ("", *packages) for path in _config_paths(tree, directory)}
     ignore = Ignore(tree)
-    for path in without(tree, [d for d, independent in packages.items() if independent]).entries:
+    for path in without_directories(
+        tree, [d for d, independent in packages.items() if independent]
+    ).entries:
         is_tooling = path in configs or is_kustomization(path) or is_policy_file(path)
-        if route_of(path) in (Route.RESOURCES, Route.JSON) and not (
-            is_tooling or ignore.covers(path)
+        if file_type(path) in (Route.RESOURCES, Route.JSON) and not (
+            is_tooling or ignore.is_ignored(path)
         ):
             yield path
 
 
 def _config_paths(tree: Tree, directory: str) -> Iterator[str]:
-    if kptfile := kptfile_in(tree, directory):
+    if kptfile := find_kptfile(tree, directory):
         for function in (
             *kptfile.pipeline_function_nodes("mutators"),
             *kptfile.pipeline_function_nodes("validators"),
@@ -177,5 +183,7 @@ def _edit_documents(tree: Tree, paths: list[str], edit: _Edit) -> Tree:
         if texts and texts == dict.fromkeys(parts):
             dropped.add(path)
         elif texts:
-            files[path] = FileState.whole(kind, encode_like(content, stream.render(texts).encode()))
+            files[path] = FileState.whole(
+                kind, encode_like_previous(content, stream.render(texts).encode())
+            )
     return Overlay(tree, MemoryTree(files), without=dropped)

@@ -27,18 +27,18 @@ class MergeSettings(NamedTuple):
     """The setter values of enclosing packages."""
 
 
-def setters_above(root: Path | None) -> Mapping[str, str]:
+def parent_setter_values(root: Path | None) -> Mapping[str, str]:
     """Read the setter values of the packages that enclose `root` in its repository."""
     from pkgupdate.package.load.setters import function_config_values
-    from pkgupdate.package.tree import DiskTree, state_in
-    from pkgupdate.settings.policy_file import folders_around
+    from pkgupdate.package.tree import DiskTree, read_file_state
+    from pkgupdate.settings.policy_file import folder_and_parents
 
     found: dict[str, str] = {}
-    for folder, relative_path in folders_around(root) if root else ():
+    for folder, relative_path in folder_and_parents(root) if root else ():
         if relative_path:
 
             def read_parent_file(path: str, folder: Path = folder) -> bytes | None:
-                state = state_in(DiskTree(folder, paths=[path]), path)
+                state = read_file_state(DiskTree(folder, paths=[path]), path)
                 return state.content if state else None
 
             found |= function_config_values(read_parent_file)
@@ -50,7 +50,7 @@ def merge_with_options(sides: Sides[Tree], options: UpdateOptions) -> PackageMer
     from pkgupdate.merge.rules.setters import Setters
     from pkgupdate.planning.policy_guard import keep_local_policy
 
-    above = setters_above(options.root)
+    above = parent_setter_values(options.root)
     settings = MergeSettings(
         options.policy, options.schema_entries, options.merge_comments, Setters(above, above)
     )

@@ -15,7 +15,7 @@ from pkgupdate.document.encoding import lenient_text
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, TRACKING_PREFIX
-from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, state_in
+from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.upstream.address import normal_directory
@@ -65,12 +65,12 @@ def tracked_selection(upstream: Upstream, kptfile: Kptfile) -> list[SelectedFile
     paths = [path := normal_directory(lock.directory)]
     if kptfile.source_type == GIT_JOINED:
         upstream.ensure([lock.commit], path)
-        names = manifests_in(CommitTree(upstream, lock.commit, path))
+        names = manifest_paths(CommitTree(upstream, lock.commit, path))
         paths = [normal_directory(f"{path}/{name}") for name in names]
     return [SelectedFile(kptfile.tracking["file"], each, lock.commit) for each in paths]
 
 
-def manifests_in(tree: Tree) -> list[str]:
+def manifest_paths(tree: Tree) -> list[str]:
     """List the files of a folder that a joined copy consists of."""
     from pkgupdate.adoption.features import is_manifest
 
@@ -106,7 +106,7 @@ def selected_tree(upstream: Upstream, files: Sequence[SelectedFile]) -> Tree:
     states: dict[str, list[FileState]] = defaultdict(list)
     for file in files:
         tree = CommitTree(upstream, file.commit, file.path)
-        states[file.local] += filter(None, (state_in(tree, name) for name in tree.entries))
+        states[file.local] += filter(None, (read_file_state(tree, name) for name in tree.entries))
     return MemoryTree({name: concatenate_files(parts) for name, parts in states.items()})
 
 
@@ -116,11 +116,11 @@ def locked_tree(upstream: Upstream, lock: LockSection, kptfile: Kptfile) -> Tree
         return CommitTree(upstream, lock.commit, normal_directory(lock.directory))
     files = selected_files(kptfile.tracking)
     if lock.commit != kptfile.tracking.get("commit"):
-        files = files_at(upstream, files, lock.commit)
+        files = follow_files_to_commit(upstream, files, lock.commit)
     return selected_tree(upstream, files)
 
 
-def files_at(
+def follow_files_to_commit(
     upstream: Upstream,
     files: Sequence[SelectedFile],
     commit: str,
@@ -136,7 +136,7 @@ def files_at(
     ]
 
 
-def next_files(
+def files_for_next_version(
     upstream: Upstream, kptfile: Kptfile, commit: str, chosen: Mapping[str, str]
 ) -> list[SelectedFile]:
     """Follow the package's files to a commit. One that was copied at a later version stays."""
@@ -144,7 +144,10 @@ def next_files(
     ahead = [
         f for f in files if f.commit != locked and is_earlier_commit(upstream, commit, f.commit)
     ]
-    return files_at(upstream, [f for f in files if f not in ahead], commit, chosen) + ahead
+    return (
+        follow_files_to_commit(upstream, [f for f in files if f not in ahead], commit, chosen)
+        + ahead
+    )
 
 
 def is_earlier_commit(upstream: Upstream, commit: str, other: str) -> bool:
@@ -168,5 +171,5 @@ def commits_to_files(
 ) -> list[Commit]:
     """Return the commits between each file's base and `target` that change it, newest first."""
     found = {c.commit: c for f in files for c in upstream.history(f.commit, target, f.path)}
-    ordered = upstream.query("rev-list", "--no-walk", *found).split() if found else ()
+    ordered = upstream.run_query("rev-list", "--no-walk", *found).split() if found else ()
     return [found[commit] for commit in ordered]

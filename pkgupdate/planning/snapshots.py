@@ -11,8 +11,8 @@ from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
-from pkgupdate.merge.warnings import MergeWarning, under_policy
-from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, blob_id, state_in
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, blob_id, read_file_state
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import fetch_source
 from pkgupdate.planning.trees import Workspace
@@ -22,7 +22,7 @@ from pkgupdate.printable import printable
 from pkgupdate.sources.addresses import VERSION, SourceAddress
 from pkgupdate.sources.base_file import Base, read_base
 from pkgupdate.sources.masking import Masker, find_placeholders
-from pkgupdate.sources.source import Download, Files, bad_content
+from pkgupdate.sources.source import Download, Files, bad_content_error
 from pkgupdate.upstream.address import check_ref
 from pkgupdate.upstream.versions import LATEST, higher_version
 
@@ -60,14 +60,16 @@ def take_snapshot(
     if options.recorded:
         after = read_kptfile(options.recorded.read(KPTFILE))
         new = read_base(options.recorded, after)
-        sides = [MemoryTree(masker.restore(b.files, options.recorded, local)) for b in (old, new)]
+        sides = [
+            MemoryTree(masker.restore_secrets(b.files, options.recorded, local)) for b in (old, new)
+        ]
         return Snapshot(sides[0], sides[1], old, new, after.tracking, [])
     if (
         kptfile.source_type == "generator"
         and not given.paths
         and ref in (None, LATEST, old.version)
     ):
-        same = MemoryTree(masker.restore(old.files, local))
+        same = MemoryTree(masker.restore_secrets(old.files, local))
         return Snapshot(
             same, same, old, old, tracking, ["this package is generated; update it with --from"]
         )
@@ -91,22 +93,22 @@ def take_snapshot(
     if (old.source, old.version) == (follows.repo, version) and not given.accept_digest:
         _check_digest(tracking.get("digest", ""), download.digest, version)
     files, findings = _upstream_files(download, tracking, old, masker, local, rotate=given.rotate)
-    new = Base(follows.repo, version, old.salt, masker.mask(files, download.secrets))
-    original = masker.restore(old.files, local)
+    new = Base(follows.repo, version, old.salt, masker.mask_secrets(files, download.secrets))
+    original = masker.restore_secrets(old.files, local)
     notes = [*findings.notes, *_version_warnings(old, new, given)] if new != old else []
     warnings = findings.warnings
     if kptfile.source_type == "helm":
-        from pkgupdate.sources.helm_findings import edited_hooks
+        from pkgupdate.sources.helm_findings import edited_hook_warnings
 
-        warnings += edited_hooks(_file_states(local), original)
+        warnings += edited_hook_warnings(_file_states(local), original)
         warnings += _check_unused_helm_values(download, old.version, download_version, notes)
     tracking |= {
         "version": version,
         "digest": download.digest,
-        "base": new.id,
+        "base": new.content_hash,
         "helm": download.helm,
     }
-    warnings = under_policy(warnings, options.policy)
+    warnings = apply_warning_rules(warnings, options.policy)
     return Snapshot(MemoryTree(original), MemoryTree(files), old, new, tracking, notes, warnings)
 
 
@@ -136,12 +138,14 @@ def _upstream_files(
     _check_has_resources(old.files, files)
     if rotate or not download.second or download.second == download.files:
         return files, _Findings(notes, [])
-    from pkgupdate.sources.random_values import stabilize
+    from pkgupdate.sources.random_values import keep_generated_values
 
     second = _file_states(upstream_view(MemoryTree(download.second), _layout_annotations(tracking)))
     own = _file_states(local)
-    previous = masker.restore(old.files, local) if old.files else own
-    files, kept, new, warnings = stabilize(files, second, previous, own, download.passwords)
+    previous = masker.restore_secrets(old.files, local) if old.files else own
+    files, kept, new, warnings = keep_generated_values(
+        files, second, previous, own, download.passwords
+    )
     if kept:
         notes.append(
             f"generated values were kept (--rotate replaces them): {_abbreviate_names(kept)}"
@@ -156,7 +160,7 @@ def _check_unused_helm_values(
     download: Download, locked: str, fetch: Callable[[str], Download], notes: list[str]
 ) -> list[MergeWarning]:
     """Warn about the unused values that the locked chart read, and add a note about the rest."""
-    from pkgupdate.sources.helm_findings import dropped_value, unused_value_names
+    from pkgupdate.sources.helm_findings import dropped_value_warning, unused_value_names
 
     dropped = []
     if download.unused and locked not in ("", download.version):
@@ -168,7 +172,7 @@ def _check_unused_helm_values(
         notes.append(
             f"these values have no effect: {_abbreviate_names(unused_value_names(others))}"
         )
-    return [dropped_value(value, download.version) for value in dropped]
+    return [dropped_value_warning(value, download.version) for value in dropped]
 
 
 def record_snapshot(workspace: Workspace, snapshot: Snapshot) -> None:
@@ -188,9 +192,9 @@ def record_snapshot(workspace: Workspace, snapshot: Snapshot) -> None:
     kptfile = read_kptfile(workspace.read(KPTFILE))
     if BASE_FILE not in workspace and ATTRIBUTES_FILE not in workspace:
         attributes = FileState.whole(FileKind.FILE, f"{GENERATED_BASE}\n".encode())
-        workspace.plan(ATTRIBUTES_FILE, attributes)
+        workspace.set_file(ATTRIBUTES_FILE, attributes)
     if snapshot.new != snapshot.old:
-        workspace.plan(BASE_FILE, FileState.whole(FileKind.FILE, snapshot.new.dump()))
+        workspace.set_file(BASE_FILE, FileState.whole(FileKind.FILE, snapshot.new.dump()))
     workspace.rewrite(KPTFILE, set_tracking(kptfile, snapshot.tracking))
 
 
@@ -222,7 +226,7 @@ def _layout_annotations(tracking: Mapping[str, str]) -> dict[str, str]:
 
 
 def _file_states(tree: Tree) -> Files:
-    return {path: state for path in tree.entries if (state := state_in(tree, path))}
+    return {path: state for path in tree.entries if (state := read_file_state(tree, path))}
 
 
 def _check_digest(locked: str, found: str, version: str) -> None:
@@ -242,7 +246,7 @@ def _check_has_resources(old: Files, new: Files) -> None:
         for files in (old, new)
     )
     if had and not has:
-        raise bad_content("the new version", "has no resources, so all would be deleted")
+        raise bad_content_error("the new version", "has no resources, so all would be deleted")
 
 
 def _abbreviate_names(names: Iterable[str]) -> str:

@@ -93,7 +93,7 @@ def _make_adapter(
 def _recorded_values(root: Path | None, name: str) -> bytes:
     """Read a values file that the Kptfile names. A cloned one must not reach other files."""
     if root is None:
-        raise values_unreadable(name, "the package is not on disk")
+        raise unreadable_values_error(name, "the package is not on disk")
     path, repository = (root / name).resolve(), find_repository(root)
     top = (
         repository[0].resolve()
@@ -101,7 +101,7 @@ def _recorded_values(root: Path | None, name: str) -> bytes:
         else Path(os.path.commonpath([Path.cwd(), root.resolve().parent]))
     )
     if not path.is_relative_to(top) or ".git" in path.relative_to(top).parts:
-        raise values_unreadable(name, "it is outside the repository")
+        raise unreadable_values_error(name, "it is outside the repository")
     return _read_values(path)
 
 
@@ -110,10 +110,10 @@ def _read_values(path: Path) -> bytes:
         with path.open("rb") as file:
             return read_limited(file, str(path))
     except OSError as error:
-        raise values_unreadable(os.path.relpath(path), error) from error
+        raise unreadable_values_error(os.path.relpath(path), error) from error
 
 
-def values_unreadable(name: str, why: str | OSError) -> PackageError:
+def unreadable_values_error(name: str, why: str | OSError) -> PackageError:
     """Return the error for a Helm values file that cannot be used."""
     return PackageError(
         "unreadable",

@@ -27,25 +27,25 @@ MIN_SHARE: Final = 0.25
 MAX_SIBLINGS: Final = 100
 
 
-def split_warnings(
+def split_file_warnings(
     upstream: Upstream,
     before: Sequence[SelectedFile],
     after: Sequence[SelectedFile],
     sides: Sides[Tree],
 ) -> Iterator[MergeWarning]:
     """Name the untracked successors of each file. sides: the trees, with local file names."""
-    kept = _lines(sides.upstream, sides.upstream.entries)
-    local = _lines(sides.local, filter(is_manifest, sides.local.entries))
-    local |= _lines(sides.local, sides.original.entries)  # a template has another suffix
+    kept = _distinct_lines(sides.upstream, sides.upstream.entries)
+    local = _distinct_lines(sides.local, filter(is_manifest, sides.local.entries))
+    local |= _distinct_lines(sides.local, sides.original.entries)  # a template has another suffix
     for old in {file.local: file for file in before}.values():
-        removed = (_lines(sides.original, [old.local]) & local) - kept
+        removed = (_distinct_lines(sides.original, [old.local]) & local) - kept
         if len(removed) < MIN_LINES:
             continue
         new = next((file for file in after if file.local == old.local), None)
         new = new or old._replace(commit=after[0].commit)
         with suppress(UpstreamError):  # such as offline: the update does not need these files
             siblings = selected_tree(upstream, _new_sibling_files(upstream, old, new))
-            texts = {path: _lines(siblings, [path]) for path in siblings.entries}
+            texts = {path: _distinct_lines(siblings, [path]) for path in siblings.entries}
             if holders := [
                 path
                 for path, lines in texts.items()
@@ -63,7 +63,9 @@ def _new_sibling_files(
     folder = dirname(new.path)
     if not upstream.content_id(new.commit, folder):
         return []
-    names = upstream.query("ls-tree", "-z", "--name-only", f"{new.commit}:{folder[1:]}").split("\0")
+    names = upstream.run_query("ls-tree", "-z", "--name-only", f"{new.commit}:{folder[1:]}").split(
+        "\0"
+    )
     return [
         SelectedFile(name, join(folder, name), new.commit)
         for name in names
@@ -73,6 +75,6 @@ def _new_sibling_files(
     ][:MAX_SIBLINGS]
 
 
-def _lines(tree: Tree, files: Iterable[str]) -> set[bytes]:
+def _distinct_lines(tree: Tree, files: Iterable[str]) -> set[bytes]:
     texts = (tree.read(file) for file in files if file in tree.entries)
     return {line.strip(b" \t\r-") for text in texts for line in text.split(b"\n")} - {b""}

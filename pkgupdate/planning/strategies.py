@@ -30,7 +30,7 @@ RESETTING: Final = ("force-delete-replace", "copy-merge")
 Strategy: TypeAlias = "Callable[[Sides[Tree], MergeSettings], PackageMerge]"
 
 
-def strategy_named(name: str) -> Strategy:
+def find_strategy(name: str) -> Strategy:
     """Look up a strategy. Raises PackageError `strategy-unknown` with suggestions."""
     if name in _STRATEGIES:
         return _STRATEGIES[name]

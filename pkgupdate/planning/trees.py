@@ -8,7 +8,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
-from pkgupdate.document.encoding import encode_like
+from pkgupdate.document.encoding import encode_like_previous
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.changes import FileChange
@@ -36,11 +36,11 @@ if TYPE_CHECKING:
 _READ_AHEAD = 60
 
 
-def expect_changes(one: CommitTree, other: CommitTree) -> None:
+def prefetch_changed_files(one: CommitTree, other: CommitTree) -> None:
     """Enable read-ahead for the files that differ between two versions."""
     changed = _changed_paths(one, other)
-    one.expect(changed)
-    other.expect(changed)
+    one.prefetch_files(changed)
+    other.prefetch_files(changed)
 
 
 def _changed_paths(one: CommitTree, other: CommitTree) -> list[str]:
@@ -73,7 +73,7 @@ def fetched_trees(
                     found[lock] = tree
     for (lock, one), (next_lock, other) in pairwise(found.items()):
         if (lock.repo, lock.directory) == (next_lock.repo, next_lock.directory):
-            other.expect(_changed_paths(one, other))
+            other.prefetch_files(_changed_paths(one, other))
     return found
 
 
@@ -121,7 +121,7 @@ class CommitTree:
             self._ahead.update((each, blob) for each, (_, blob) in zip(batch, blobs, strict=True))
         return self._ahead.pop(path)
 
-    def expect(self, paths: Iterable[str]) -> None:
+    def prefetch_files(self, paths: Iterable[str]) -> None:
         """Announce the files to be read, in approximate order, so that reads can be batched."""
         self._expected = [path for path in paths if self._has_content(path)]
         self._positions = {path: place for place, path in enumerate(self._expected)}
@@ -154,7 +154,7 @@ class Workspace:
         yield from (path for path in self._base.entries if path not in self._planned)
         yield from (path for path, state in self._planned.items() if state is not None)
 
-    def on_disk(self, path: str) -> bytes | None:
+    def read_from_disk(self, path: str) -> bytes | None:
         """Return a file's content before any planned change; None if it did not exist."""
         return self._read_base(path) if path in self._base.entries else None
 
@@ -177,18 +177,18 @@ class Workspace:
         check_write(path, state)
         return state.content
 
-    def plan(self, path: str, state: FileState | None) -> None:
+    def set_file(self, path: str, state: FileState | None) -> None:
         """Set a file's planned content; None deletes it."""
         self._planned[path] = state
 
-    def take(self, directory: str, changes: Iterable[FileChange]) -> None:
+    def add_changes(self, directory: str, changes: Iterable[FileChange]) -> None:
         """Record the merge result of the package in a directory.
 
         Raises PackageError `paths-clash` if a new path conflicts with any other path.
         """
         here = set(self)
         for change in changes:
-            self.plan(path_in(directory, change.path), change.after)
+            self.set_file(path_in(directory, change.path), change.after)
         if added := (present := set(self)) - here:
             from pkgupdate.package.assemble.path_clashes import refuse_clashes
 
@@ -196,8 +196,8 @@ class Workspace:
 
     def rewrite(self, path: str, content: bytes) -> None:
         """Replace the text of an existing file, keeping its mode and encoding."""
-        content = encode_like(self.read(path), content)
-        self.plan(path, FileState.whole(self.entry(path).kind, content))
+        content = encode_like_previous(self.read(path), content)
+        self.set_file(path, FileState.whole(self.entry(path).kind, content))
 
     def tree(self, directory: str) -> Tree:
         """Return the planned files in a directory; an empty name means the root."""
@@ -243,7 +243,7 @@ class _Subtree:
 def changed_tree(tree: Tree, changes: Iterable[FileChange]) -> Tree:
     """Return a tree with these changes applied. Raises PackageError `paths-clash`."""
     workspace = Workspace(tree)
-    workspace.take("", changes)
+    workspace.add_changes("", changes)
     return workspace.tree("")
 
 

@@ -19,7 +19,7 @@ from pkgupdate.document.encoding import lenient_text
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.checks.context import split
+from pkgupdate.package.checks.context import split_manifests
 from pkgupdate.package.tree import Tree
 from pkgupdate.printable import printable
 from pkgupdate.references.index import find_references
@@ -83,7 +83,7 @@ def untracked_files(
     return found
 
 
-def duplicates_beside(
+def duplicate_resource_warnings(
     folder: Tree, tracked: Tree, changes: Sequence[FileChange]
 ) -> Iterator[MergeWarning]:
     """Warn of added resources that the local folder already defines, even in an untracked file."""
@@ -105,7 +105,7 @@ def _files_by_resource(files: Iterable[tuple[str, bytes]]) -> dict[str, list[str
     """Map the id of each resource to its files, once per definition."""
     found = defaultdict(list)
     for name, content in files:
-        for document in split(name, lenient_text(content)):
+        for document in split_manifests(name, lenient_text(content)):
             if document.kind and document.name:
                 found[document.id].append(name)
     return found
@@ -131,7 +131,7 @@ def _new_references(tree: Tree, other: Tree, deleted: Collection[Key]) -> Iterat
     rows = [row for row in profiles.rows("references", "reference") if "selector" not in row]
     for file in tree.entries:
         unchanged = lenient_text(other.read(file)) if file in other.entries else ""
-        for owner in split(file, lenient_text(tree.read(file))):
+        for owner in split_manifests(file, lenient_text(tree.read(file))):
             is_deployed = owner.kind and (owner.kind, owner.name) not in deleted
             if is_deployed and owner.text not in unchanged and not owner.holds_arbitrary_data:
                 yield _Need((_CRD, owner.kind), file, owner.id, f"needs the CRD for {owner.kind}")

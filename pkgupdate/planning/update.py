@@ -1,7 +1,7 @@
 """The update sequence: lock, plan, ask, refuse, apply, commit.
 
 The command line, the Python API, the review page and the hooks call `run_update`. A walk holds the
-lock across its steps, so it calls `plan_and_ask` and `write` for each step.
+lock across its steps, so it calls `plan_and_ask` and `write_update` for each step.
 """
 
 from __future__ import annotations
@@ -14,9 +14,9 @@ from typing import NamedTuple
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Choices, Decision
 from pkgupdate.merge.policy import Target
-from pkgupdate.merge.warnings import warning_refusal
-from pkgupdate.planning.plan import Plan, apply_plan, exclusive
-from pkgupdate.planning.policies import with_protections
+from pkgupdate.merge.warnings import fatal_warning_error
+from pkgupdate.planning.plan import Plan, apply_plan, lock_and_recover
+from pkgupdate.planning.policies import add_protection_changes
 from pkgupdate.planning.refusals import collisions_error
 from pkgupdate.settings.config import Config
 
@@ -47,12 +47,12 @@ def run_update(
     dry_run: bool = False,
 ) -> UpdateResult:
     """Update one package atomically. A refusal or a failed commit is returned, not raised."""
-    with nullcontext(list[str]()) if dry_run else exclusive(root) as notes:
+    with nullcontext(list[str]()) if dry_run else lock_and_recover(root) as notes:
         result = plan_and_ask(root, config, merge, ask, on_collisions)
         result.plan.notes[:0] = notes
         if dry_run or result.error:
             return result
-        write(result)
+        write_update(result)
         try:
             if commit:
                 commit(result)
@@ -71,8 +71,10 @@ def plan_and_ask(
     """Plan an update, ask about its collisions, and determine whether it may be written."""
     protected: list[Target] = []
     plan = ask(merge, protected) if ask else merge({})
-    plan.changes = with_protections(root, plan.changes, protected)
-    error = refusal_error(config, plan.decisions, on_collisions) or warning_refusal(plan.warnings)
+    plan.changes = add_protection_changes(root, plan.changes, protected)
+    error = refusal_error(config, plan.decisions, on_collisions) or fatal_warning_error(
+        plan.warnings
+    )
     return UpdateResult(plan, error, protected)
 
 
@@ -88,7 +90,7 @@ def refusal_error(
     return collisions_error(collisions) if is_refused else None
 
 
-def write(result: UpdateResult, *, is_step: bool = False) -> None:
+def write_update(result: UpdateResult, *, is_step: bool = False) -> None:
     """Apply an accepted update, and store the schema that a new policy file references."""
     apply_plan(result.plan, is_step=is_step)
     if result.protected:

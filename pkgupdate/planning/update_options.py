@@ -35,7 +35,7 @@ class SourceInput:
         self.read_values = read_values
         self.downloads: dict[tuple[Path | None, str], Download] = {}
 
-    def check(self, source_type: str) -> None:
+    def require_applicable_options(self, source_type: str) -> None:
         """Refuse options that a package of this type would ignore."""
         if self.paths and source_type != "generator":
             raise UsageError("usage", "--from needs a package that was created with --from")
@@ -113,7 +113,7 @@ class UpdateOptions(NamedTuple):
     range: str | None = None
 
     @classmethod
-    def of(
+    def from_config(
         cls,
         config: Config,
         ref: str | None = None,

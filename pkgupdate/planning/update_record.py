@@ -45,16 +45,16 @@ def find_last_update(root: Path, now: Tree) -> UpdateRecord:
         return UpdateRecord(changes)
     keeps_locks = bool(changes) and old == new  # as after `render` or `update --original`
     checkout = Checkout(root)
-    for commit in checkout.commits_to(locks):
+    for commit in checkout.commits_changing(locks):
         old, new = (
-            {path: _parse_lock(checkout.committed(revision, path)) for path in locks}
+            {path: _parse_lock(checkout.committed_content(revision, path)) for path in locks}
             for revision in (f"{commit}^", commit)
         )
         if not old.get(KPTFILE):
             break
         # Adding a subpackage is not an update.
         if _moves_locks_to_current(locks, {path: lock for path, lock in old.items() if lock}, new):
-            return UpdateRecord(checkout.changes_back_to(f"{commit}^"), commit)
+            return UpdateRecord(checkout.changes_to_restore(f"{commit}^"), commit)
     if keeps_locks:
         return UpdateRecord(changes)
     raise ApplyError(

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.address import check_ref, normal_directory
-from pkgupdate.upstream.refs import may_be_locked_as
+from pkgupdate.upstream.refs import may_resolve_to_lock
 from pkgupdate.upstream.versions import LATEST, parse_version
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ KPTFILE_REF: Final = "kptfile"
 """The range that keeps the ref in the Kptfile."""
 
 
-def ref_within(versions: str, present: str) -> str:
+def range_to_constraint(versions: str, present: str) -> str:
     """Convert a range to a constraint that allows no downgrade; empty if the ref must stay."""
     if versions == LATEST:
         return LATEST
@@ -42,11 +42,13 @@ def newer_in_range(
 
     That ref also applies if it is a branch or a moving tag, or was edited since the last update.
     """
-    if not (versions and follows and lock and (wanted := ref_within(versions, lock.ref))):
+    if not (versions and follows and lock and (wanted := range_to_constraint(versions, lock.ref))):
         return None
     ref, directory = check_ref(follows.ref), normal_directory(follows.directory)
     upstream = repositories.open(follows.repo)
-    if not (may_be_locked_as(ref, lock.ref, directory) and upstream.is_fixed(ref, directory)):
+    if not (
+        may_resolve_to_lock(ref, lock.ref, directory) and upstream.is_pinned_ref(ref, directory)
+    ):
         return None
     try:
         found = upstream.resolve(wanted, directory, fetched=lock, prereleases=prereleases)

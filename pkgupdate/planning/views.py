@@ -15,10 +15,10 @@ from pkgupdate.kptfile.kptfile import (
 )
 from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import FilteredTree
-from pkgupdate.package.model.subpackages import kptfile_in
-from pkgupdate.package.tree import EMPTY_TREE, MemoryTree, Overlay, Tree, state_in
+from pkgupdate.package.model.subpackages import find_kptfile
+from pkgupdate.package.tree import EMPTY_TREE, MemoryTree, Overlay, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
 
 
@@ -38,18 +38,18 @@ def upstream_view(tree: Tree, tracking: Mapping[str, str]) -> Tree:
 
         tree = select_resources(tree, where).tree
     if tracking.get("type") == GIT_JOINED:
-        from pkgupdate.planning.selected_files import concatenate_files, manifests_in
+        from pkgupdate.planning.selected_files import concatenate_files, manifest_paths
 
-        states = [state for name in manifests_in(tree) if (state := state_in(tree, name))]
+        states = [state for name in manifest_paths(tree) if (state := read_file_state(tree, name))]
         tree = MemoryTree({"joined.yaml": concatenate_files(states)})
     if "file" in tracking and len(tree.entries) == 1:
         check_upstream_paths(frozenset([tracking["file"]]))
-        state = state_in(tree, next(iter(tree.entries)))
+        state = read_file_state(tree, next(iter(tree.entries)))
         assert state
         return MemoryTree({tracking["file"]: state})
     if BASE_FILE in tree.entries:
         tree = FilteredTree(tree, lambda path: path != BASE_FILE)
-    theirs = kptfile_in(tree)
+    theirs = find_kptfile(tree)
     if theirs is None or theirs.tracking == tracking:
         return tree
     return Overlay(tree, MemoryTree({KPTFILE: set_tracking(theirs, tracking)}))
@@ -80,7 +80,7 @@ def _files_with_moved_resources(tree: Tree, members: set[str], original: Tree) -
     missing = keys(original, original.entries) - keys(tree, members & tree.entries.keys())
     if not missing:
         return set()
-    others = {p: keys(tree, [p]) for p in tree.entries if route_of(p) is Route.RESOURCES}
+    others = {p: keys(tree, [p]) for p in tree.entries if file_type(p) is Route.RESOURCES}
     holders = ([path for path, held in others.items() if key in held] for key in missing)
     return {paths[0] for paths in holders if len(paths) == 1}
 

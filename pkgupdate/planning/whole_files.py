@@ -14,26 +14,33 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import STATUS, initial_kptfile_content, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, Restriction, judge, restriction_at
+from pkgupdate.merge.judge import (
+    UNRESTRICTED,
+    Allowed,
+    Case,
+    Restriction,
+    pick_winner,
+    restriction_at,
+)
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, forced_collision
 from pkgupdate.package.changes import FileChange, PackageMerge, Stats
-from pkgupdate.package.comparison import differences
-from pkgupdate.package.load.links import outside_links, submodule_note
+from pkgupdate.package.comparison import diff_trees
+from pkgupdate.package.load.links import report_outside_links, submodule_note
 from pkgupdate.package.load.normalize import is_file_unchanged
-from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.load.resource_index import file_documents
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import (
     FilteredTree,
     PackageVersion,
     ancestors,
-    files_of,
+    files_by_directory,
     path_in,
 )
-from pkgupdate.package.model.subpackages import kptfile_in, package_dirs, without
+from pkgupdate.package.model.subpackages import find_kptfile, package_dirs, without_directories
 from pkgupdate.package.package_merge import check_result
-from pkgupdate.package.tree import FileKind, FileState, Tree, fingerprint, state_in
+from pkgupdate.package.tree import FileKind, FileState, Tree, fingerprint, read_file_state
 from pkgupdate.planning.refusals import format_path_list
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.trees import changed_tree
@@ -50,7 +57,7 @@ def fast_forward(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
     PackageError `local-changes`, listing the files.
     """
     subpackages = [d for d, independent in package_dirs(sides.local).items() if independent]
-    differing = local_changes(sides.map(lambda tree: without(tree, subpackages)))
+    differing = local_changes(sides.map(lambda tree: without_directories(tree, subpackages)))
     if differing:
         raise PackageError(
             "local-changes",
@@ -87,7 +94,7 @@ def _kptfile_only_subpackages(sides: Sides[Tree]) -> list[str]:
     Their other files come from their own upstream, so they are not local additions.
     """
     independent = [d for d, follows in package_dirs(sides.local).items() if follows]
-    contents = files_of(independent, sides.upstream.entries)
+    contents = files_by_directory(independent, sides.upstream.entries)
     return [d for d in independent if contents[d] == {f"{d}/{KPTFILE}"}]
 
 
@@ -102,7 +109,7 @@ def _replace_except_subpackages(
     left_out = frozenset(packages)
     wanted = {path for path in paths - kptfiles if left_out.isdisjoint(ancestors(path))}
     restricted = set(_restricted_paths(sides.local, wanted, settings.policy))
-    merge = _replace(sides, wanted - restricted)
+    merge = _replace_with_upstream(sides, wanted - restricted)
     if restricted:
         parts = _replace_unrestricted_parts(sides, restricted, settings)
         merge = PackageMerge(
@@ -125,8 +132,8 @@ def _restricted_paths(local: Tree, paths: Iterable[str], policy: Policy) -> Iter
         return
     source = PackageVersion(local, Stats())
     for path in paths:
-        is_resources = path in local.entries and route_of(path) is not Route.PLAIN
-        resources = resources_of(source, path) if is_resources else ()
+        is_resources = path in local.entries and file_type(path) is not Route.PLAIN
+        resources = file_documents(source, path) if is_resources else ()
         names = {"", *(str(resource.identity or "") for resource in resources)}
         if any(restriction_at(policy, Place(path, name), ()) is not UNRESTRICTED for name in names):
             yield path
@@ -155,8 +162,8 @@ def local_changes(sides: Sides[Tree]) -> list[str]:
     """Return the locally changed files, ignoring metadata written by a fetch or update."""
     found = {
         difference.place.file
-        for difference in differences(sides.original, sides.local)
-        if route_of(difference.place.file) is not Route.KPTFILE
+        for difference in diff_trees(sides.original, sides.local)
+        if file_type(difference.place.file) is not Route.KPTFILE
         or difference.place.path[:1] != STATUS  # written by tools, not users
     }
     if _is_kptfile_unchanged(sides):
@@ -164,7 +171,7 @@ def local_changes(sides: Sides[Tree]) -> list[str]:
     return sorted(found)
 
 
-def _replace(sides: Sides[Tree], paths: Iterable[str]) -> PackageMerge:
+def _replace_with_upstream(sides: Sides[Tree], paths: Iterable[str]) -> PackageMerge:
     """Replace the files that differ from upstream's, ignoring metadata written by a fetch."""
     deletions: list[FileChange] = []
     writes: list[FileChange] = []
@@ -187,14 +194,14 @@ def _replace(sides: Sides[Tree], paths: Iterable[str]) -> PackageMerge:
         is_lost = states.local is not None and not is_as_fetched
         is_new = states.original != states.upstream
         if is_lost or (states.local is None and states.original is not None):
-            verdict = judge(
+            verdict = pick_winner(
                 forced_collision(Rule.STRATEGY, "upstream"), Policy(), _file_case(path, states)
             )
             decisions.append(verdict.decision(note=_OVERWRITTEN))
         elif is_new:
             is_applied = Outcome(Kind.APPLIED, Rule.STRATEGY, "upstream")
-            decisions.append(judge(is_applied, Policy(), _file_case(path, states)).decision())
-    return PackageMerge(deletions + writes, decisions + outside_links(writes), stats)
+            decisions.append(pick_winner(is_applied, Policy(), _file_case(path, states)).decision())
+    return PackageMerge(deletions + writes, decisions + report_outside_links(writes), stats)
 
 
 def _kept_kptfile_decisions(sides: Sides[Tree]) -> list[Decision]:
@@ -204,7 +211,9 @@ def _kept_kptfile_decisions(sides: Sides[Tree]) -> list[Decision]:
     note = "this strategy changes only the ref and lock of the root Kptfile"
     outcome = forced_collision(Rule.STRATEGY, "upstream")
     restriction = Restriction(Allowed.NOTHING, Rule.STRATEGY)
-    return [judge(outcome, Policy(), _file_case(KPTFILE, states), restriction).decision(note=note)]
+    return [
+        pick_winner(outcome, Policy(), _file_case(KPTFILE, states), restriction).decision(note=note)
+    ]
 
 
 def _file_states(sides: Sides[Tree], path: str) -> Sides[FileState | None]:
@@ -212,7 +221,7 @@ def _file_states(sides: Sides[Tree], path: str) -> Sides[FileState | None]:
         entry = tree.entries.get(path)
         if entry is None or entry.kind is FileKind.SUBMODULE:
             return None
-        return state_in(tree, path)
+        return read_file_state(tree, path)
 
     return sides.map(file_state)
 
@@ -229,9 +238,9 @@ def _is_kptfile_unchanged(sides: Sides[Tree]) -> bool:
 
     If upstream has no Kptfile, the original is the default that a fetch creates.
     """
-    local = kptfile_in(sides.local)
+    local = find_kptfile(sides.local)
     if local is None:
         return False
     created = set_tracking(read_kptfile(initial_kptfile_content(local)), local.tracking)
-    fetched = kptfile_in(sides.original) or read_kptfile(created)
+    fetched = find_kptfile(sides.original) or read_kptfile(created)
     return local.data_without_own_fields == fetched.data_without_own_fields

@@ -10,7 +10,7 @@ from pkgupdate.errors import ApplyError, Location
 from pkgupdate.locks import atomic_replacement
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.write_check import check_write
-from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY, policy_path, schema_place
+from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY, policy_path, policy_schema_path
 
 
 def write_file(path: Path, state: FileState | None, *, private: bool = False) -> None:
@@ -46,7 +46,7 @@ def store_schema(package: Path) -> None:
 
     if policy_path(package).name == UNDEPLOYED_POLICY:
         return  # `kubectl apply -R` would fail on the JSON file
-    place = schema_place(package)
+    place = policy_schema_path(package)
     with suppress(OSError):  # `write_file` reports the error
         place.parent.mkdir(exist_ok=True)
     if place.parent.is_symlink():  # a cloned symlink could point anywhere

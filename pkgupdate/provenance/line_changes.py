@@ -13,7 +13,7 @@ from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.merge_comment import strip_merge_comment
 from pkgupdate.document.values import key_text, resolve_plain
-from pkgupdate.merge.match.item_names import segments_of
+from pkgupdate.merge.match.item_names import item_path_segments
 from pkgupdate.paths import Keyed
 from pkgupdate.provenance.marks import Marks, child_origins
 from pkgupdate.regex import regex
@@ -112,7 +112,7 @@ class _Lines:
         self, node: nodes.Sequence, marks: Marks, schema: Schema, changed: Collection[int]
     ) -> Marks:
         assert isinstance(node.data, list)
-        segments = segments_of(node.data, schema)
+        segments = item_path_segments(node.data, schema)
         keys = {key for s in segments if isinstance(s, Keyed) for key, _ in s.pairs}
         if not keys or self._has_new_keys(node, keys, changed):
             raise AmbiguousLines
@@ -128,7 +128,7 @@ class _Lines:
     ) -> bool:
         """Return whether the merge key of any item changed."""
         return any(
-            self._document.line_of(field.value.start) in changed
+            self._document.line_number(field.value.start) in changed
             for entry in node.entries
             if isinstance(entry.value, nodes.Mapping)
             for field in entry.value.entries
@@ -136,5 +136,5 @@ class _Lines:
         )
 
     def _changed_lines_in(self, node: nodes.Node) -> Iterator[int]:
-        first, last = (self._document.line_of(at) for at in (node.start, node.end - 1))
+        first, last = (self._document.line_number(at) for at in (node.start, node.end - 1))
         return (line for line in self._origins if first <= line <= last)

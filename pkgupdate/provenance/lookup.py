@@ -26,7 +26,7 @@ from pkgupdate.provenance.steps import (
 from pkgupdate.provenance.trace import Tracer, document_schema
 from pkgupdate.provenance.trace_state import Trace, cache_trace, newest_trace
 from pkgupdate.provenance.updates import Fetched
-from pkgupdate.secrets import is_hidden, may_have_places, secret_places
+from pkgupdate.secrets import is_secret_value, may_have_secret_fields, secret_locations
 from pkgupdate.upstream.objects import ObjectReader
 
 
@@ -55,7 +55,7 @@ class Provenance:
         return next((origin.commit for origin in self._trace.origins if origin.is_oldest), "")
 
     @property
-    def versions(self) -> Mapping[str, LockSection]:
+    def locks_by_commit(self) -> Mapping[str, LockSection]:
         """Every lock in the history, by upstream commit."""
         return self._trace.versions
 
@@ -109,7 +109,7 @@ class Provenance:
         """
         origins = self._trace.origins
         files = self._trace.files
-        self._tracer.split(files, files)
+        self._tracer.split_into_documents(files, files)
         selected = {
             path: [d for d in file.documents or () if is_selected(str(d.identity or ""), path)]
             for path, file in sorted(files.items())
@@ -129,13 +129,15 @@ class Provenance:
                     continue
                 is_pipeline = is_kptfile(path) and isinstance(data, dict)
                 key = choose_function_merge_key(Sides(data, data, data)) if is_pipeline else None
-                secrets = secret_places([data]) if may_have_places(document.part.text) else None
+                secrets = (
+                    secret_locations([data]) if may_have_secret_fields(document.part.text) else None
+                )
                 for place, value, origin in (
                     ()
                     if document.part.is_empty
                     else leaf_origins(data, mark, schema, function_key=key)
                 ):
-                    is_secret = secrets is not None and is_hidden(place, secrets, [value])
+                    is_secret = secrets is not None and is_secret_value(place, secrets, [value])
                     yield Line(path, resource, place, value, origins[origin], is_secret)
                 document.part.forget_document()
             if not file.documents and is_selected("", path):

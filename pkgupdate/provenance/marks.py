@@ -13,12 +13,12 @@ from typing import Final, NamedTuple, TypeAlias
 from pkgupdate.document.nodes import key_data
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.kptfile.functions import FUNCTION_LISTS
-from pkgupdate.merge.match.item_names import KeyOf, keys_of, segments_of
-from pkgupdate.merge.match.lists import match
+from pkgupdate.merge.match.item_names import KeyOf, item_path_segments, keys_of_all_items
+from pkgupdate.merge.match.lists import match_list_items
 from pkgupdate.merge.policy import Refinements
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import Slot, child_slot, collection_in, data_of, is_list, is_map
-from pkgupdate.package.load.locate import place_of
+from pkgupdate.merge.slots import Slot, child_slot, is_list, is_map, slot_collection, slot_value
+from pkgupdate.package.load.locate import selected_item_index
 from pkgupdate.paths import Keyed, Path, format_path, parse_pattern
 from pkgupdate.schema import Schema
 
@@ -46,9 +46,9 @@ def updated_origins(
     """Update a value's marks for a commit. has_one_origin: all of its changes share an origin."""
     before, after = versions[:2]
     assert isinstance(after, Slot)
-    if data_of(before) == data_of(after):
+    if slot_value(before) == slot_value(after):
         return marks
-    has_parts = not has_one_origin and data_of(after) not in ({}, [])
+    has_parts = not has_one_origin and slot_value(after) not in ({}, [])
     if is_map(after) and (is_map(before) or has_parts):
         return _update_field_origins(versions, marks, schema, origin, has_one_origin=has_one_origin)
     if is_list(after) and (is_list(before) or has_parts):
@@ -89,7 +89,7 @@ def _update_item_origins(
     has_one_origin: bool,
 ) -> Marks:
     found: list[Marks] = []
-    for index in range(len(collection_in(_resolve_slot(versions.after)).entries)):
+    for index in range(len(slot_collection(_resolve_slot(versions.after)).entries)):
         indexes = [(pairs or {}).get(index) for pairs in matches]
         parts = ValueVersions(
             *(
@@ -132,9 +132,11 @@ def leaf_origins(
             yield from leaf_origins(item, *inner, function_key=function_key)
     elif isinstance(value, list) and value:
         functions = (
-            keys_of(value, function_key) if function_key and path in FUNCTION_LISTS else None
+            keys_of_all_items(value, function_key)
+            if function_key and path in FUNCTION_LISTS
+            else None
         )
-        for index, segment in enumerate(functions or segments_of(value, schema)):
+        for index, segment in enumerate(functions or item_path_segments(value, schema)):
             mark = child_origins(marks, index)
             yield from leaf_origins(value[index], mark, schema.items(), (*path, segment))
     else:
@@ -145,7 +147,7 @@ def origins_at_path(value: MaybeValue, marks: Marks, path: Path) -> tuple[Marks,
     """Return the marks and value at a path, including deleted ones; None if it never existed."""
     for segment in path:
         if isinstance(value, list):
-            index = place_of(value, segment)
+            index = selected_item_index(value, segment)
             while index is None:
                 deleted = marks[-1] if isinstance(marks, list) else {}
                 mark = deleted.get(format_path((segment,))) if isinstance(deleted, dict) else None
@@ -153,7 +155,7 @@ def origins_at_path(value: MaybeValue, marks: Marks, path: Path) -> tuple[Marks,
                     return None if mark is None else (mark, MISSING)
                 (new_key,) = parse_pattern(next(iter(mark)))
                 assert isinstance(new_key, Keyed)
-                segment, index = new_key, place_of(value, new_key)
+                segment, index = new_key, selected_item_index(value, new_key)
             marks, value = child_origins(marks, index), value[index]
             continue
         fields = value.items() if isinstance(value, dict) else ()
@@ -185,7 +187,7 @@ def _match_items(slot: Slot | Missing, after: Slot, schema: Schema) -> dict[int,
     """Map each index of the list `after` to the matching index in another version."""
     if not is_list(slot):
         return None
-    found = match(Sides(slot, after, slot), schema, _REFINEMENTS)
+    found = match_list_items(Sides(slot, after, slot), schema, _REFINEMENTS)
     if found is None or found.is_replaced:
         return None
     return {
@@ -199,7 +201,7 @@ def _fields_by_name(slot: Slot | Missing) -> dict[str, Slot]:
     """Return a map's fields; empty for any other value."""
     if not is_map(slot):
         return {}
-    entries = collection_in(slot).entries
+    entries = slot_collection(slot).entries
     return {key_text(key_data(entry)): child_slot(slot, i) for i, entry in enumerate(entries)}
 
 
@@ -207,7 +209,7 @@ def _items_by_key(slot: Slot | Missing, schema: Schema) -> dict[str, Slot]:
     """Index a list's items by merge key; empty if it has none."""
     if not is_list(slot) or not isinstance(slot.node.data, list):
         return {}
-    segments = segments_of(slot.node.data, schema)
+    segments = item_path_segments(slot.node.data, schema)
     return {
         format_path((segment,)): child_slot(slot, index)
         for index, segment in enumerate(segments)

@@ -12,10 +12,10 @@ from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import blob_id
-from pkgupdate.printable import clean
+from pkgupdate.printable import sanitize_lines
 from pkgupdate.repository import find_repository
 from pkgupdate.upstream.cache import CacheDamaged
-from pkgupdate.upstream.commits import FORMAT, Commit, commit_of
+from pkgupdate.upstream.commits import FORMAT, Commit, parse_commit
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 
 _ABSENT_MODE: Final = "000000"
@@ -78,7 +78,7 @@ def open_history(root: Path) -> Iterator[tuple[Gateway, str]]:
         raise PackageError(
             "history-unreadable",
             f"git cannot read the history of {root}",
-            why=clean(getattr(error, "stderr", "") or str(error)),
+            why=sanitize_lines(getattr(error, "stderr", "") or str(error)),
             hint="in a partial clone, fetch what is missing: git fetch --refetch --no-filter",
         ) from error
 
@@ -183,7 +183,7 @@ def _read_log(
             files[path] = None if mode == _ABSENT_MODE else Blob(oid, mode not in _LINKED)
             adds_kptfile |= path == KPTFILE and before == _ABSENT_MODE
             place += 2
-        yield commit_of(head), files, adds_kptfile
+        yield parse_commit(head), files, adds_kptfile
 
 
 def _previous_directory(gateway: Gateway, commit: str, directory: str) -> str | None:

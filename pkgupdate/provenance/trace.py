@@ -20,16 +20,16 @@ from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.setter_patterns import MARK
-from pkgupdate.merge.rules.setters import Setters, is_substituted
+from pkgupdate.merge.rules.setters import Setters, is_setter_output
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import Slot, data_of, root_slot
+from pkgupdate.merge.slots import Slot, root_slot, slot_value
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.load.setters import PackageSetters
-from pkgupdate.package.match.resources import match
+from pkgupdate.package.match.resources import match_resource_versions
 from pkgupdate.package.match.surroundings import NoFinder
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import PackageVersion as Files
 from pkgupdate.package.model.sources import path_in
@@ -113,7 +113,7 @@ class Tracer:
 
     def load_documents(self, paths: Collection[str], files: Mapping[str, TracedFile]) -> None:
         """Read the documents of these files, and bring their marks up to date."""
-        self.split(paths, files)
+        self.split_into_documents(paths, files)
         for path in paths:
             file = files[path]
             if file.later and file.documents is not None:
@@ -122,13 +122,13 @@ class Tracer:
                     [],
                 )
 
-    def split(self, paths: Iterable[str], files: Mapping[str, TracedFile]) -> None:
+    def split_into_documents(self, paths: Iterable[str], files: Mapping[str, TracedFile]) -> None:
         """Split these files into documents without parsing them."""
         wanted = [p for p in paths if files[p].documents is None and _has_documents(p, files[p])]
         contents = self.read_blobs([files[path].blob.oid for path in wanted])
         source = Files(MemoryTree(dict(zip(wanted, contents, strict=True))), Stats())
         for path in wanted:
-            files[path].documents = resources_of(source, path)
+            files[path].documents = file_documents(source, path)
 
     def _apply_deferred_changes(
         self, path: str, file: TracedFile, documents: list[Resource]
@@ -147,7 +147,7 @@ class Tracer:
         marks = file.marks
         versions = [*(change.before for change in file.later), file.blob.oid]
         contents = self.read_blobs(versions)
-        texts = [resources_of(Files(MemoryTree({path: c}), Stats()), path) for c in contents]
+        texts = [file_documents(Files(MemoryTree({path: c}), Stats()), path) for c in contents]
         for change, before, after in zip(file.later, texts, texts[1:], strict=False):
             pairs = zip(before, after, strict=True)
             marks = [
@@ -290,7 +290,7 @@ class _CommitTracer:
 
     def _can_defer_parsing(self, path: str) -> bool:
         is_file = self._old[path].blob.is_file and self._new[path].blob.is_file
-        return is_file and route_of(path) is Route.RESOURCES
+        return is_file and file_type(path) is Route.RESOURCES
 
     def _defer_parsing(self, path: str, before: list[str], after: list[str]) -> bool:
         """Defer parsing a file if only scalars changed and they share one source."""
@@ -384,7 +384,7 @@ class _CommitTracer:
                     r
                     for path in changed
                     if _is_split_into_documents(path)
-                    for r in resources_of(files, path)
+                    for r in file_documents(files, path)
                 ]
                 for files in (Files(update.before, Stats()), Files(update.after, Stats()))
             )
@@ -434,12 +434,18 @@ class _CommitTracer:
         self, before: Resource | None, marks: Marks, after: Resource, theirs: _UpstreamChange | None
     ) -> Marks:
         """Compute the marks of a changed document."""
-        if before and before.core == after.core:
+        if before and before.bare_text == after.bare_text:
             return marks
-        is_theirs = theirs is not None and theirs.after.core == after.core
+        is_theirs = theirs is not None and theirs.after.bare_text == after.bare_text
         if theirs and is_theirs and before is None and theirs.before is None:
             return self._origin_index(ValueSource.UPSTREAM, theirs.update)
-        if theirs and is_theirs and before and theirs.before and theirs.before.core == before.core:
+        if (
+            theirs
+            and is_theirs
+            and before
+            and theirs.before
+            and theirs.before.bare_text == before.bare_text
+        ):
             return _assign_single_origin(
                 before, marks, after, self._origin_index(ValueSource.UPSTREAM, theirs.update)
             )
@@ -457,7 +463,9 @@ class _CommitTracer:
             return self._origin_index(ValueSource.LOCAL)
         runs: Sequence[Setters] = ()
         if has_setters:
-            runs = PackageSetters(self._package_sides, Policy(), is_root=True).around(after.path)
+            runs = PackageSetters(self._package_sides, Policy(), is_root=True).enclosing_setters(
+                after.path
+            )
         origin = partial(self._value_origin, theirs.update if theirs else None, runs)
         found = updated_origins(
             ValueVersions(*roots), marks, document_schema(after), origin, has_one_origin=False
@@ -474,10 +482,10 @@ class _CommitTracer:
         self, update: _Update | None, runs: Sequence[Setters], versions: ValueVersions
     ) -> int:
         """Return the origin index of a value that the commit set or deleted."""
-        value, old, new = (data_of(slot) for slot in versions[1:])
+        value, old, new = (slot_value(slot) for slot in versions[1:])
         if update and value == new != old:
             return self._origin_index(ValueSource.UPSTREAM, update)
-        if isinstance(versions.after, Slot) and is_substituted(
+        if isinstance(versions.after, Slot) and is_setter_output(
             versions.before, versions.after, runs
         ):
             return self._origin_index(ValueSource.DERIVED)
@@ -555,7 +563,9 @@ def _match_documents(
         before = [one for key, one in known.items() if key not in same]
         after = [other for key, other in same.items() if key not in known]
     if before and after:
-        for one, other, _ in match(Sides(before, after, []), NoFinder(), renames="content").units:
+        for one, other, _ in match_resource_versions(
+            Sides(before, after, []), NoFinder(), renames="content"
+        ).units:
             if one and other:
                 yield one, other
 
@@ -573,7 +583,7 @@ def _make_origin(step: CommitStep, source: ValueSource, lock: LockSection | None
 
 
 def _is_split_into_documents(path: str) -> bool:
-    return route_of(path) is not Route.PLAIN
+    return file_type(path) is not Route.PLAIN
 
 
 def _has_documents(path: str, file: TracedFile) -> bool:

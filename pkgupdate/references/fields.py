@@ -9,21 +9,21 @@ from pkgupdate.paths import ANY, ANY_DEPTH, Keyed, Path, Pattern, Segment, parse
 from pkgupdate.profiles import Row
 
 
-def get(data: Any, path: str) -> Any:
+def value_at_path(data: Any, path: str) -> Any:
     """Return the value at a path of map keys, or None."""
     for key in parse_pattern(path):
         data = data.get(key) if isinstance(data, dict) else None
     return data
 
 
-def select(data: Any, pattern: str, at: Path = ()) -> Iterator[tuple[Path, Any]]:
+def find_fields(data: Any, pattern: str, at: Path = ()) -> Iterator[tuple[Path, Any]]:
     """Yield the non-null values that match a pattern, with their paths prefixed by `at`."""
     return _select_recursively(data, parse_pattern(pattern), at)
 
 
-def values(data: Any, *patterns: str) -> list[Any]:
+def field_values(data: Any, *patterns: str) -> list[Any]:
     """Return the non-null values that match any of the patterns."""
-    return [value for pattern in patterns for _, value in select(data, pattern)]
+    return [value for pattern in patterns for _, value in find_fields(data, pattern)]
 
 
 def evaluate_condition(data: Any, condition: str) -> bool:
@@ -35,7 +35,7 @@ def evaluate_condition(data: Any, condition: str) -> bool:
     if condition.startswith("!"):
         return not evaluate_condition(data, condition[1:])
     path, has_values, wanted = condition.partition("=")
-    found = values(data, path)
+    found = field_values(data, path)
     if not has_values:
         return any(value is not False and value not in ("", []) for value in found)
     texts = {str(v).lower() if isinstance(v, bool) else str(v) for v in found or [""]}

@@ -19,7 +19,13 @@ from pkgupdate.document.values import NULL, Value, to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.paths import Path, parse_pattern
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import evaluate_condition, get, rule_field_paths, select, values
+from pkgupdate.references.fields import (
+    evaluate_condition,
+    field_values,
+    find_fields,
+    rule_field_paths,
+    value_at_path,
+)
 from pkgupdate.references.mentions import scalar_tokens
 
 _YAML = (".yaml", ".yml", "Kustomization")
@@ -64,7 +70,7 @@ class Manifest:
             and self.has_keys_required_by_rule(row)
         ):
             for at in filter(self._may_have_field, rule_field_paths(row)):
-                for path, found in select(self.data, at):
+                for path, found in find_fields(self.data, at):
                     if all(
                         evaluate_condition(found, condition) for condition in row.get("when", ())
                     ):
@@ -150,14 +156,14 @@ class ReferenceIndex:
             path.endswith(".json") and '"apiVersion"' in self.text(path)
         )
 
-    def only(self, paths: Iterable[str]) -> ReferenceIndex:
+    def for_files(self, paths: Iterable[str]) -> ReferenceIndex:
         """Return the index of some of the files."""
         return ReferenceIndex({p for p in paths if p in self.paths}, self._read, self._split)
 
     def restrict_to_files_with_words(self, words: Set[str]) -> ReferenceIndex:
         """Return the index of the manifest files that contain one of the words."""
         paths = (path for path in self.paths if words and self._has_documents(path))
-        return self.only(
+        return self.for_files(
             path for path in paths if not words.isdisjoint(scalar_tokens(self.text(path)))
         )
 
@@ -181,20 +187,20 @@ class ReferenceIndex:
         }
 
     @cached_property
-    def targets(self) -> Sequence[PortTarget]:
+    def port_targets(self) -> Sequence[PortTarget]:
         """Everything that has ports or can be selected by labels."""
         return [
             PortTarget(
                 row["is"],
                 manifest,
                 labels_at_path(found, "metadata.labels"),
-                frozenset(map(str, values(found, *row["ports"]))),
+                frozenset(map(str, field_values(found, *row["ports"]))),
             )
             for manifest in self.manifests
             for row in profiles.rows("references", "target")
             if row["with"].rpartition(".")[2] in manifest.text
             for _, found in manifest.values_matching_rule(row)
-            if get(found, row["with"])
+            if value_at_path(found, row["with"])
         ]
 
     @cached_property
@@ -233,7 +239,7 @@ class ReferenceIndex:
         """Return the targets of a reference, whether or not they have its port."""
         return [
             target
-            for target in self.targets
+            for target in self.port_targets
             if target.kind == ref.kind
             if (target.owner.name == ref.name if ref.name else ref.labels <= target.labels)
             if not ref.namespace or target.owner.namespace in ("", ref.namespace)
@@ -244,28 +250,34 @@ def find_references(manifest: Manifest, row: Row) -> Iterator[Reference]:
     """Yield the references that one profile row finds in a document."""
     namespace = "" if row.get("any_namespace") else manifest.namespace
     for path, found in manifest.values_matching_rule(row):
-        ref = Reference(manifest.id, path, str(row.get("to") or get(found, "kind")), namespace)
+        ref = Reference(
+            manifest.id, path, str(row.get("to") or value_at_path(found, "kind")), namespace
+        )
         if "selector" in row:
             ref = ref._replace(labels=labels_at_path(found, row["selector"]))
             if ref.labels:
                 yield ref._replace(path=(*path, row["selector"].partition(".")[0]))
             if ref.labels or row.get("empty_selects_all"):
                 yield from _port_references(ref, found, row)
-        elif get(found, "optional") is not True:
+        elif value_at_path(found, "optional") is not True:
             yield from _name_references(ref, found, row)
 
 
 def _name_references(ref: Reference, data: Any, row: Row) -> Iterator[Reference]:
-    for name in values(data, row.get("name", "")):
+    for name in field_values(data, row.get("name", "")):
         if isinstance(name, str) and name:
-            ref = ref._replace(name=name, namespace=str(get(data, "namespace") or ref.namespace))
+            ref = ref._replace(
+                name=name, namespace=str(value_at_path(data, "namespace") or ref.namespace)
+            )
             yield from list(_port_references(ref, data, row)) or [ref]
-            yield from (ref._replace(key=str(key)) for key in values(data, *row.get("keys", ())))
+            yield from (
+                ref._replace(key=str(key)) for key in field_values(data, *row.get("keys", ()))
+            )
 
 
 def _port_references(ref: Reference, data: Any, row: Row) -> Iterator[Reference]:
-    for path, entry in select(data, row.get("ports", ""), ref.path):
-        for key in [key for key in row.get("port", ()) if get(entry, key)][:1]:
+    for path, entry in find_fields(data, row.get("ports", ""), ref.path):
+        for key in [key for key in row.get("port", ()) if value_at_path(entry, key)][:1]:
             port = entry[key]
             port = next(iter(port.values())) if isinstance(port, dict) else port
             yield ref._replace(path=(*path, key), port=str(port))
@@ -273,5 +285,5 @@ def _port_references(ref: Reference, data: Any, row: Row) -> Iterator[Reference]
 
 def labels_at_path(data: Any, path: str) -> Labels:
     """Return the map at a path as labels."""
-    found = get(data, path)
+    found = value_at_path(data, path)
     return frozenset((k, str(v)) for k, v in (found.items() if isinstance(found, dict) else ()))

@@ -9,7 +9,7 @@ from typing import Final
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.merge.decisions import Decision, Subject
 from pkgupdate.printable import printable, redact
-from pkgupdate.report.brief import ADDED, CHANGED, DELETED, Change, resource_of
+from pkgupdate.report.brief import ADDED, CHANGED, DELETED, Change, resource_location
 from pkgupdate.report.display import abbreviate_names, count
 
 _KINDS: Final = {"alert": "alert", "record": "recording rule"}
@@ -18,10 +18,10 @@ _RULE_DEPTH: Final = 5
 _MAX_NAMED: Final = 12
 
 
-def is_about_rules(decision: Decision) -> bool:
+def changes_prometheus_rules(decision: Decision) -> bool:
     """Return whether a change to a PrometheusRule's groups adds, removes or edits any rule."""
-    is_inside = len(resource_of(decision)[2]) > _RULE_DEPTH
-    is_whole = any(any(_rules_in(side)) for side in (decision.local, decision.result))
+    is_inside = len(resource_location(decision)[2]) > _RULE_DEPTH
+    is_whole = any(any(_prometheus_rules(side)) for side in (decision.local, decision.result))
     return decision.subject is Subject.VALUE and (is_inside or is_whole)
 
 
@@ -34,15 +34,15 @@ def rule_changes(decisions: Iterable[Decision]) -> Iterator[Change]:
     new: Counter[tuple[str, str]] = Counter()
     edited: dict[object, str] = {}
     for decision in decisions:
-        path = resource_of(decision)[2]
+        path = resource_location(decision)[2]
         sides = [decision.local, decision.result]
         if len(path) == _RULE_DEPTH + 1 and path[-1] in _KINDS:  # a rename
             sides = [{str(path[-1]): name} if isinstance(name, str) else name for name in sides]
         elif len(path) > _RULE_DEPTH:
             edited[path[:_RULE_DEPTH]] = redact(("", *decision.names)[-1]).partition(" (")[0]
             continue
-        old.update(_rules_in(sides[0]))
-        new.update(_rules_in(sides[1]))
+        old.update(_prometheus_rules(sides[0]))
+        new.update(_prometheus_rules(sides[1]))
     for sign, rules in ((DELETED, old - new), (ADDED, new - old)):
         if alerts := [name for kind, name in rules.elements() if kind == "alert"]:
             yield _format_counted_names(sign, len(alerts), "alert", alerts)
@@ -62,11 +62,11 @@ def _format_counted_names(sign: str, number: int, noun: str, names: list[str]) -
     return Change(sign, count(number, noun) + listed)
 
 
-def _rules_in(value: MaybeValue) -> Iterator[tuple[str, str]]:
+def _prometheus_rules(value: MaybeValue) -> Iterator[tuple[str, str]]:
     """Yield the kind and name of each rule in a rule, a group, or a list of either."""
     if isinstance(value, list):
         for item in value:
-            yield from _rules_in(item)
+            yield from _prometheus_rules(item)
     elif isinstance(value, dict):
         yield from ((kind, str(value[kind])) for kind in _KINDS if kind in value)
-        yield from _rules_in(value.get("rules", []))
+        yield from _prometheus_rules(value.get("rules", []))

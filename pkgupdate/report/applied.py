@@ -16,7 +16,7 @@ from typing import Final, NamedTuple, TypeAlias
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Decision, Kind, Subject
 from pkgupdate.printable import printable
-from pkgupdate.report.alerts import is_about_rules, rule_changes
+from pkgupdate.report.alerts import changes_prometheus_rules, rule_changes
 from pkgupdate.report.brief import (
     ADDED,
     CHANGED,
@@ -25,17 +25,17 @@ from pkgupdate.report.brief import (
     VERSIONED,
     Change,
     Names,
-    change_of,
+    change_sign,
     field_name,
     is_prometheus_rule,
     kind_and_name,
     listed_resource,
-    resource_of,
-    sign_of,
+    resource_location,
+    summarize_change,
 )
 from pkgupdate.report.display import count, is_line_count
-from pkgupdate.report.grouping import Row, Section, group_title, groups_of
-from pkgupdate.report.message import COMMENTS, DOCUMENT, may_break
+from pkgupdate.report.grouping import Row, Section, group_repeats, group_title
+from pkgupdate.report.message import COMMENTS, DOCUMENT, is_breaking_crd_change
 from pkgupdate.report.report import Item, Report
 
 MAX_LINES: Final = 200
@@ -91,7 +91,7 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
     names = Names(report.items)
     by_topic: dict[Topic, list[_Entry]] = {topic: [] for topic in Topic}
     routine: list[Item] = []
-    for item in report.of_kind(Kind.APPLIED):
+    for item in report.items_of_kind(Kind.APPLIED):
         entry = _make_entry(item, names)
         by_topic[entry.topic].append(entry)
         routine += [item] if entry.topic is Topic.ROUTINE else []
@@ -102,7 +102,7 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
     lines[Topic.ROUTINE] = []
     if limit is None or sum(map(len, lines.values())) <= _LONG:  # otherwise they are only counted
         entries = zip(by_topic[Topic.ROUTINE], routine, strict=True)
-        described = (entry._replace(change=change_of(item)) for entry, item in entries)
+        described = (entry._replace(change=summarize_change(item)) for entry, item in entries)
         lines[Topic.ROUTINE] = list(_group_entries(described))
     length = sum(map(len, lines.values()))
     if length <= _SHORT:
@@ -128,7 +128,7 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
 
 def _make_entry(item: Item, names: Names) -> _Entry:
     decision = item.decision
-    name, sign = names.of(decision), sign_of(decision.local, decision.result)
+    name, sign = names.display_name(decision), change_sign(decision.local, decision.result)
     listed = listed_resource(decision.path) if len(decision.path) == 2 else ""
     is_whole = decision.is_whole or (listed and decision.subject is Subject.VALUE)
     if is_whole and sign != CHANGED:
@@ -139,10 +139,12 @@ def _make_entry(item: Item, names: Names) -> _Entry:
         what = DOCUMENT if decision.note == DOCUMENT else ""
         return _Entry(topic, name, Change(sign, what), decision)
     if _is_move(decision):
-        return _Entry(Topic.MOVED, name, _directory_move(decision) or change_of(item), decision)
+        return _Entry(
+            Topic.MOVED, name, _directory_move(decision) or summarize_change(item), decision
+        )
     if (topic := _classify_change(decision, sign)) is Topic.ROUTINE:
         return _Entry(topic, name, _NOT_DESCRIBED, decision)
-    change = change_of(item)
+    change = summarize_change(item)
     if topic is Topic.PERMISSIONS:
         change = change._replace(what=change.what.replace("securityContext.", ""))
     return _Entry(topic, name, change, decision)
@@ -150,13 +152,17 @@ def _make_entry(item: Item, names: Names) -> _Entry:
 
 def _classify_change(decision: Decision, sign: str) -> Topic:
     """Classify a change inside a resource or file."""
-    kind = kind_and_name(resource_of(decision)[1])[0]
-    if is_prometheus_rule(decision) and is_about_rules(decision):
+    kind = kind_and_name(resource_location(decision)[1])[0]
+    if is_prometheus_rule(decision) and changes_prometheus_rules(decision):
         return Topic.RULES
     if decision.subject in COMMENTS or _has_profile_field("routine", decision):
         return Topic.ROUTINE
     if kind == DEFINITION:  # schemas change constantly, but a removed field can break resources
-        return Topic.SCHEMAS if sign == DELETED or may_break(decision.note) else Topic.ROUTINE
+        return (
+            Topic.SCHEMAS
+            if sign == DELETED or is_breaking_crd_change(decision.note)
+            else Topic.ROUTINE
+        )
     if field_name(decision.path) in VERSIONED:
         return Topic.VERSIONS
     if kind in profiles.names("reports", "permission") or _has_profile_field(
@@ -176,7 +182,10 @@ def _has_profile_field(table: str, decision: Decision) -> bool:
 def _is_move(decision: Decision) -> bool:
     if decision.is_whole:
         return decision.new_path not in ("", decision.file)
-    is_identity = resource_of(decision)[2] in (("metadata", "name"), ("metadata", "namespace"))
+    is_identity = resource_location(decision)[2] in (
+        ("metadata", "name"),
+        ("metadata", "namespace"),
+    )
     return is_identity and decision.subject is Subject.VALUE
 
 
@@ -202,7 +211,7 @@ def _group_entries(entries: Iterable[_Entry]) -> Iterator[_Line]:
         )
         return change, len(line), name if is_named else ""
 
-    return (list(chain(*group)) for group in groups_of(repeats.values(), grouping_key))
+    return (list(chain(*group)) for group in group_repeats(repeats.values(), grouping_key))
 
 
 def _select_important_lines(
@@ -269,7 +278,7 @@ def _count_by_resource(title: str, entries: Sequence[_Entry], limit: int) -> Sec
     for entry in entries:
         fields[entry.name][_change_category(entry.decision)] += 1
     counted: list[tuple[int, Row]] = []
-    for names in groups_of(fields, lambda name: frozenset(fields[name])):
+    for names in group_repeats(fields, lambda name: frozenset(fields[name])):
         total = sum(fields[name].total() for name in names)
         common = [field for field, _ in fields[names[0]].most_common()]
         listed = ", ".join(common[:_MAX_FIELDS]) + (", …" if common[_MAX_FIELDS:] else "")

@@ -9,10 +9,10 @@ from pkgupdate.document.values import Missing, to_plain
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.origin import Origin
-from pkgupdate.printable import clean, redact
+from pkgupdate.printable import redact, sanitize_lines
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import Item, PackageLine, Report, StepLine, change_action
-from pkgupdate.report.warnings import warning_data
+from pkgupdate.report.warnings import warning_json
 
 API_VERSION = "pkgupdate.dev/v1alpha1"
 KIND = "UpdateReport"
@@ -21,10 +21,10 @@ SIDES: Final = ("original", "upstream", "local", "result")
 
 def render_json(report: Report, **extra: Any) -> str:
     """Return the report as one JSON document; `extra` members are added at the top."""
-    return json.dumps(report_data(report) | extra, indent=2, ensure_ascii=True) + "\n"
+    return json.dumps(report_json(report) | extra, indent=2, ensure_ascii=True) + "\n"
 
 
-def report_data(report: Report) -> dict[str, Any]:
+def report_json(report: Report) -> dict[str, Any]:
     """Return the report as plain data."""
     counts = report.counts
     return {
@@ -32,9 +32,9 @@ def report_data(report: Report) -> dict[str, Any]:
         "kind": KIND,
         "command": report.command,
         "dryRun": report.dry_run,
-        "packages": [_package_data(p) for p in report.packages],
+        "packages": [_package_json(p) for p in report.packages],
         "summary": {kind.value: counts[kind] for kind in Kind},
-        "decisions": [decision_data(item) for item in report.items],
+        "decisions": [decision_json(item) for item in report.items],
         "files": [
             {
                 "path": change.path,
@@ -45,12 +45,12 @@ def report_data(report: Report) -> dict[str, Any]:
             for change in report.changes
         ],
         "notes": list(report.notes),
-        "warnings": [warning_data(warning) for warning in report.warnings],
+        "warnings": [warning_json(warning) for warning in report.warnings],
         "builds": [build._asdict() for build in report.builds],
-    } | ({"steps": [_step_data(step) for step in report.steps]} if report.steps else {})
+    } | ({"steps": [_step_json(step) for step in report.steps]} if report.steps else {})
 
 
-def decision_data(item: Item) -> dict[str, Any]:
+def decision_json(item: Item) -> dict[str, Any]:
     """Return one decision as plain data (docs/decision-format.md)."""
     decision = item.decision
     data: dict[str, Any] = {
@@ -80,7 +80,7 @@ def decision_data(item: Item) -> dict[str, Any]:
         data["localOrigin"] = {
             "source": decision.origin.source.value,
             "ref": decision.origin.ref,
-            "commit": commit_data(decision.origin),
+            "commit": commit_json(decision.origin),
         }
     if decision.function:
         data["function"] = redact(decision.function)
@@ -93,19 +93,19 @@ def decision_data(item: Item) -> dict[str, Any]:
     return data
 
 
-def error_data(error: PkgUpdateError | None) -> dict[str, str] | None:
+def error_json(error: PkgUpdateError | None) -> dict[str, str] | None:
     """Return an error as redacted plain data."""
     if error is None:
         return None
     return {
         "code": error.code,
-        "message": clean(error.what),
-        "why": clean(error.why),
-        "hint": clean(error.hint),
+        "message": sanitize_lines(error.what),
+        "why": sanitize_lines(error.why),
+        "hint": sanitize_lines(error.hint),
     }
 
 
-def commit_data(origin: Origin) -> dict[str, str] | None:
+def commit_json(origin: Origin) -> dict[str, str] | None:
     """Return the commit that set a value as plain data; None if it is uncommitted."""
     if not origin.commit:
         return None
@@ -118,14 +118,14 @@ def commit_data(origin: Origin) -> dict[str, str] | None:
     }
 
 
-def _step_data(step: StepLine) -> dict[str, Any]:
+def _step_json(step: StepLine) -> dict[str, Any]:
     return {
         "outcome": step.outcome,
         "upstream": {
             "commit": step.commit,
             "ref": step.ref,
-            "subject": clean(step.subject),
-            "author": clean(step.author),
+            "subject": sanitize_lines(step.subject),
+            "author": sanitize_lines(step.author),
             "date": step.date,
         },
         "commit": step.made or None,
@@ -135,8 +135,8 @@ def _step_data(step: StepLine) -> dict[str, Any]:
     }
 
 
-def _package_data(package: PackageLine) -> dict[str, Any]:
-    def version_data(ref: str, commit: str) -> dict[str, str] | None:
+def _package_json(package: PackageLine) -> dict[str, Any]:
+    def version_json(ref: str, commit: str) -> dict[str, str] | None:
         return {"ref": ref, "commit": commit} if commit else None
 
     return {
@@ -145,6 +145,6 @@ def _package_data(package: PackageLine) -> dict[str, Any]:
         "repo": package.repo,
         "upstreamDirectory": package.upstream_directory,
         "strategy": package.strategy,
-        "from": version_data(package.from_ref, package.from_commit),
-        "to": version_data(package.to_ref, package.to_commit),
+        "from": version_json(package.from_ref, package.from_commit),
+        "to": version_json(package.to_ref, package.to_commit),
     }

@@ -15,18 +15,18 @@ from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.document.write.render import flow_text
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.lines import bare_lines
+from pkgupdate.lines import plain_lines
 from pkgupdate.merge.decisions import Decision, Kind, Subject
-from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path, positions_in
+from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
 from pkgupdate.printable import printable, redact
 from pkgupdate.regex import regex
 from pkgupdate.report.display import (
     WHOLE,
     changed_lines,
-    line_changes,
+    format_line_counts,
     one_line,
 )
-from pkgupdate.report.grants import grant_text
+from pkgupdate.report.grants import format_rbac_rule
 from pkgupdate.report.message import (
     COMMENTS,
     DOCUMENT,
@@ -81,13 +81,13 @@ class Names:
     """Short names for files and resources, qualified where they would be ambiguous."""
 
     def __init__(self, items: Iterable[Item]) -> None:
-        places = {resource_of(item.decision)[:2] for item in items}
+        places = {resource_location(item.decision)[:2] for item in items}
         self._files = Counter(resource for _, resource in places)
         self._resources = Counter(map(short_name, self._files))
 
-    def of(self, decision: Decision) -> str:
+    def display_name(self, decision: Decision) -> str:
         """``Deployment web``, ``Deployment test/web``, ``Deployment web (a.yaml)``."""
-        file, resource, _ = resource_of(decision)
+        file, resource, _ = resource_location(decision)
         if not resource or is_kptfile(file):
             return printable(file)
         name = short_name(resource)
@@ -99,7 +99,7 @@ class Names:
         return printable(name if self._files[resource] == 1 else f"{name} ({file})")
 
 
-def resource_of(decision: Decision) -> tuple[str, str, Path]:
+def resource_location(decision: Decision) -> tuple[str, str, Path]:
     """Return the file, resource and path, treating the items of a List as resources."""
     file, resource, path = decision.file, decision.resource, decision.path
     if len(path) > 2 and (listed := listed_resource(path)):
@@ -131,19 +131,19 @@ def kind_and_name(resource: str) -> tuple[str, str, str]:
     return parts[start], "/".join(rest[:-1]), rest[-1] if rest else ""
 
 
-def short_place(decision: Decision) -> str:
+def short_field_name(decision: Decision) -> str:
     """Return a short field name: ``sidecar image``, ``label app``, ``data[app.yaml]``."""
     if decision.function:
         return printable(redact(pipeline_location(decision).removeprefix("pipeline.")))
     if decision.is_about_lines:
         whole = decision._replace(subject=Subject.VALUE, path=decision.path[:-1])
-        return f"{short_place(whole) if whole.path else ''} line {decision.path[-1]}".strip()
+        return f"{short_field_name(whole) if whole.path else ''} line {decision.path[-1]}".strip()
     if decision.text:
-        text = short_place(decision._replace(path=decision.text, text=None))
-        names = decision.names[len(positions_in(decision.text)) :]
+        text = short_field_name(decision._replace(path=decision.text, text=None))
+        names = decision.names[len(positional_segments(decision.text)) :]
         inner = _path_words(decision.path[len(decision.text) :], "", names)
         return f"{text} {printable(redact(' '.join(inner)))}".rstrip()
-    _, resource, path = resource_of(decision)
+    _, resource, path = resource_location(decision)
     if _SCHEMA in path:
         version = next((key.pairs[0][1] for key in path if isinstance(key, Keyed)), "")
         return " ".join(filter(None, (printable(version), *_split_schema_path(path))))
@@ -151,7 +151,7 @@ def short_place(decision: Decision) -> str:
     path = path[len(start) :]
     names = decision.names
     if path[:1] + path[2:3] == _ALERTS:
-        names, path = names[len(positions_in(path[:2])) :], path[2:]
+        names, path = names[len(positional_segments(path[:2])) :], path[2:]
     words = _path_words(path, kind_and_name(resource)[2], names)
     return printable(redact(" ".join(words)))
 
@@ -215,7 +215,7 @@ _MAX_TEXT_LINES: Final = 8
 
 def is_prometheus_rule(decision: Decision) -> bool:
     """Return whether the decision is about a Prometheus alerting or recording rule."""
-    _, resource, path = resource_of(decision)
+    _, resource, path = resource_location(decision)
     return path[:2] == ("spec", _ALERTS[0]) and kind_and_name(resource)[0].endswith("Rule")
 
 
@@ -234,10 +234,10 @@ def field_name(path: Path) -> str:
     return printable(redact(field))
 
 
-def change_of(item: Item) -> Change:
+def summarize_change(item: Item) -> Change:
     """Describe how a decision changes the local value."""
     decision = item.decision
-    sign = sign_of(decision.local, decision.result)
+    sign = change_sign(decision.local, decision.result)
     if decision.subject in COMMENTS:
         return Change(CHANGED, "comment changed")
     if decision.is_whole and decision.note == LAYOUT:
@@ -259,15 +259,15 @@ def change_of(item: Item) -> Change:
 def _permission_change(item: Item, sign: str) -> Change | None:
     """Describe an added or removed RBAC rule, or part of one."""
     decision = item.decision
-    is_rule = resource_of(decision)[2][:-1] == ("rules",) and sign != CHANGED
+    is_rule = resource_location(decision)[2][:-1] == ("rules",) and sign != CHANGED
     rule = decision.result if sign == ADDED else decision.local
-    grant = grant_text(rule) if is_rule else item.grant
+    grant = format_rbac_rule(rule) if is_rule else item.grant
     return Change(sign, grant) if grant else None
 
 
 def _field_change(decision: Decision, sign: str) -> Change:
     old, new = decision.local, decision.result
-    place = short_place(decision)
+    place = short_field_name(decision)
     what = place or "content"
     if decision.subject is Subject.ORDER:
         return Change(CHANGED, f"order of {place}" if place else "order")
@@ -284,7 +284,7 @@ def _field_change(decision: Decision, sign: str) -> Change:
     return Change(sign, what, before if before != after else "", after)
 
 
-def sign_of(old: MaybeValue, new: MaybeValue) -> str:
+def change_sign(old: MaybeValue, new: MaybeValue) -> str:
     """Return the sign for an addition, a deletion or a change."""
     if isinstance(old, Missing):
         return ADDED
@@ -325,11 +325,11 @@ def as_multiline_texts(old: MaybeValue, new: MaybeValue) -> tuple[str, str] | No
 
 def text_changes(what: str, old: str, new: str) -> Iterator[Change]:
     """Yield each changed line of a multi-line string, or one count if there are many."""
-    before, after = (Counter(bare_lines(side)) for side in (old, new))
+    before, after = (Counter(plain_lines(side)) for side in (old, new))
     is_many = max((after - before).total(), (before - after).total()) > _MAX_TEXT_LINES
     changes = [] if is_many else changed_lines(old, new)
     if len(changes) > _MAX_TEXT_LINES or not changes:
-        yield Change(CHANGED, what, "", line_changes(old, new))
+        yield Change(CHANGED, what, "", format_line_counts(old, new))
         return
     for line, now in changes:
         sign = ADDED if line is None else DELETED if now is None else CHANGED
@@ -343,7 +343,7 @@ def describe_decision(item: Item) -> str:
     decision = item.decision
     is_inside = decision.path and not decision.is_whole
     what = describe_outcome(decision, item.winner)
-    return f"{short_place(decision)}: {what}" if is_inside else what
+    return f"{short_field_name(decision)}: {what}" if is_inside else what
 
 
 def note_items(report: Report) -> Iterator[Item]:
@@ -355,7 +355,8 @@ def note_items(report: Report) -> Iterator[Item]:
     replaced = {
         decision.key
         for decision in decisions
-        if decision.local != decision.result and sign_of(decision.local, decision.result) == CHANGED
+        if decision.local != decision.result
+        and change_sign(decision.local, decision.result) == CHANGED
     }
     for item in report.items:
         decision = item.decision

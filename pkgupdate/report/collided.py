@@ -18,7 +18,7 @@ from pkgupdate.report.display import (
     ABSENT,
     WHOLE,
     as_yaml,
-    common_start,
+    common_prefix_length,
     cut_at_same_offsets,
     divide_width,
     excerpt_differing_words,
@@ -139,7 +139,7 @@ def differing_tags(decision: Decision, collision: ComparedValues) -> dict[str, l
     images = [value for value in collision.values.values() if isinstance(value, str)]
     if field_name(decision.path) not in VERSIONED or len(images) < len(collision.values):
         return {}
-    start = images[0][: common_start(images)]
+    start = images[0][: common_prefix_length(images)]
     name = start[: max(start.rfind(":"), start.rfind("@")) + 1]
     if not name or any("/" in image[len(name) :] for image in images):
         return {}
@@ -157,7 +157,7 @@ def _edited_lines_with_context(lines: Sequence[str], before: Sequence[str]) -> l
     return shown
 
 
-def marked_words(
+def differing_word_spans(
     decision: Decision, values: Mapping[str, MaybeValue], shown: Mapping[str, Sequence[str]]
 ) -> Marks:
     """Return the differing spans in the displayed lines of strings."""

@@ -17,15 +17,15 @@ from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import only_checks
+from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.load.normalize import changes_only_fetch_annotations
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileState
 from pkgupdate.regex import regex
-from pkgupdate.report.display import count, line_changes
-from pkgupdate.report.grants import edits_by_rule, grant_text, grants
+from pkgupdate.report.display import count, format_line_counts
+from pkgupdate.report.grants import changed_grants, edits_by_rbac_rule, format_rbac_rule
 from pkgupdate.report.message import DOCUMENT, FIELDS_NARROWED, FIELDS_REMOVED, LAYOUT
 from pkgupdate.report.schema_fields import Limits, narrowed_fields, new_fields, schema_fields
 
@@ -64,13 +64,17 @@ def expand_to_fields(
     if sum(len(c.after.content) for c in by_path.values() if c.after) > _MAX_TOTAL_SIZE:
         gc.collect()  # the command turns the collector off, so the merge still holds its texts
     entries = list(_decisions_with_file_changes(decisions, by_path))
-    by_place = _group_by(decisions, _place_of)
+    by_place = _group_by(decisions, _location_key)
     resource_texts = cache(_resource_texts)
 
-    def texts_of(resource: str, change: FileChange) -> tuple[str, ...]:
+    def resource_text_versions(resource: str, change: FileChange) -> tuple[str, ...]:
         return tuple(resource_texts(state).get(resource, "") for state in change[1:])
 
-    crds = [texts_of(crd, change) for _, change, crd in entries if crd and change and has_notes]
+    crds = [
+        resource_text_versions(crd, change)
+        for _, change, crd in entries
+        if crd and change and has_notes
+    ]
     files = _files_to_compare(entries)
     compared, notes = _diff_files_by_field(files, crds)
     counted: set[tuple[str, str]] = set()
@@ -79,7 +83,7 @@ def expand_to_fields(
         if change is None or not _is_replaced_by_upstream(decision):
             found.append(_with_line_count(decision, change))
         elif crd:
-            note = notes[texts_of(crd, change)] if has_notes else ""
+            note = notes[resource_text_versions(crd, change)] if has_notes else ""
             found.append(decision._replace(subject=Subject.RESOURCE, resource=crd, note=note))
         elif (by_resource := compared.get((decision.file, change.path))) is not None:
             key = None if decision.subject is Subject.FILE else decision.resource
@@ -90,7 +94,7 @@ def expand_to_fields(
         elif (decision.file, decision.resource) not in counted:
             counted.add((decision.file, decision.resource))  # unnamed documents count together
             if decision.resource:
-                note = line_changes(*texts_of(decision.resource, change))
+                note = format_line_counts(*resource_text_versions(decision.resource, change))
             else:
                 note = _describe_changed_lines(files[decision.file, change.path])
             found.append(decision._replace(note=note))
@@ -161,10 +165,10 @@ def _run_tasks(tasks: Sequence[tuple[Callable[[], Any], int]]) -> list[Any]:
     """Return each task's result, using workers if their costs, in characters to parse, are high."""
     done: dict[int, Any] = {}
     if sum(cost for _, cost in tasks) >= MIN_PARALLEL_CHARACTERS:
-        from pkgupdate.package.workers import processes, shared_out
+        from pkgupdate.package.workers import map_in_workers, worker_count
 
         order = sorted(range(len(tasks)), key=lambda index: -tasks[index][1])
-        done = shared_out(lambda index: tasks[index][0](), order, processes(), is_apart=True)
+        done = map_in_workers(lambda index: tasks[index][0](), order, worker_count(), is_apart=True)
     return [done[index] if index in done else task() for index, (task, _) in enumerate(tasks)]
 
 
@@ -202,7 +206,7 @@ def _group_by(
     return found
 
 
-def _place_of(decision: Decision) -> Hashable:
+def _location_key(decision: Decision) -> Hashable:
     return decision.file, decision.subject, decision.resource, decision.path
 
 
@@ -215,7 +219,7 @@ def _drop_duplicates(
     """
     found, used = [], set()
     for field in fields:
-        others = (d for d in by_place.get(_place_of(field), ()) if id(d) not in used)
+        others = (d for d in by_place.get(_location_key(field), ()) if id(d) not in used)
         if same := next(
             (d for d in others if (d.local, d.result) == (field.local, field.result)), None
         ):
@@ -245,7 +249,7 @@ def _is_replaced_by_upstream(decision: Decision) -> bool:
         and decision.rule is Rule.UPSTREAM_ONLY
         and decision.subject in (Subject.RESOURCE, Subject.FILE)
         and bool(decision.original and decision.upstream)
-        and route_of(decision.file) is Route.RESOURCES
+        and file_type(decision.file) is Route.RESOURCES
     )
 
 
@@ -292,7 +296,7 @@ def _field_decisions(change: FileChange) -> list[Decision] | None:
         MemoryTree({change.path: state} if state.content.strip() else {})
         for state in (change.before, change.after)
     )
-    policy = Policy(in_detail=True, warning_rules=only_checks())
+    policy = Policy(in_detail=True, warning_rules=rules_enabling_only())
     merge = merge_trees(Sides(before, after, before), policy=policy, writes=False)
     is_text = any(
         d.subject is Subject.FILE and d.original and d.upstream and not d.new_path
@@ -304,7 +308,7 @@ def _field_decisions(change: FileChange) -> list[Decision] | None:
 def _describe_changed_lines(change: FileChange) -> str:
     """Return how many lines of the file changed."""
     before, after = (decode(state.content) or "" if state else "" for state in change[1:])
-    return line_changes(before, after)
+    return format_line_counts(before, after)
 
 
 def _replaced_crd(decision: Decision, change: FileChange) -> str:
@@ -314,12 +318,12 @@ def _replaced_crd(decision: Decision, change: FileChange) -> str:
     resource = decision.resource
     if not resource and change.after:
         parts = Stream(decode(change.after.content) or "").parts
-        resource = str(identity_of_part(parts[0]) or "") if len(parts) == 1 else ""
+        resource = str(document_identity(parts[0]) or "") if len(parts) == 1 else ""
     return resource if _DEFINITION in resource else ""
 
 
 def _is_crd(part: Part) -> bool:
-    return _DEFINITION in str(identity_of_part(part))
+    return _DEFINITION in str(document_identity(part))
 
 
 def _schema_changes(old: str, new: str) -> str:
@@ -334,7 +338,7 @@ def _schema_changes(old: str, new: str) -> str:
     parts = [
         count(len(names), noun) + how + _format_names(names) for noun, how, names in lists if names
     ]
-    return "; ".join([*parts, line_changes(old, new)])
+    return "; ".join([*parts, format_line_counts(old, new)])
 
 
 def _format_names(names: list[str]) -> str:
@@ -345,10 +349,10 @@ def _format_names(names: list[str]) -> str:
 def _resource_texts(state: FileState | None) -> dict[str, str]:
     """Return the text of each resource in a file."""
     parts = Stream(decode(state.content) or "").parts if state else ()
-    return {str(identity_of_part(part)): part.text for part in reversed(parts)}
+    return {str(document_identity(part)): part.text for part in reversed(parts)}
 
 
-def granted(
+def rbac_permission_changes(
     decisions: Sequence[Decision], changes: Iterable[FileChange]
 ) -> Iterator[tuple[DecisionKey, str]]:
     """Yield the redacted permission that each edit inside an RBAC rule adds or removes."""
@@ -356,7 +360,7 @@ def granted(
 
     before = {change.path: change.before for change in changes}
     resource_texts, parse = cache(_resource_texts), cache(Document)
-    for (file, resource, index), edits in edits_by_rule(decisions).items():
+    for (file, resource, index), edits in edits_by_rbac_rule(decisions).items():
         try:
             role = parse(resource_texts(before.get(file)).get(resource, "")).data
         except DocumentError:
@@ -367,4 +371,7 @@ def granted(
             and index < len(rules)
             and isinstance(rule := rules[index], dict)
         ):
-            yield from ((key, grant_text(hide_secrets(part))) for key, part in grants(rule, edits))
+            yield from (
+                (key, format_rbac_rule(hide_secrets(part)))
+                for key, part in changed_grants(rule, edits)
+            )

@@ -21,8 +21,8 @@ from pkgupdate.document.values import (
     to_plain,
 )
 from pkgupdate.document.write.render import block_lines, flow_text, inline_lines, reads_as_json
-from pkgupdate.lines import bare_lines
-from pkgupdate.merge.text.diff import WORD, same_lines
+from pkgupdate.lines import plain_lines
+from pkgupdate.merge.text.diff import WORD, match_rewritten_lines
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
 from pkgupdate.report.styled import cell_len
@@ -75,27 +75,33 @@ def cut_around_difference(old: str, new: str, room: int) -> tuple[str, str]:
     name = old[: old.rfind(":") + 1]
     if "/" in name and " " not in old and new.startswith(name) and "/" not in new[len(name) :]:
         new = new.removeprefix(name)
-        start = common_start([old.removeprefix(name), new])
+        start = common_prefix_length([old.removeprefix(name), new])
         least = max(room // 2, min(max(len(old) - len(name), len(new)) + 2, _MAX_DIFFERENCE))
-        return cut_around(old, len(old), max(room - len(new), least)), cut_around(new, start, least)
+        return excerpt_at_position(old, len(old), max(room - len(new), least)), excerpt_at_position(
+            new, start, least
+        )
     if len(old) + len(new) <= room or (_IMAGE.match(old) and _IMAGE.match(new)):
         return old, new
     if min(len(old), len(new)) <= room // 3:  # one is short: the other has the rest
         rest = max(room - min(len(old), len(new)), 8)
-        return cut_around(old, 0, rest), cut_around(new, 0, rest)
+        return excerpt_at_position(old, 0, rest), excerpt_at_position(new, 0, rest)
     quoted = [text[:1] in ("'", '"') for text in (old, new)]  # a quote alone is no difference
-    start, half = common_start([old[quoted[0] :], new[quoted[1] :]]), max(room // 2, 8)
+    start, half = common_prefix_length([old[quoted[0] :], new[quoted[1] :]]), max(room // 2, 8)
     longest = max(len(old), len(new))
-    tail = common_start([old[start:][::-1], new[start:][::-1]])
-    if half * 2 // 3 - 2 < longest - start - tail <= _MAX_DIFFERENCE:  # too long for `cut_around`
+    tail = common_prefix_length([old[start:][::-1], new[start:][::-1]])
+    if (
+        half * 2 // 3 - 2 < longest - start - tail <= _MAX_DIFFERENCE
+    ):  # too long for `excerpt_at_position`
         return _elide_ends(old, start - _CONTEXT, tail - _CONTEXT), _elide_ends(
             new, start - _CONTEXT, tail - _CONTEXT
         )
     key = _KEY.match(old)
     if key is None or any(quoted) or key.end() > min(start, half // 2):
-        return cut_around(old, start + quoted[0], half), cut_around(new, start + quoted[1], half)
+        return excerpt_at_position(old, start + quoted[0], half), excerpt_at_position(
+            new, start + quoted[1], half
+        )
     end, rest = key.end(), max(room - key.end(), 16) // 2
-    return key[0] + cut_around(old[end:], start - end, rest), cut_around(
+    return key[0] + excerpt_at_position(old[end:], start - end, rest), excerpt_at_position(
         new[end:], start - end, rest
     )
 
@@ -116,7 +122,7 @@ def divide_width(lengths: Sequence[int], room: int) -> list[int]:
     return list(found.values())
 
 
-def cut_around(text: str, position: int, room: int) -> str:
+def excerpt_at_position(text: str, position: int, room: int) -> str:
     """Return about `room` characters around `position`, without splitting numbers or list items."""
     if len(text) <= room:
         return text
@@ -141,7 +147,9 @@ def cut_at_same_offsets(texts: Sequence[str], widths: Sequence[int]) -> list[str
     """
     if all(map(_IMAGE.match, texts)):
         return [*texts]
-    places = sorted({common_start(pair) for pair in combinations(texts, 2) if len({*pair}) > 1})
+    places = sorted(
+        {common_prefix_length(pair) for pair in combinations(texts, 2) if len({*pair}) > 1}
+    )
     number = max(len(places), 1)
     share = min(widths, default=0) // number
     last = max(map(len, texts), default=0) - share  # from there on, the room is enough for the rest
@@ -274,11 +282,11 @@ def as_yaml(value: MaybeValue) -> str:
 
 def changed_lines(old: str, new: str) -> list[tuple[str | None, str | None]]:
     """Return (old, new) for each changed line; None marks an addition or deletion."""
-    before, after = bare_lines(old), bare_lines(new)
+    before, after = plain_lines(old), plain_lines(new)
     pairs: list[tuple[int, int]] = []
     i = j = 0
     for a, b in [*align(before, after), (len(before), len(after))]:
-        pairs += ((i + x, j + y) for x, y in same_lines(before[i:a], after[j:b]))
+        pairs += ((i + x, j + y) for x, y in match_rewritten_lines(before[i:a], after[j:b]))
         pairs.append((a, b))
         i, j = a + 1, b + 1
     changes: list[tuple[str | None, str | None]] = []
@@ -292,13 +300,13 @@ def changed_lines(old: str, new: str) -> list[tuple[str | None, str | None]]:
 
 
 def is_line_count(text: str) -> bool:
-    """Return whether the text begins with a count from `line_changes`."""
+    """Return whether the text begins with a count from `format_line_counts`."""
     return _LINE_COUNT.match(text) is not None
 
 
-def line_changes(old: str, new: str) -> str:
+def format_line_counts(old: str, new: str) -> str:
     """Summarize a text change as ``+2 -1 lines``. In long texts, moved lines do not count."""
-    before, after = bare_lines(old), bare_lines(new)
+    before, after = plain_lines(old), plain_lines(new)
     if before == after:
         return "line endings"
     is_long = len(before) + len(after) > _MAX_ALIGNED_LINES
@@ -320,8 +328,8 @@ def without_common_lines(values: Sequence[MaybeValue]) -> list[MaybeValue]:
         return [HIDDEN if isinstance(value, str) else value for value in values]
     if any(isinstance(side, Missing) for side in values[1:]):
         return list(values)
-    start = common_start([lines[:-1] for lines in texts])
-    end = common_start([lines[start:][::-1] for lines in texts])
+    start = common_prefix_length([lines[:-1] for lines in texts])
+    end = common_prefix_length([lines[start:][::-1] for lines in texts])
     return [
         "\n".join(value.split("\n")[start : len(value.split("\n")) - end])
         if isinstance(value, str)
@@ -348,7 +356,7 @@ def without_common_comment(values: Sequence[MaybeValue]) -> list[MaybeValue]:
     return [v.removesuffix(comment) + " …" if isinstance(v, str) else v for v in values]
 
 
-def common_start(texts: Sequence[Sequence[str]]) -> int:
+def common_prefix_length(texts: Sequence[Sequence[str]]) -> int:
     """Return the length of the common prefix."""
     return sum(1 for _ in takewhile(lambda lines: len(set(lines)) == 1, zip(*texts, strict=False)))
 
@@ -366,7 +374,7 @@ def abbreviate_names(names: Sequence[str], *, everybody: bool = False, most: int
     return f"{', '.join(names[:most])} and {more} more"
 
 
-def table_in(
+def fit_table(
     width: int | None, head: Sequence[str], rows: Sequence[Sequence[str]]
 ) -> tuple[str, list[str]]:
     """Return a table's header and rows. Columns that exceed `width` move below their row.

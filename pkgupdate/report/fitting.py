@@ -68,7 +68,7 @@ class Page:
             part = parts[number].trimmed_slice(start, end)
             yield Text(" " * indent) + part if number else part
 
-    def paint(self, line: Text) -> str:
+    def render_line(self, line: Text) -> str:
         """Render a line, with colour codes if enabled."""
         if not self.color:
             return line.plain
@@ -79,7 +79,7 @@ class Page:
             self._rich_console.print(styled, soft_wrap=True, end="")
         return capture.get()
 
-    def fitted(self, text: str) -> str:
+    def wrap_colored_text(self, text: str) -> str:
         """Wrap already coloured text, without breaking commands or URLs."""
         lines: list[str] = []
         for line in text.split("\n"):
@@ -87,18 +87,18 @@ class Page:
                 lines.append(line)
                 continue
             indent = len(line) - len(line.lstrip(" ")) + 4
-            lines += map(self.paint, self.wrap(_from_ansi(line), indent, COPIED))
+            lines += map(self.render_line, self.wrap(_from_ansi(line), indent, COPIED))
         return "\n".join(lines)
 
     def title(self, text: str) -> str:
         """Render text in bold."""
-        return self.paint(Text(text, "bold"))
+        return self.render_line(Text(text, "bold"))
 
     def render(self, blocks: Iterable[Iterable[Text]]) -> str:
         """Join blocks of lines, separated by blank lines."""
         listed = [list(block) for block in blocks]
         texts = (Text.assemble(*(p for line in b for p in (line, "\n"))) for b in listed if b)
-        return "\n".join(map(self.paint, texts)) or "\n"
+        return "\n".join(map(self.render_line, texts)) or "\n"
 
 
 def _from_ansi(line: str) -> Text:

@@ -13,7 +13,7 @@ from pkgupdate.printable import printable
 _FIELDS: Final = ("verbs", "resources", "nonResourceURLs", "apiGroups", "resourceNames")
 
 
-def grant_text(rule: MaybeValue) -> str:
+def format_rbac_rule(rule: MaybeValue) -> str:
     """Return ``allow get, list on leases (coordination.k8s.io)``; empty for other values."""
     if not isinstance(rule, dict) or not {*rule} <= {*_FIELDS}:
         return ""
@@ -28,7 +28,7 @@ def grant_text(rule: MaybeValue) -> str:
     return printable(f"allow {verbs} on {resources or urls}{named}{where}")
 
 
-def edits_by_rule(decisions: Sequence[Decision]) -> dict[tuple[str, str, int], list[Decision]]:
+def edits_by_rbac_rule(decisions: Sequence[Decision]) -> dict[tuple[str, str, int], list[Decision]]:
     """Group the applied edits inside RBAC rules by file, resource and the rule's local index."""
     found = defaultdict(list)
     for d in decisions:
@@ -40,7 +40,7 @@ def edits_by_rule(decisions: Sequence[Decision]) -> dict[tuple[str, str, int], l
     return found
 
 
-def grants(
+def changed_grants(
     rule: dict[Value, Value], edits: Sequence[Decision]
 ) -> Iterator[tuple[DecisionKey, Value]]:
     """Yield the part of a local rule that each added or removed list item allows.

@@ -8,9 +8,9 @@ from typing import Final, NamedTuple, TypeVar
 
 from pkgupdate.merge.decisions import Kind, Then
 from pkgupdate.printable import printable
-from pkgupdate.report.brief import Change, Names, describe_decision, note_items, short_place
+from pkgupdate.report.brief import Change, Names, describe_decision, note_items, short_field_name
 from pkgupdate.report.collided import collision_explanation, compared_values, has_values
-from pkgupdate.report.display import common_start, count
+from pkgupdate.report.display import common_prefix_length, count
 from pkgupdate.report.message import origin_text
 from pkgupdate.report.report import Item, Report
 
@@ -26,7 +26,7 @@ class Row(NamedTuple):
     lines: tuple[Change | str, ...]
 
     @property
-    def whole_sign(self) -> str:
+    def add_or_remove_sign(self) -> str:
         """``+`` or ``-`` if the row only adds or removes its resource, otherwise empty."""
         first, *rest = self.lines
         return "" if rest or isinstance(first, str) or first.what else first.sign
@@ -47,7 +47,7 @@ class Section(NamedTuple):
         return f"{self.title} ({self.total})"
 
 
-def groups_of(members: Iterable[_T], key: Callable[[_T], Hashable]) -> Iterator[list[_T]]:
+def group_repeats(members: Iterable[_T], key: Callable[[_T], Hashable]) -> Iterator[list[_T]]:
     """Yield groups of three or more members with equal keys, and the rest singly, in order."""
     keyed = [(key(member), member) for member in members]
     by_key: dict[Hashable, list[_T]] = defaultdict(list)
@@ -63,7 +63,7 @@ def group_title(names: Sequence[str]) -> str:
     if len(names) == 1:
         return names[0]
     words = [name.split(" ") for name in names]
-    if prefix := " ".join(words[0][: common_start(words)]):
+    if prefix := " ".join(words[0][: common_prefix_length(words)]):
         return f"{len(names)} × {prefix}"
     return count(len(names), "resource" if any(len(name) > 1 for name in words) else "file")
 
@@ -71,7 +71,7 @@ def group_title(names: Sequence[str]) -> str:
 def member_names(names: Sequence[str]) -> list[str]:
     """Return the names without the prefix that `group_title` shows."""
     words = [name.split(" ") for name in names]
-    start = common_start(words)
+    start = common_prefix_length(words)
     rests = (" ".join(name[start:]) for name in words)
     return [rest[1:-1] if rest.startswith("(") else rest for rest in rests]
 
@@ -82,15 +82,19 @@ def group_collisions(items: Iterable[Item]) -> list[list[Item]]:
     def grouping_key(item: Item) -> str:
         decision = item.decision
         values = compared_values(item) if has_values(decision) else ()
-        about = short_place(decision), collision_explanation(item), origin_text(decision.origin)
+        about = (
+            short_field_name(decision),
+            collision_explanation(item),
+            origin_text(decision.origin),
+        )
         return repr((about, values))
 
-    return list(groups_of(items, grouping_key))
+    return list(group_repeats(items, grouping_key))
 
 
-def sentence_sections(report: Report, names: Names) -> Iterator[Section]:
+def withheld_and_note_sections(report: Report, names: Names) -> Iterator[Section]:
     """Yield the sections for withheld changes and for notes, unless they are empty."""
-    if withheld := report.of_kind(Kind.WITHHELD):
+    if withheld := report.items_of_kind(Kind.WITHHELD):
         yield _sentence_section("Not taken from upstream", withheld, names)
     if notes := list(note_items(report)):
         yield _sentence_section("Notes", notes, names)
@@ -105,9 +109,9 @@ def _sentence_section(title: str, items: Sequence[Item], names: Names) -> Sectio
         if ruling and ruling.then is Then.SKIP:
             skipped[printable(ruling.name)] += 1
         else:
-            by_name[names.of(item.decision)].append(describe_decision(item))
+            by_name[names.display_name(item.decision)].append(describe_decision(item))
     rows, room, omitted = [], _MAX_SENTENCES, 0
-    for group in groups_of(by_name, lambda name: tuple(by_name[name])):
+    for group in group_repeats(by_name, lambda name: tuple(by_name[name])):
         sentences = by_name[group[0]]
         if shown := tuple(sentences[:room]):
             rows.append(Row(tuple(group), shown))

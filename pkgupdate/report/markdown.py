@@ -15,13 +15,13 @@ from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
 from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
-from pkgupdate.report.brief import ADDED, CHANGED, Change, Names, short_place
+from pkgupdate.report.brief import ADDED, CHANGED, Change, Names, short_field_name
 from pkgupdate.report.collided import (
     LONG_VALUES,
     collision_explanation,
     compared_values,
+    differing_word_spans,
     has_values,
-    marked_words,
     omitted_collisions_hint,
     urgency_key,
     value_lines,
@@ -33,7 +33,7 @@ from pkgupdate.report.grouping import (
     group_collisions,
     group_title,
     member_names,
-    sentence_sections,
+    withheld_and_note_sections,
 )
 from pkgupdate.report.report import (
     Item,
@@ -42,7 +42,7 @@ from pkgupdate.report.report import (
     change_action,
     package_line,
     step_text,
-    summary,
+    summary_line,
 )
 from pkgupdate.report.warnings import group_warnings
 from pkgupdate.upstream.remote import Remote, parse_remote
@@ -71,17 +71,17 @@ def render_markdown(report: Report) -> str:
     """Return the report as GitHub-flavoured Markdown, with the words and counts of the text."""
     blocks = [
         f"## {_render_title(report)}",
-        f"**{escape(summary(report))}**",
+        f"**{escape(summary_line(report))}**",
         "\n".join(_render_packages(report.packages)),
-        "\n".join(f"> **Note:** {prose(note)}" for note in report.notes),
+        "\n".join(f"> **Note:** {escape_prose(note)}" for note in report.notes),
         "\n".join(_render_steps(report)),
-        choose_hint([report]),
+        revise_collisions_hint([report]),
         render_details(report, _MAX_SIZE),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
 
 
-def choose_hint(reports: Iterable[Report]) -> str:
+def revise_collisions_hint(reports: Iterable[Report]) -> str:
     """Tell a reviewer how to revise the collisions of the updates that were written."""
     commands = ", ".join(
         inline_code(f"pkgupdate choose {quote(report.directory or '.')}")
@@ -100,7 +100,10 @@ def render_details(report: Report, most: int = _SECTION_SIZE) -> str:
         for block in (
             _render_collisions(report, names, most),
             _render_warnings(report),
-            *(_render_section(section, "###") for section in sentence_sections(report, names)),
+            *(
+                _render_section(section, "###")
+                for section in withheld_and_note_sections(report, names)
+            ),
             _render_builds(report),
             _render_changelog(report),
             _render_files(report),
@@ -114,16 +117,16 @@ def _render_warnings(report: Report) -> Iterator[str]:
     if report.warnings:
         yield f"### ⚠ Warnings ({len(report.warnings)})\n"
     for (check, hint), warnings in group_warnings(report.warnings).items():
-        yield f"- **{escape(check)}**: {prose(hint)}"
+        yield f"- **{escape(check)}**: {escape_prose(hint)}"
         yield from (
-            f"  - {inline_code(warning.file)} {prose(warning.text)}" for warning in warnings
+            f"  - {inline_code(warning.file)} {escape_prose(warning.text)}" for warning in warnings
         )
 
 
 def _render_builds(report: Report) -> Iterator[str]:
     if report.builds:
         yield "### Builds\n"
-    yield from (f"- {prose(build.text)}" for build in report.builds)
+    yield from (f"- {escape_prose(build.report_line)}" for build in report.builds)
 
 
 def _render_title(report: Report) -> str:
@@ -147,7 +150,7 @@ def _render_steps(report: Report) -> Iterator[str]:
 
 def _render_collisions(report: Report, names: Names, most: int) -> Iterator[str]:
     """Render the collision table. Beyond `most` characters, the least urgent are only named."""
-    items = report.of_kind(Kind.COLLISION)
+    items = report.items_of_kind(Kind.COLLISION)
     if not items:
         return
     yield f"### ⚠ {count(len(items), 'collision')}: both sides changed these; the result is bold"
@@ -155,7 +158,7 @@ def _render_collisions(report: Report, names: Names, most: int) -> Iterator[str]
     groups = group_collisions(items)
     for room in (LONG_VALUES, _SHORT_VALUES):
         cells = [_collision_cells(group, names, room) for group in groups]
-        head, rule, *rows = table(("where", "original", "upstream", "local"), cells)
+        head, rule, *rows = table_lines(("where", "original", "upstream", "local"), cells)
         if sum(map(len, rows)) <= _SECTION_SIZE:
             break
     order = sorted(range(len(rows)), key=lambda n: (urgency_key(groups[n][0]), len(rows[n])))
@@ -188,17 +191,17 @@ def _underline_spans(line: str, spans: Sequence[tuple[int, int]]) -> str:
 
 def _format_location(decision: Decision, names: Names) -> str:
     """Format the resource and field of a collision."""
-    name = f"**{escape(names.of(decision))}**"
-    return f"{name} {inline_code(short_place(decision))}" if decision.path else name
+    name = f"**{escape(names.display_name(decision))}**"
+    return f"{name} {inline_code(short_field_name(decision))}" if decision.path else name
 
 
 def _collision_cells(group: Sequence[Item], names: Names, room: int) -> tuple[str, ...]:
     """Return the cells for a group of collisions: its location and three values."""
     item = group[0]
     decision = item.decision
-    members = tuple(names.of(each.decision) for each in group)
+    members = tuple(names.display_name(each.decision) for each in group)
     where = f"**{escape(group_title(members))}**"
-    where += f" {inline_code(short_place(decision))}" if decision.path else ""
+    where += f" {inline_code(short_field_name(decision))}" if decision.path else ""
     if len(members) > 1:
         where += f"<br>{escape(', '.join(member_names(members)))}"
     elif printable(decision.file) not in members:
@@ -209,7 +212,7 @@ def _collision_cells(group: Sequence[Item], names: Names, room: int) -> tuple[st
         return where, "", "", ""
     found = compared_values(item)
     texts = value_lines(decision, found, room)
-    marks = marked_words(decision, found.values, texts)
+    marks = differing_word_spans(decision, found.values, texts)
     cells = {}
     for side, lines in texts.items():
         text = "<br>".join(
@@ -237,7 +240,7 @@ def _render_applied(report: Report, room: int) -> str:
 def _render_section(section: Section, level: str) -> Iterator[str]:
     if section.title:
         yield f"{level} {section.heading}\n"
-    yield from table(("where", "what"), map(_row_cells, section.rows))
+    yield from table_lines(("where", "what"), map(_row_cells, section.rows))
     if section.omitted:
         yield f"\n… and {section.omitted} more"
 
@@ -276,11 +279,11 @@ def _render_changelog(report: Report) -> Iterator[str]:
         yield "<details>"
         yield f"<summary>Upstream's changes to {name} ({count(len(commits), 'commit')})</summary>"
         yield ""
-        if page := comparison_page(package.repo, old, new):
+        if page := comparison_url(package.repo, old, new):
             yield f"[{span}]({page})"
             yield ""
         for commit in commits[:_MAX_COMMITS]:
-            page = commit_page(package.repo, commit.commit)
+            page = commit_url(package.repo, commit.commit)
             short = f"`{commit.commit[:7]}`"
             link = f"[{short}]({page})" if page else short
             yield f"- {link} {escape(commit.subject)} ({escape(commit.author)}, {commit.date[:10]})"
@@ -316,7 +319,7 @@ def inline_code(text: str) -> str:
     return f"<code>{''.join(marks)}</code>"
 
 
-def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> Iterator[str]:
+def table_lines(head: Sequence[str], rows: Iterable[Sequence[str]]) -> Iterator[str]:
     """Yield the lines of a table; cells are Markdown already."""
     yield f"| {' | '.join(head)} |"
     yield "|---" * len(head) + "|"
@@ -329,7 +332,7 @@ def escape(text: str) -> str:
     return _LINKS.sub(r"\g<0>&#8203;", _MARKUP.sub(r"\\\g<0>", printable(text)))
 
 
-def prose(text: str) -> str:
+def escape_prose(text: str) -> str:
     """Escape a sentence, formatting the parts that it quotes in backticks as code."""
     parts = enumerate(_QUOTED.split(text))
     return "".join(inline_code(part) if number % 2 else escape(part) for number, part in parts)
@@ -364,12 +367,12 @@ _FAMILIES: Final = {
 _PATH = regex(r"[A-Za-z0-9._~-]+(/[A-Za-z0-9._~-]+)+")
 
 
-def commit_page(repo: str, commit: str) -> str:
+def commit_url(repo: str, commit: str) -> str:
     """Return the page of a commit, empty where the host is not known."""
     return _host_url(repo, lambda host: host.commit.format(new=commit))
 
 
-def comparison_page(repo: str, old: str, new: str) -> str:
+def comparison_url(repo: str, old: str, new: str) -> str:
     """Return the page of all changes from one commit to another, empty where the host is not
     known.
     """

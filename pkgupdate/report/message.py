@@ -16,7 +16,7 @@ from pkgupdate.report.display import (
     comment_text,
     cut_around_difference,
     cut_at_same_offsets,
-    line_changes,
+    format_line_counts,
     one_line,
     shorten_middle,
 )
@@ -67,7 +67,7 @@ def join_location(file: str, resource: str, path: Path) -> str:
     return _join_words(file, "" if is_kptfile(file) else resource, path_text(path))
 
 
-def message(decision: Decision, winner: str) -> str:
+def decision_message(decision: Decision, winner: str) -> str:
     """Describe a decision in one line, starting with its location."""
     who = f" ({by})" if (by := origin_text(decision.origin)) else ""
     return f"{format_location(decision)}: {describe_outcome(decision, winner)}{who}"
@@ -75,7 +75,7 @@ def message(decision: Decision, winner: str) -> str:
 
 def describe_outcome(decision: Decision, winner: str) -> str:
     """Describe the outcome of a decision, without its location."""
-    if is_note(decision):
+    if is_note_only(decision):
         return printable(decision.note)
     if decision.ruling and decision.ruling.is_open:
         text = f"left open by {rule_text(decision.ruling)}"
@@ -179,7 +179,7 @@ def _describe_applied(decision: Decision) -> str:
         return "changed on both sides" if decision.rule is Rule.TEXT else "changed upstream"
     before, after = decision.local, decision.result
     if isinstance(before, str) and isinstance(after, str) and "\n" in before + after:
-        return f"text changed, {line_changes(before, after)}"
+        return f"text changed, {format_line_counts(before, after)}"
     return change_text(decision, decision.original, decision.result)
 
 
@@ -251,7 +251,7 @@ def _describe_line_changes(old: str, new: str) -> str:
     """Describe a text change line by line, or as a count if many lines changed."""
     changes = changed_lines(old, new)
     if not 0 < len(changes) <= _MAX_QUOTED_LINES:
-        return line_changes(old, new)
+        return format_line_counts(old, new)
     signs = {(True, False): "new ", (False, True): "deletion of "}
 
     def format_pair(*lines: str | None) -> str:
@@ -296,7 +296,7 @@ _WINNERS = {
 }
 
 
-def winner_of(decision: Decision) -> str:
+def winner_name(decision: Decision) -> str:
     """``upstream``, ``local``, ``both`` (they are the same) or ``merged`` (neither).
 
     Takes the decision with its true values: hidden ones all look equal.
@@ -321,7 +321,7 @@ def change_text(decision: Decision, before: MaybeValue, after: MaybeValue) -> st
     return " → ".join(values)
 
 
-def is_note(decision: Decision) -> bool:
+def is_note_only(decision: Decision) -> bool:
     """Return whether the decision is only a note, without values."""
     sides = (decision.original, decision.upstream, decision.local)
     has_value = not all(isinstance(side, Missing) for side in sides)
@@ -336,6 +336,6 @@ def _join_words(*parts: str) -> str:
     return " ".join(printable(part) for part in parts if part)
 
 
-def may_break(note: str) -> bool:
+def is_breaking_crd_change(note: str) -> bool:
     """Return whether the note on a CRD names fields that were removed or narrowed."""
     return FIELDS_REMOVED in note or FIELDS_NARROWED in note

@@ -11,7 +11,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.printable import printable
 from pkgupdate.report.display import Style, unstyled
 from pkgupdate.report.message import change_text, format_location, source_text
-from pkgupdate.report.report import Item, Report, package_line, summary
+from pkgupdate.report.report import Item, Report, package_line, summary_line
 
 _HEAD = ("OWNER", "POLICY", "OUTCOME", "RULE", "LOCAL SINCE", "PATH")
 
@@ -34,7 +34,7 @@ def render_mutations(report: Report, policy: Policy, *, style: Style = unstyled)
     for item, row in zip(items, rows, strict=True):
         lines += [style(_pad_columns(row, widths), item.decision.kind), *_change_lines(item)]
     blocks.append(lines if rows else [])
-    blocks.append([style(summary(report), "title")])
+    blocks.append([style(summary_line(report), "title")])
     return "\n\n".join("\n".join(block) for block in blocks if block) + "\n"
 
 

@@ -13,8 +13,8 @@ from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.sides import Sides
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import WHOLE, count, one_line
-from pkgupdate.report.message import DOCUMENT, may_break, message, winner_of
-from pkgupdate.repository import place_in_repository
+from pkgupdate.report.message import DOCUMENT, decision_message, is_breaking_crd_change, winner_name
+from pkgupdate.repository import path_in_repository
 from pkgupdate.secrets import HIDDEN
 from pkgupdate.upstream.refs import is_commit_id
 
@@ -99,7 +99,7 @@ class StepLine(NamedTuple):
 class Item(NamedTuple):
     """One decision as it is reported.
 
-    decision: with nothing secret in it. winner: see `winner_of`.
+    decision: with nothing secret in it. winner: see `winner_name`.
     changed_by: which of `upstream` and `local` differ from the original here.
     grant: the permission that an edit inside an RBAC rule adds or removes.
     """
@@ -112,14 +112,14 @@ class Item(NamedTuple):
     @property
     def message(self) -> str:
         """The one-line description."""
-        return message(self.decision, self.winner)
+        return decision_message(self.decision, self.winner)
 
     @classmethod
-    def of(cls, decision: Decision) -> Item:
+    def from_decision(cls, decision: Decision) -> Item:
         """Build an item from an unredacted decision."""
         sides = {"upstream": decision.upstream, "local": decision.local}
         changed_by = tuple(name for name, side in sides.items() if side != decision.original)
-        return cls(redact_decision(decision), winner_of(decision), changed_by)
+        return cls(redact_decision(decision), winner_name(decision), changed_by)
 
 
 class Report(NamedTuple):
@@ -158,7 +158,7 @@ class Report(NamedTuple):
         """The number of decisions of each kind, except those that restate warnings."""
         return self.totals or _count_kinds(item.decision for item in self.items)
 
-    def of_kind(self, kind: Kind) -> list[Item]:
+    def items_of_kind(self, kind: Kind) -> list[Item]:
         """Return the items of one kind, in the order of the merge."""
         return [item for item in self.items if item.decision.kind is kind]
 
@@ -201,7 +201,7 @@ def short_ref(ref: str) -> str:
     return ref[:_COMMIT] if is_commit_id(ref) else ref
 
 
-def summary(report: Report) -> str:
+def summary_line(report: Report) -> str:
     """Summarize the report in one line."""
     if report.standing and not (report.changes or report.items or report.totals):
         return printable(f"Nothing to do: {report.standing}")
@@ -232,11 +232,11 @@ def format_counts(
 
 def redact_decision(decision: Decision) -> Decision:
     """Redact the values and note of a decision."""
-    from pkgupdate.secrets import Mask, hide_secrets, places_of_kind
+    from pkgupdate.secrets import Mask, hide_secrets, secret_locations_of_kind
 
-    path, places = decision.path, places_of_kind(*decision.resource.split("/")[:2])
+    path, places = decision.path, secret_locations_of_kind(*decision.resource.split("/")[:2])
     if decision.is_secret:
-        path, places = ("data",), places_of_kind("Secret")
+        path, places = ("data",), secret_locations_of_kind("Secret")
     values = (decision.original, decision.upstream, decision.local, decision.result)
     mask = Mask()
 
@@ -244,7 +244,7 @@ def redact_decision(decision: Decision) -> Decision:
         found = hide_secrets(value, path, places)
         if found is value or not isinstance(found, str) or "\n" not in found:
             return found
-        return mask.text(str(value))  # numbered labels keep differing lines distinct
+        return mask.mask_text(str(value))  # numbered labels keep differing lines distinct
 
     shown: list[MaybeValue] = []
     for value in values:  # usually only two of the four differ, and long texts are slow to search
@@ -268,14 +268,16 @@ def redact_decision(decision: Decision) -> Decision:
     )
 
 
-def items_of(decisions: Iterable[Decision]) -> Iterator[Item]:
+def report_items(decisions: Iterable[Decision]) -> Iterator[Item]:
     """Yield a redacted item for each part of each decision (see `Decision.places`)."""
     for decision in decisions:
         if decision.parts:
             shown = redact_decision(decision)
-            yield from (_redact_part(Item.of(part), decision, shown) for part in decision.places)
+            yield from (
+                _redact_part(Item.from_decision(part), decision, shown) for part in decision.places
+            )
         else:
-            yield Item.of(decision)
+            yield Item.from_decision(decision)
 
 
 class ItemCache:
@@ -288,19 +290,19 @@ class ItemCache:
         self._shows_secrets = shows_secrets
         self._cache: dict[DecisionKey, tuple[Decision, tuple[Item, ...]]] = {}
 
-    def of(self, decision: Decision) -> tuple[Item, ...]:
+    def items_for_decision(self, decision: Decision) -> tuple[Item, ...]:
         """Return an item for each place of the decision."""
         known, items = self._cache.get(decision.key, (None, ()))
         if known != decision:
             if self._shows_secrets:
-                items = tuple(Item(place, winner_of(place)) for place in decision.places)
+                items = tuple(Item(place, winner_name(place)) for place in decision.places)
             else:
-                items = tuple(items_of([decision]))
+                items = tuple(report_items([decision]))
             self._cache[decision.key] = decision, items
         return items
 
 
-def over_steps(items: Iterable[Item]) -> tuple[Item, ...]:
+def net_effect_of_steps(items: Iterable[Item]) -> tuple[Item, ...]:
     """Reduce the items of a walk's steps to their net effect. Every collision is kept.
 
     Successive changes to one value or file count once, or not at all if they cancel out. Edits to a
@@ -336,7 +338,9 @@ def _fold_into_net_changes(by_resource: dict[str, list[Item]], item: Item) -> No
         if _continues_change(before, decision):
             decision = decision._replace(original=before.original, local=before.local)
             if decision.is_whole:  # line counts of single steps no longer apply
-                removals = [note for note in (before.note, decision.note) if may_break(note)]
+                removals = [
+                    note for note in (before.note, decision.note) if is_breaking_crd_change(note)
+                ]
                 decision = decision._replace(note="; ".join(removals))
             is_undone = decision.result == decision.local
             net[index : index + 1] = [] if is_undone else [item._replace(decision=decision)]
@@ -420,12 +424,12 @@ def make_report(
     changes, decisions = tuple(changes), tuple(decisions)
     items: tuple[Item, ...] = ()
     if decisions:
-        from pkgupdate.report.detail import expand_to_fields, granted
+        from pkgupdate.report.detail import expand_to_fields, rbac_permission_changes
 
         stored = [change.as_stored for change in changes]
         decisions = expand_to_fields(decisions, stored, has_notes=not only_counts)
-        items = () if only_counts else tuple(items_of(decisions))
-        if items and (grants := dict(granted(decisions, stored))):
+        items = () if only_counts else tuple(report_items(decisions))
+        if items and (grants := dict(rbac_permission_changes(decisions, stored))):
             items = tuple(item._replace(grant=grants.get(item.decision.key, "")) for item in items)
     return Report(
         command,
@@ -486,7 +490,7 @@ def report_plan(
         dry_run=dry_run,
         changelog=changelog,
         standing=_describe_up_to_date(plan),
-        directory=place_in_repository(plan.root),
+        directory=path_in_repository(plan.root),
         only_counts=only_counts,
     )
     return report._replace(versions=versions or {}, builds=tuple(plan.builds))

@@ -14,11 +14,18 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.paths import Path
-from pkgupdate.printable import clean, printable
-from pkgupdate.report.as_json import API_VERSION, error_data, report_data
-from pkgupdate.report.display import count, table_in
+from pkgupdate.printable import printable, sanitize_lines
+from pkgupdate.report.as_json import API_VERSION, error_json, report_json
+from pkgupdate.report.display import count, fit_table
 from pkgupdate.report.fitting import Page
-from pkgupdate.report.markdown import choose_hint, escape, escape_html, inline_code, prose, table
+from pkgupdate.report.markdown import (
+    escape,
+    escape_html,
+    escape_prose,
+    inline_code,
+    revise_collisions_hint,
+    table_lines,
+)
 from pkgupdate.report.markdown import render_details as markdown_details
 from pkgupdate.report.report import (
     NAMES,
@@ -53,11 +60,11 @@ def render_text(
 ) -> str:
     """Render the text report, with the table last so that it stays on screen.
 
-    table_width: see `table_in`. elsewhere: see `body`.
+    table_width: see `fit_table`. elsewhere: see `body`.
     """
     page = Page(width, color)
     rendered: dict[tuple[str, bool], list[str]] = {}
-    for part in parts_of(packages, are_apart=verbose):
+    for part in split_shared_parts(packages, are_apart=verbose):
         report = _report_if_detailed(part.report, verbose=verbose)
         lines = (
             render_text_details(report, page, verbose=verbose, elsewhere=elsewhere)
@@ -68,22 +75,22 @@ def render_text(
             rendered.setdefault((text, part.is_rest), []).extend(part.folders)
     blocks: list[str] = []
     for (text, is_rest), folders in rendered.items():
-        title = heading(folders, is_rest=is_rest)
+        title = packages_heading(folders, is_rest=is_rest)
         head = "\n".join(line.plain for line in page.wrap(Text(title), 4))
         blocks += [page.title(head), text]
     cells = [(*row[:-1], row[-1].partition(": ")[0]) for row in map(_table_row, packages)]
-    head, rows = table_in(table_width, _HEAD, cells)
+    head, rows = fit_table(table_width, _HEAD, cells)
     blocks += [
         "\n".join([*filter(None, [page.title(head)]), *rows]),
-        "\n".join(f"build {b.text}" for p in packages if p.report for b in p.report.builds),
+        "\n".join(f"build {b.report_line}" for p in packages if p.report for b in p.report.builds),
         "\n".join(f"note: {note}" for note in _package_notes(packages)),
-        page.title(summary(packages)),
+        page.title(summary_line(packages)),
         "\n".join(f"next: {step}" for step in next_steps),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
 
 
-def heading(folders: Sequence[str], *, is_rest: bool = False) -> str:
+def packages_heading(folders: Sequence[str], *, is_rest: bool = False) -> str:
     """Return the heading for some packages; `is_rest` marks changes beyond the shared ones."""
     return f"==> {printable(', '.join(folders))}{_REST * is_rest} <=="
 
@@ -96,7 +103,9 @@ class ReportPart(NamedTuple):
     is_rest: bool = False
 
 
-def parts_of(packages: Sequence[PackageReport], *, are_apart: bool = False) -> list[ReportPart]:
+def split_shared_parts(
+    packages: Sequence[PackageReport], *, are_apart: bool = False
+) -> list[ReportPart]:
     """Split the reports into shared and individual parts, unless `are_apart`."""
     forks: dict[object, list[PackageReport]] = {}
     for number, package in enumerate(packages):
@@ -178,13 +187,13 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
     """
     rows = [[inline_code(row[0]), *map(escape, row[1:])] for row in map(_table_row, packages)]
     blocks = [
-        f"**{escape(summary(packages))}**",
-        "\n".join(table([cell.lower() for cell in _HEAD], rows)),
-        "\n".join(f"> **Note:** {prose(note)}" for note in _package_notes(packages)),
-        choose_hint(package.report for package in packages if package.report),
+        f"**{escape(summary_line(packages))}**",
+        "\n".join(table_lines([cell.lower() for cell in _HEAD], rows)),
+        "\n".join(f"> **Note:** {escape_prose(note)}" for note in _package_notes(packages)),
+        revise_collisions_hint(package.report for package in packages if package.report),
     ]
     by_text: dict[str, list[ReportPart]] = {}
-    for part in parts_of(packages):
+    for part in split_shared_parts(packages):
         if part.report and (rendered := markdown_details(part.report)):
             by_text.setdefault(rendered, []).append(part)
     for rendered, parts in by_text.items():
@@ -200,13 +209,13 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
 def render_json(packages: Sequence[PackageReport]) -> str:
     """Return the reports for machines, one after the other."""
     found = [
-        (package.folder, report_data(package.report) if package.report else None, package.error)
+        (package.folder, report_json(package.report) if package.report else None, package.error)
         for package in packages
     ]
-    return list_data(found)
+    return report_list_json(found)
 
 
-def list_data(
+def report_list_json(
     packages: Sequence[tuple[str, dict[str, Any] | None, PkgUpdateError | None]],
 ) -> str:
     """Return one document for the documents (or the errors) of many packages."""
@@ -214,14 +223,14 @@ def list_data(
         "apiVersion": API_VERSION,
         "kind": KIND,
         "packages": [
-            {"folder": folder, "report": report, "error": error_data(error)}
+            {"folder": folder, "report": report, "error": error_json(error)}
             for folder, report, error in packages
         ],
     }
     return json.dumps(data, indent=2) + "\n"
 
 
-def summary(packages: Sequence[PackageReport]) -> str:
+def summary_line(packages: Sequence[PackageReport]) -> str:
     """Summarize in one line: ``3 packages: 2 updated, 1 up to date; 5 files changed: …``."""
     results = Counter(_package_state(package) for package in packages)
     parts = ", ".join(f"{number} {state}" for state, number in results.items())
@@ -254,7 +263,9 @@ def _package_state(package: PackageReport) -> str:
 
 def _table_row(package: PackageReport) -> tuple[str, ...]:
     folder, report, error, _ = package
-    result = f"error[{error.code}]: {clean(error.what).partition(chr(10))[0]}" if error else ""
+    result = (
+        f"error[{error.code}]: {sanitize_lines(error.what).partition(chr(10))[0]}" if error else ""
+    )
     if report is None:
         return (printable(folder), *[_NONE] * (len(_HEAD) - 2), result)
     if not result:

@@ -44,7 +44,7 @@ def read_report(
     )
 
 
-def odd_values(item: Item) -> dict[str, str]:
+def non_json_values(item: Item) -> dict[str, str]:
     """Return as YAML the values that do not survive a JSON round trip, such as 0644."""
     values = ((side, getattr(item.decision, side)) for side in SIDES)
     return {

@@ -7,7 +7,7 @@ from itertools import chain
 from typing import Final
 
 from pkgupdate.document.values import MISSING
-from pkgupdate.lines import bare_lines
+from pkgupdate.lines import plain_lines
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.printable import printable
 from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
@@ -17,17 +17,17 @@ from pkgupdate.report.brief import (
     DELETED,
     Change,
     Names,
-    change_of,
     describe_decision,
-    short_place,
+    short_field_name,
+    summarize_change,
 )
 from pkgupdate.report.collided import (
     collision_explanation,
     compared_values,
     differing_tags,
+    differing_word_spans,
     differs_only_in_hidden_values,
     has_values,
-    marked_words,
     urgency_key,
     value_lines,
 )
@@ -35,7 +35,7 @@ from pkgupdate.report.display import (
     WHOLE,
     align_columns,
     as_yaml,
-    common_start,
+    common_prefix_length,
     cut_around_difference,
 )
 from pkgupdate.report.fitting import WIDTH, Page
@@ -45,7 +45,7 @@ from pkgupdate.report.grouping import (
     group_collisions,
     group_title,
     member_names,
-    sentence_sections,
+    withheld_and_note_sections,
 )
 from pkgupdate.report.message import origin_text
 from pkgupdate.report.report import (
@@ -55,7 +55,7 @@ from pkgupdate.report.report import (
     package_line,
     status_letter,
     step_text,
-    summary,
+    summary_line,
 )
 from pkgupdate.report.styled import Text, cell_len
 from pkgupdate.report.warnings import group_warnings
@@ -97,9 +97,9 @@ def render_text(
         _wrap_lines((package_line(p, report.dry_run) for p in report.packages), "bold", page),
         _render_steps(report, page),
         *render_text_details(report, page, verbose=verbose),
-        _wrap_lines((f"build {build.text}" for build in report.builds), "", page),
+        _wrap_lines((f"build {build.report_line}" for build in report.builds), "", page),
         _wrap_lines((f"note: {printable(note)}" for note in report.notes), "yellow", page),
-        _wrap_lines([summary(report)], "bold", page),
+        _wrap_lines([summary_line(report)], "bold", page),
         [Text(f"next: {step}") for step in report.next_steps],
     ]
     return page.render(blocks)
@@ -128,7 +128,7 @@ def render_body(
     yield _render_collisions(report, names, page, verbose=verbose)
     yield _render_warnings(report, page)
     yield _render_applied(report, page, elsewhere, None if verbose else MAX_LINES)
-    for section in sentence_sections(report, names):
+    for section in withheld_and_note_sections(report, names):
         yield [Text(section.heading, "bold"), *_render_table(section, page, elsewhere)]
 
 
@@ -162,7 +162,7 @@ def _render_collisions(
     report: Report, names: Names, page: Page, *, verbose: bool
 ) -> Iterator[Text]:
     """Render collisions, grouping identical ones. Many are shown compactly, images first."""
-    groups = [[item] for item in report.of_kind(Kind.COLLISION)]
+    groups = [[item] for item in report.items_of_kind(Kind.COLLISION)]
     if not groups:
         return
     title = f"Collisions ({len(groups)}): both sides changed these; "
@@ -200,7 +200,7 @@ def _collision_row(group: Sequence[Item], page: Page, names: Names) -> list[Text
     row = Text("  " if is_beside else "      ")
     if not (is_beside or tags):
         texts = value_lines(decision, found, room - len(row.plain))
-    marks = marked_words(decision, found.values, texts)
+    marks = differing_word_spans(decision, found.values, texts)
     for name, (value,) in texts.items():
         row.append(f"{' | ' if name != 'original' else ''}{name} ", "dim")
         text = Text(f"{value} (wins)", "bold") if name == found.winner else Text(value)
@@ -217,11 +217,11 @@ def _underline_spans(text: Text, spans: Iterable[tuple[int, int]]) -> Text:
 def _format_location(group: Sequence[Item], page: Page, names: Names) -> Text:
     """Format the location of a group of collisions."""
     decision = group[0].decision
-    members = tuple(names.of(each.decision) for each in group) if len(group) > 1 else ()
-    name = group_title(members) if members else names.of(decision)
+    members = tuple(names.display_name(each.decision) for each in group) if len(group) > 1 else ()
+    name = group_title(members) if members else names.display_name(decision)
     where = Text.assemble("  ", (name, "bold"))
     if decision.path:
-        where.append(f" {short_place(decision)}")
+        where.append(f" {short_field_name(decision)}")
     if members:
         where.append("  ").append(_list_members(members, WHOLE))
     return where
@@ -237,7 +237,11 @@ def collision_block(
     item = group[0]
     decision = item.decision
     where = _format_location(group, page, names)
-    if len(group) == 1 and not is_brief and printable(decision.file) not in names.of(decision):
+    if (
+        len(group) == 1
+        and not is_brief
+        and printable(decision.file) not in names.display_name(decision)
+    ):
         where.append(f"  {printable(decision.file)}", "dim")
     if words := collision_explanation(item):
         where.append(f": {words}")
@@ -249,12 +253,12 @@ def collision_block(
     yield from page.wrap(where, 4)
     if decision.rule is Rule.PIPELINE_REPLACED:  # show the whole function
         function = decision.upstream if decision.local is MISSING else decision.local
-        yield from (Text(f"    {printable(line)}") for line in bare_lines(as_yaml(function)))
+        yield from (Text(f"    {printable(line)}") for line in plain_lines(as_yaml(function)))
         return
     inner = Page(page.width - _LABEL)
     found = compared_values(item)
     texts = value_lines(decision, found)
-    marks = marked_words(decision, found.values, texts)
+    marks = differing_word_spans(decision, found.values, texts)
     for name, lines in texts.items():
         wins = name == found.winner
         head = f"  {'>' if wins else ' '} {name:<8}  "
@@ -288,8 +292,10 @@ def decision_lines(item: Item, names: Names, page: Page, *, is_dense: bool) -> I
         yield from row or collision_block([item], page, names)
         return
     is_change = decision.kind is Kind.APPLIED and decision.rule is not Rule.CHOICE
-    change = change_of(item) if is_change and not decision.is_whole else describe_decision(item)
-    text = Text.assemble("  ", (names.of(decision), "bold"), "  ")
+    change = (
+        summarize_change(item) if is_change and not decision.is_whole else describe_decision(item)
+    )
+    text = Text.assemble("  ", (names.display_name(decision), "bold"), "  ")
     first, *others = _format_change(change, page.width - cell_len(text.plain))
     yield from page.wrap(text + first, 4)
     for line in others:
@@ -322,11 +328,11 @@ def _render_applied(
 def _render_table(section: Section, page: Page, elsewhere: str) -> Iterator[Text]:
     """Lay out names on the left and their changes on the right, or below if they do not fit."""
     widest = 0 if page.width < _NARROW else page.width * 2 // 5
-    sizes = (cell_len(group_title(row.names)) for row in section.rows if not row.whole_sign)
+    sizes = (cell_len(group_title(row.names)) for row in section.rows if not row.add_or_remove_sign)
     column = max((size for size in sizes if size <= widest), default=0) + 4
     for row in section.rows:
         title = group_title(row.names)
-        if sign := row.whole_sign:
+        if sign := row.add_or_remove_sign:
             yield from page.wrap(
                 Text.assemble("  ", (sign, _STYLES[sign]), " ", (title, "bold")), 4
             )
@@ -392,8 +398,8 @@ def _append_values(text: Text, change: Change, room: int) -> Text:
 
 def _append_highlighted(text: Text, value: str, other: str, color: str) -> None:
     """Append a value, with the part that differs from `other` in bold."""
-    start = common_start([value, other])
-    end = len(value) - common_start([value[start:][::-1], other[start:][::-1]])
+    start = common_prefix_length([value, other])
+    end = len(value) - common_prefix_length([value[start:][::-1], other[start:][::-1]])
     text.append(value[:start], color)
     text.append(value[start:end], f"bold {color}" if other else color)
     text.append(value[end:], color)

@@ -62,7 +62,7 @@ def render_diff(
     return "".join(line for change in placed for line in _file_diff(change, is_update))
 
 
-def is_refused(diff: str) -> bool:
+def has_masked_hunks(diff: str) -> bool:
     """Return whether the diff has hunks that were invalidated because they mask values."""
     return f" @@ {_NOT_TO_APPLY}\n" in diff
 
@@ -166,7 +166,11 @@ def _masked_lines(state: FileState | None, mask: Mask) -> list[str] | None:
     if state is None:
         return []
     text = decode_utf8(state.content)
-    return None if text is None else [_escape_invisible(line) for line in lines_of(mask.text(text))]
+    return (
+        None
+        if text is None
+        else [_escape_invisible(line) for line in lines_of(mask.mask_text(text))]
+    )
 
 
 def _escape_invisible(line: str) -> str:

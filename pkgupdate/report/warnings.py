@@ -21,7 +21,7 @@ def group_warnings(
     return groups
 
 
-def warning_data(warning: MergeWarning) -> dict[str, str]:
+def warning_json(warning: MergeWarning) -> dict[str, str]:
     """Return the JSON form of a warning."""
     data = warning._asdict() | {"path": path_text(warning.path)}
     del data["is_fatal"]

@@ -10,8 +10,8 @@ from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.policy import Target
-from pkgupdate.paths import Path, positions_in
-from pkgupdate.report.message import winner_of
+from pkgupdate.paths import Path, positional_segments
+from pkgupdate.report.message import winner_name
 
 _INT_OR_STRING: Final = ("port", "targetPort", "maxSurge", "maxUnavailable", "minAvailable")
 """Fields of a `spec` that have the type IntOrString in Kubernetes, where `"1"` is not `1`."""
@@ -47,7 +47,7 @@ def answer_to_choice(
 def place_to_protect(decision: Decision) -> Target:
     """Return the target for a `protect` answer, addressing list items by key if possible."""
     path = list(decision_to_protect(decision).path)
-    for position, key in zip(positions_in(tuple(path)), decision.keys, strict=False):
+    for position, key in zip(positional_segments(tuple(path)), decision.keys, strict=False):
         path[position] = key or path[position]
     return Target(decision.resource or decision.file, tuple(path))
 
@@ -57,13 +57,13 @@ def enclosing_list(target: Target) -> Target | None:
 
     A position cannot be protected, because upstream may put a different item there.
     """
-    positions = positions_in(target.path)
+    positions = positional_segments(target.path)
     return target._replace(path=target.path[: positions[0]]) if positions else None
 
 
 def initial_draft(decision: Decision) -> MaybeValue:
     """Return the initial value for editing, preferring a result that combines both sides."""
-    if winner_of(decision) == "merged":
+    if winner_name(decision) == "merged":
         return decision.result
     return decision.upstream if isinstance(decision.local, Missing) else decision.local
 

@@ -9,10 +9,10 @@ from typing import Final, NamedTuple
 
 from markupsafe import Markup
 
-from pkgupdate.lines import bare_lines
+from pkgupdate.lines import plain_lines
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule
 from pkgupdate.merge.text.diff import differing_words
-from pkgupdate.report.brief import resource_of, short_place
+from pkgupdate.report.brief import resource_location, short_field_name
 from pkgupdate.report.display import count
 from pkgupdate.report.message import describe_outcome, origin_text
 from pkgupdate.report.report import NAMES, Item
@@ -127,7 +127,7 @@ class SectionContent:
         notes = [
             (_relative_to_list_item(item.decision), _make_line_note(item)) for item in section.items
         ]
-        self._lines = {name: bare_lines(text) for name, text in versions.items()}
+        self._lines = {name: plain_lines(text) for name, text in versions.items()}
         self._is_yaml = section.is_yaml
         self.why = ""
         self._table: list[TableRow] = []
@@ -250,7 +250,7 @@ class SectionContent:
 
 def _relative_to_list_item(decision: Decision) -> Decision:
     """Make a decision about a List item relative to that item."""
-    _, resource, path = resource_of(decision)
+    _, resource, path = resource_location(decision)
     if resource == decision.resource:
         return decision
     text = None if decision.text is None else decision.text[len(decision.path) - len(path) :]
@@ -262,7 +262,7 @@ def _make_line_note(item: Item) -> LineNote:
     rule = "" if decision.rule in _OBVIOUS_RULES else decision.rule.value
     return LineNote(
         decision.key,
-        short_place(decision) if decision.path else "",
+        short_field_name(decision) if decision.path else "",
         describe_outcome(decision, item.winner),
         NAMES[decision.kind],
         decision.ruling.name if decision.ruling else rule,

@@ -20,7 +20,7 @@ from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, Ki
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.package.assemble.manual_values import written_at
+from pkgupdate.package.assemble.manual_values import value_source_text
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
 from pkgupdate.report.report import Item, ItemCache
@@ -37,7 +37,7 @@ from pkgupdate.review.answers import (
 )
 from pkgupdate.review.content import SectionContent
 from pkgupdate.review.package_texts import PackageTexts, add_local_and_result_trees
-from pkgupdate.review.sections import ReviewSection, sections_of
+from pkgupdate.review.sections import ReviewSection, build_sections
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -204,7 +204,7 @@ class Review:
         contents = [change.after.content] if change and change.after else []
         if decision.file in self._local.entries:
             contents.append(self._local.read(decision.file))
-        texts = (written_at(decode(each) or "", decision, value) for each in contents)
+        texts = (value_source_text(decode(each) or "", decision, value) for each in contents)
         return next(filter(None, texts), "")
 
     def similar_collisions(self, decision: Decision) -> list[Decision]:
@@ -217,7 +217,7 @@ class Review:
             if d.kind is Kind.COLLISION and can_share_answer(d, decision) and d.key not in known
         ]
 
-    def content(self, section: ReviewSection) -> SectionContent:
+    def section_content(self, section: ReviewSection) -> SectionContent:
         """Return the document of a section as it is with the answers."""
         if section.number not in self._contents:
             self._contents = {section.number: SectionContent(section, self._texts)}
@@ -227,7 +227,7 @@ class Review:
         """Return whether the section's file exists as text after the merge."""
         return self._texts.is_text_after_merge(section.new_path or section.file)
 
-    def file(self, section: ReviewSection) -> str | None:
+    def merged_file_text(self, section: ReviewSection) -> str | None:
         """Return the file of a section as it will be written; None if it will not be there as
         text.
         """
@@ -372,7 +372,7 @@ class Review:
             if decision.origin is None:
                 decision = decision._replace(origin=origins.get(decision.places[0].key))
             self._decisions.setdefault(decision.file, []).append(decision)
-            items += self._items.of(decision)
+            items += self._items.items_for_decision(decision)
         self._changes |= changed
         versions = add_local_and_result_trees(self._versions, self._changes.values(), self._local)
         self._texts = PackageTexts(versions, shows_secrets=self._shows_secrets)
@@ -380,7 +380,7 @@ class Review:
             place: replace(section, items=()) if section.file in files else section
             for place, section in self._sections.items()
         }
-        for fresh in sections_of(items, changed.values()):
+        for fresh in build_sections(items, changed.values()):
             place = fresh.file, fresh.resource
             if known := sections.get(place):  # keep the order of the list stable
                 fresh = replace(fresh, number=known.number, name=known.name)

@@ -12,7 +12,7 @@ from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, Fr
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree
 
 
@@ -90,7 +90,7 @@ def _lines_of_blocks(file: OpenFile) -> Iterator[int]:
         yield 0
         return
     lines, spans = lines_of_side(file.text, file.names.local)
-    parts = Stream("".join(lines)).parts if route_of(file.path) is not Route.PLAIN else ()
+    parts = Stream("".join(lines)).parts if file_type(file.path) is not Route.PLAIN else ()
     for decision, (start, _) in zip(file.collisions(), spans, strict=True):
         firsts = [part.first_line for part in parts if part.first_line <= start + 1]
         yield start + 2 - (firsts[-1] if firsts and decision.resource else 1)

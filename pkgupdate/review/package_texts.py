@@ -19,10 +19,10 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.rewrite import copy_fields
 from pkgupdate.merge.match.item_names import key_by_identity
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import MemoryTree, Tree
-from pkgupdate.planning.trees import CommitTree, Workspace, expect_changes
+from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
 from pkgupdate.secrets import Mask
 from pkgupdate.upstream.address import normal_directory
 
@@ -61,7 +61,7 @@ def upstream_versions(
         upstream.ensure_all(places)
         trees = [CommitTree(upstream, *place) for place in places]
         if len(trees) == 2:
-            expect_changes(trees[0], trees[1])
+            prefetch_changed_files(trees[0], trees[1])
         for name, tree in zip(list(files)[-len(trees) :], trees, strict=True):
             others = [other.entries for other in trees if other is not tree]
             for path, entry in tree.entries.items():
@@ -84,7 +84,7 @@ def add_local_and_result_trees(
     for name in ("local", RESULT):
         workspace = Workspace(local)
         for path, before, after in changes:
-            workspace.plan(path, after if name == RESULT else before)
+            workspace.set_file(path, after if name == RESULT else before)
         found[name] = workspace.tree("")
     return found
 
@@ -115,7 +115,7 @@ class PackageTexts:
         if self._shows_secrets:
             return found
         mask = Mask()
-        shown = {text: mask.text(text) for text in dict.fromkeys(found.values())}
+        shown = {text: mask.mask_text(text) for text in dict.fromkeys(found.values())}
         return {name: shown[text] for name, text in found.items()}
 
     def is_text_after_merge(self, path: str) -> bool:
@@ -125,7 +125,7 @@ class PackageTexts:
     def merged_text(self, path: str) -> str | None:
         """Return a merged file; None if it is binary or deleted."""
         text = self._sides[RESULT].find_resource_text("", [path])
-        return text if text is None or self._shows_secrets else Mask().text(text)
+        return text if text is None or self._shows_secrets else Mask().mask_text(text)
 
 
 def _add_fetch_metadata(text: str, here: str, path: str) -> str:
@@ -168,7 +168,7 @@ class _Side:
             text = self._read_text(path)
             found = self._texts[path] = []
             for part in Stream(text).parts if text else ():
-                name = str(identity_of_part(part) or "")
+                name = str(document_identity(part) or "")
                 found.append((name, part.text))
                 if "List" in name:
                     found += _list_item_texts(part, holds_secrets="SecretList" in name)

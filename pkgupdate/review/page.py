@@ -84,10 +84,10 @@ def template_environment() -> Environment:
 def report_page(package: PackageReport) -> PackagePage:
     """Build the page for a package's report."""
     from pkgupdate.package.tree import EMPTY_TREE, DiskTree
-    from pkgupdate.report.report import package_line, step_text, summary
+    from pkgupdate.report.report import package_line, step_text, summary_line
     from pkgupdate.review.content import SectionContent
     from pkgupdate.review.package_texts import PackageTexts, add_local_and_result_trees
-    from pkgupdate.review.sections import sections_of
+    from pkgupdate.review.sections import build_sections
 
     folder, report, error, _ = package
     if report is None:
@@ -98,9 +98,9 @@ def report_page(package: PackageReport) -> PackagePage:
     return PackagePage(
         folder,
         package_line(report.packages[0], report.dry_run) if report.packages else "Merge",
-        summary(report),
-        (*steps, *(f"build {build.text}" for build in report.builds), *report.notes),
-        [(s, SectionContent(s, texts)) for s in sections_of(report.items, report.changes)],
+        summary_line(report),
+        (*steps, *(f"build {build.report_line}" for build in report.builds), *report.notes),
+        [(s, SectionContent(s, texts)) for s in build_sections(report.items, report.changes)],
         report.warnings,
     )
 
@@ -112,15 +112,13 @@ def difference_page(versions: ComparedVersions, kind: DiffType) -> PackagePage:
         count_differences,
         format_difference_counts,
     )
-    from pkgupdate.package.comparison import differences
+    from pkgupdate.package.comparison import diff_trees
     from pkgupdate.review.content import SectionContent
     from pkgupdate.review.package_texts import RESULT, PackageTexts
     from pkgupdate.review.sections import sections_of_differences
 
     trees = versions.trees
-    found = [
-        d for old, new in kind.compared_side_pairs for d in differences(trees[old], trees[new])
-    ]
+    found = [d for old, new in kind.compared_side_pairs for d in diff_trees(trees[old], trees[new])]
     sides = dict.fromkeys(side for pair in kind.compared_side_pairs for side in pair)
     texts = PackageTexts(
         {side: trees[side] for side in sides} | {RESULT: trees[kind.compared_side_pairs[-1][1]]}
@@ -171,9 +169,9 @@ def render_pages(
 
 def _escape_ci_commands(page: str) -> str:
     """Escape CI workflow commands, since the page may be printed to a job log."""
-    from pkgupdate.printable import without_commands
+    from pkgupdate.printable import escape_ci_commands
 
-    return without_commands(page, "&#35;", "&#58;")
+    return escape_ci_commands(page, "&#35;", "&#58;")
 
 
 def _csp_hash(text: str) -> str:

@@ -15,8 +15,8 @@ from pkgupdate.document.values import Typed
 from pkgupdate.errors import DocumentError
 from pkgupdate.lines import lines_of
 from pkgupdate.merge.decisions import Decision
-from pkgupdate.package.load.locate import entry_at
-from pkgupdate.paths import Foreign, Path, positions_in
+from pkgupdate.package.load.locate import entry_at_path
+from pkgupdate.paths import Foreign, Path, positional_segments
 from pkgupdate.review.line_table import TableRow
 from pkgupdate.review.package_texts import RESULT
 
@@ -55,7 +55,7 @@ def table_rows_by_path(
     found: dict[Path, range] = {}
     for decision in decisions:
         path = decision.path
-        first = "local" if positions_in(path) else RESULT  # they are those of the local list
+        first = "local" if positional_segments(path) else RESULT  # they are those of the local list
         if path in hunks:
             wanted = [name for name in names if name == RESULT]
         else:
@@ -118,12 +118,12 @@ def _decision_rows(
         return _hunk_rows(version, lines, end) if lines else None
     if document is None or (hunk is not None and decision.text is None):
         return None if hunk is None else _hunk_rows(version, hunk, end)
-    entry = entry_at(document.root, decision.text or decision.path)
+    entry = entry_at_path(document.root, decision.text or decision.path)
     if entry is None:
         return None
     first, last = _entry_line_range(document, entry)
     if decision.text is not None and document.text[entry.value.start] in "|>":
-        start = document.line_of(entry.value.start)
+        start = document.line_number(entry.value.start)
         if hunk is not None:
             return _hunk_rows(version, range(start + hunk.start, start + hunk.stop), end)
         if inner := _line_in_text(decision, entry):
@@ -142,7 +142,9 @@ def _hunk_rows(version: _Version, hunk: range, end: int) -> range:
 def _entry_line_range(document: Document, entry: Entry) -> tuple[int, int]:
     """Return the first and the last line of an entry, from 0."""
     start = (entry.key or entry.value).start
-    return document.line_of(start) - 1, document.line_of(max(start, entry.value.end - 1)) - 1
+    return document.line_number(start) - 1, document.line_number(
+        max(start, entry.value.end - 1)
+    ) - 1
 
 
 def _line_in_text(decision: Decision, text: Entry) -> int:
@@ -154,15 +156,15 @@ def _line_in_text(decision: Decision, text: Entry) -> int:
             return lines.start + 1 if lines else 0
         with suppress(DocumentError):
             inner = _parse_embedded(text.value.text)
-            if place := entry_at(inner.root, below):
-                return inner.line_of((place.key or place.value).start)
+            if place := entry_at_path(inner.root, below):
+                return inner.line_number((place.key or place.value).start)
     return 0
 
 
 @lru_cache(4)  # one for each version
 def _key_lines(text: str, format: str) -> dict[Path, range]:
     file = parse_config(text, format)
-    return dict(file.lines_at().items()) if file else {}
+    return dict(file.line_ranges().items()) if file else {}
 
 
 @lru_cache(1)
@@ -180,7 +182,7 @@ def _added_item_rows(
     """Return the first row of a list item that is absent locally."""
     if local is None or local.document is None:
         return None
-    around = entry_at(local.document.root, decision.path[:-1])
+    around = entry_at_path(local.document.root, decision.path[:-1])
     if around is None:
         return None
     first, last = _entry_line_range(local.document, around)

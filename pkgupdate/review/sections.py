@@ -11,9 +11,9 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.printable import printable
-from pkgupdate.report.brief import Names, resource_of
+from pkgupdate.report.brief import Names, resource_location
 from pkgupdate.report.report import NAMES, Item, change_action
 
 URGENT: Final = (Kind.COLLISION, Kind.WITHHELD, Kind.APPLIED, Kind.KEPT, Kind.AGREED)
@@ -38,10 +38,10 @@ class ReviewSection:
     @property
     def is_yaml(self) -> bool:
         """Whether the file is highlighted as YAML."""
-        return route_of(self.file) is not Route.PLAIN
+        return file_type(self.file) is not Route.PLAIN
 
 
-def sections_of(items: Iterable[Item], changes: Iterable[FileChange]) -> list[ReviewSection]:
+def build_sections(items: Iterable[Item], changes: Iterable[FileChange]) -> list[ReviewSection]:
     """Return the sections, most urgent first, then changed files without decisions."""
     items = list(items)
     names = Names(items)
@@ -49,14 +49,14 @@ def sections_of(items: Iterable[Item], changes: Iterable[FileChange]) -> list[Re
 
     def section_key(item: Item) -> tuple[str, str]:
         decision = item.decision
-        return decision.file, "" if is_kptfile(decision.file) else resource_of(decision)[1]
+        return decision.file, "" if is_kptfile(decision.file) else resource_location(decision)[1]
 
     for (file, resource), group in groupby(sorted(items, key=section_key), section_key):
         members = tuple(group)
         kinds = {item.decision.kind for item in members}
         urgent = next(kind for kind in URGENT if kind in kinds)
         new_path = next((i.decision.new_path for i in members if i.decision.new_path), "")
-        name = names.of(members[0].decision)
+        name = names.display_name(members[0].decision)
         state = NAMES[urgent]
         found.append(ReviewSection(len(found), name, file, new_path, resource, state, members))
     urgency = [NAMES[kind] for kind in URGENT]
@@ -73,17 +73,22 @@ def sections_of(items: Iterable[Item], changes: Iterable[FileChange]) -> list[Re
 
 def sections_of_differences(differences: Sequence[Difference]) -> list[ReviewSection]:
     """Return a section for each resource or file that differs."""
-    names = Names([Item.of(difference.place) for difference in differences])
+    names = Names([Item.from_decision(difference.place) for difference in differences])
     changes: dict[tuple[str, str], dict[str, Decision]] = {}
     for difference in differences:
         place = difference.place
         file = place.new_path or place.file
-        change = "changed" if place.path else difference.change
+        change = "changed" if place.path else difference.change_type
         resource = "" if is_kptfile(file) else place.resource
         changes.setdefault((file, resource), {}).setdefault(change, place)
     return [
         ReviewSection(
-            number, names.of(next(iter(found.values()))), file, "", resource, next(iter(found))
+            number,
+            names.display_name(next(iter(found.values()))),
+            file,
+            "",
+            resource,
+            next(iter(found)),
         )
         for number, ((file, resource), found) in enumerate(sorted(changes.items()))
     ]

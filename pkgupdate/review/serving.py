@@ -130,7 +130,7 @@ class ReviewServer:
         Raises KeyboardInterrupt and the errors of the background merge.
         """
         config = uvicorn.Config(
-            self.application(),
+            self.asgi_application(),
             log_config=None,
             access_log=False,
             server_header=False,
@@ -140,8 +140,8 @@ class ReviewServer:
         server = uvicorn.Server(config)
 
         async def serve() -> None:
-            watch = asyncio.create_task(self._watch(server))
-            self._is_whole = asyncio.create_task(self._complete())
+            watch = asyncio.create_task(self._stop_when_idle(server))
+            self._is_whole = asyncio.create_task(self._merge_remaining_files())
             await server.serve(sockets=[self._socket])
             watch.cancel()
             if self._is_whole.done():
@@ -150,16 +150,16 @@ class ReviewServer:
         asyncio.run(serve())
         return self._done
 
-    def application(self) -> Any:
+    def asgi_application(self) -> Any:
         """Return the ASGI application, wrapped in the access checks."""
         routes = [
-            Route("/enter", self._enter),
-            Route("/", self._page),
-            Route("/whole", self._whole),
-            Route("/lines", self._lines),
-            Route("/file", self._file),
-            Route("/assets/{name}", self._asset),
-            Route("/check", self._check, methods=["POST"]),
+            Route("/enter", self._handle_token_login),
+            Route("/", self._serve_page),
+            Route("/whole", self._handle_merge_finished),
+            Route("/lines", self._serve_collapsed_lines),
+            Route("/file", self._serve_merged_file),
+            Route("/assets/{name}", self._serve_asset),
+            Route("/check", self._validate_edited_value, methods=["POST"]),
             *(
                 Route(f"/{name}", self._make_endpoint(act), methods=["POST"])
                 for name, act in {
@@ -169,12 +169,12 @@ class ReviewServer:
                     "save": self._handle_store,
                 }.items()
             ),
-            Route("/arrive", self._arrive, methods=["POST"]),
-            Route("/leave", self._leave, methods=["POST"]),
+            Route("/arrive", self._handle_tab_opened, methods=["POST"]),
+            Route("/leave", self._handle_tab_closed, methods=["POST"]),
         ]
         application = Starlette(routes=routes)
 
-        async def checked(scope: Any, receive: Any, send: Any) -> None:
+        async def check_access(scope: Any, receive: Any, send: Any) -> None:
             request = Request(scope, receive)
             refusal = self._rejection_reason(request)
             if refusal:
@@ -184,7 +184,7 @@ class ReviewServer:
             self._last_request, self._left_at = time.monotonic(), None
             await application(scope, receive, _add_response_headers(send))
 
-        return checked
+        return check_access
 
     def _rejection_reason(self, request: Request) -> str:
         """Return the reason to reject a request, or an empty string."""
@@ -204,7 +204,7 @@ class ReviewServer:
             return "Open the address that pkgupdate printed."
         return ""
 
-    async def _watch(self, server: uvicorn.Server) -> None:
+    async def _stop_when_idle(self, server: uvicorn.Server) -> None:
         """Stop the server once the page is closed or idle."""
         while True:
             await asyncio.sleep(0.1)
@@ -215,7 +215,7 @@ class ReviewServer:
             if is_broken or is_left or now - self._last_request > patience:
                 server.should_exit = True
 
-    async def _complete(self) -> None:
+    async def _merge_remaining_files(self) -> None:
         """Merge the remaining files after the first view has loaded.
 
         A short thread switch interval keeps the page responsive meanwhile.
@@ -231,18 +231,18 @@ class ReviewServer:
             show()
             self._rest = None
 
-    async def _whole(self, request: Request) -> Response:
+    async def _handle_merge_finished(self, request: Request) -> Response:
         """Respond once the full merge has finished."""
         if self._is_whole:
             await asyncio.shield(self._is_whole)
         return Response(status_code=204)
 
-    async def _enter(self, request: Request) -> Response:
+    async def _handle_token_login(self, request: Request) -> Response:
         response = HTMLResponse(_ENTER)
         response.set_cookie(self._cookie, self._key, httponly=True, samesite="strict")
         return response
 
-    async def _asset(self, request: Request) -> Response:
+    async def _serve_asset(self, request: Request) -> Response:
         kinds = {"review.css": "text/css", "report.js": "text/javascript"}
         kinds["review.js"] = kinds["report.js"]
         name = request.path_params["name"]
@@ -250,10 +250,10 @@ class ReviewServer:
             return PlainTextResponse("There is no such file.", status_code=404)
         return Response(read_asset(name), media_type=kinds[name])
 
-    async def _page(self, request: Request) -> Response:
+    async def _serve_page(self, request: Request) -> Response:
         return self._render_response(request, self._find_section(request.query_params.get("r", "")))
 
-    async def _lines(self, request: Request) -> Response:
+    async def _serve_collapsed_lines(self, request: Request) -> Response:
         """Serve collapsed lines of a document."""
         section, asked = self._find_section(request.query_params.get("r", "")), request.query_params
         start, end = (asked.get(name, "") for name in ("from", "to"))
@@ -266,16 +266,16 @@ class ReviewServer:
         )
         return HTMLResponse(text)
 
-    async def _file(self, request: Request) -> Response:
+    async def _serve_merged_file(self, request: Request) -> Response:
         section = self._find_section(request.query_params.get("r", ""))
-        text = self._review.file(section) if section else None
+        text = self._review.merged_file_text(section) if section else None
         if text is None:
             return PlainTextResponse("The merged file is binary or deleted.", status_code=404)
         return Response(text.encode("utf-8", "surrogateescape"), media_type="text/plain")
 
-    async def _check(self, request: Request) -> Response:
+    async def _validate_edited_value(self, request: Request) -> Response:
         """Validate a value that is being edited."""
-        form = await _form(request)
+        form = await _parse_form_body(request)
         decision = self._find_decision(form)
         written, are_lines = form.get("value", ""), self._review.are_lines
         value = (
@@ -283,12 +283,12 @@ class ReviewServer:
         )
         return PlainTextResponse(value if isinstance(value, str) else "")
 
-    async def _arrive(self, request: Request) -> Response:
+    async def _handle_tab_opened(self, request: Request) -> Response:
         self._pages += 1
         self._is_seen.set()
         return Response(status_code=204)
 
-    async def _leave(self, request: Request) -> Response:
+    async def _handle_tab_closed(self, request: Request) -> Response:
         """Record that a tab closed; others may remain open."""
         self._pages -= 1
         if self._pages <= 0:
@@ -299,7 +299,7 @@ class ReviewServer:
         """Wrap an action in an endpoint that responds with the updated page."""
 
         async def endpoint(request: Request) -> Response:
-            form = await _form(request)
+            form = await _parse_form_body(request)
             self._error = None
             while not self._done:
                 try:
@@ -388,7 +388,7 @@ class ReviewServer:
         """Return the template context for a section."""
         return {
             "current": section,
-            "content": self._review.content(section) if section else None,
+            "content": self._review.section_content(section) if section else None,
             "value_of": cache(partial(self._form_context, section.items if section else ())),
             "done": self._done,
         }
@@ -425,16 +425,16 @@ class ReviewServer:
 
 
 def _add_response_headers(send: Any) -> Any:
-    async def sending(message: Any) -> None:
+    async def send_with_headers(message: Any) -> None:
         if message["type"] == "http.response.start":
             added = [(k.lower().encode(), v.encode()) for k, v in _HEADERS.items()]
             message["headers"] = [*message["headers"], *added]
         await send(message)
 
-    return sending
+    return send_with_headers
 
 
-async def _form(request: Request) -> dict[str, str]:
+async def _parse_form_body(request: Request) -> dict[str, str]:
     """Parse a form body; an oversized body yields no fields."""
     body = b""
     async for piece in request.stream():

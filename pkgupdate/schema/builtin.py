@@ -34,7 +34,7 @@ class BuiltinTypes:
     def find(self, api_version: str, kind: str) -> Schema | None:
         """Return the kind in exactly this version."""
         type_id = self._type_ids_by_kind(api_version).get(kind)
-        return self.type(type_id) if type_id else None
+        return self.struct_schema(type_id) if type_id else None
 
     def find_newest(self, group: str, kind: str) -> Schema | None:
         """Return the kind in the newest version of the group that has it."""
@@ -50,17 +50,17 @@ class BuiltinTypes:
         words = (word for fields in self._types.values() for word in fields.split())
         return {match[1] for word in words if (match := _WORD.match(word))}
 
-    def type(self, type_id: str) -> Schema:
+    def struct_schema(self, type_id: str) -> Schema:
         """Return the schema of a struct, without field-level merge markers."""
         return self._value_schema("", type_id, {})
 
-    def definition(self, reference: str) -> Schema | None:
+    def resolve_openapi_ref(self, reference: str) -> Schema | None:
         """Return the struct of an OpenAPI reference
         (`#/definitions/io.k8s.api.core.v1.PodSpec`).
         """
         *_, group, version, name = ("..." + reference).split(".")
         found = next((t for t in (f"{name}@{group}.{version}", name) if t in self._types), None)
-        return self.type(found) if found else None
+        return self.struct_schema(found) if found else None
 
     def _type_ids_by_kind(self, api_version: str) -> dict[str, str]:
         words = self._kinds.get(api_version, "").split()
@@ -77,7 +77,7 @@ class BuiltinTypes:
             versions.sort(key=lambda v: version_priority(split_api_version(v)[1]), reverse=True)
         return groups
 
-    def _struct(self, type_id: str) -> Children:
+    def _struct_fields(self, type_id: str) -> Children:
         found = self._structs.get(type_id)
         if found is None:
             fields = (self._parse_field(word) for word in self._types[type_id].split())
@@ -115,7 +115,7 @@ class BuiltinTypes:
         if not type_id:
             return _SCALAR
         return Schema(
-            lambda: self._struct(type_id),
+            lambda: self._struct_fields(type_id),
             shape="struct" if self._types[type_id] else "any",
             type_name=type_name,
             patch_strategies=strategies,

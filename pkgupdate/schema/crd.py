@@ -77,7 +77,7 @@ def _resource_schema(schema: Mapping[str, Any], type_name: str = "") -> Schema:
 
 def _resource_fields() -> dict[str, Schema]:
     scalar = Schema(shape="scalar")
-    metadata = builtin_types().type("ObjectMeta")
+    metadata = builtin_types().struct_schema("ObjectMeta")
     return {"apiVersion": scalar, "kind": scalar, "metadata": metadata}
 
 

@@ -53,7 +53,7 @@ _Pending: TypeAlias = "tuple[tuple[Pattern, ListRule], ...]"
 """Rules for descendants of the current field, with their remaining paths; the first wins."""
 
 
-def with_entries(schema: Schema, entries: Iterable[SchemaEntry]) -> Schema:
+def apply_schema_entries(schema: Schema, entries: Iterable[SchemaEntry]) -> Schema:
     """Apply the entries to a schema. The first entry for a list wins."""
     pending = tuple((entry.path, entry.rule) for entry in entries)
     return _Amended(schema, pending, None) if pending else schema

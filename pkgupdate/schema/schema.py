@@ -103,19 +103,19 @@ class Schema:
 
     def field(self, key: str) -> Schema:
         """Return the schema of a map's or struct's value at `key`, else `UNKNOWN`."""
-        fields, values, _ = self._children or self._open()
+        fields, values, _ = self._children or self._load_children()
         return fields.get(key) or values or UNKNOWN
 
     def items(self) -> Schema:
         """Return the schema of every item of the list, else `UNKNOWN`."""
-        return (self._children or self._open()).item or UNKNOWN
+        return (self._children or self._load_children()).item or UNKNOWN
 
     def has_field(self, key: str) -> bool:
         """Return whether the type allows `key`; a map allows every key."""
-        fields, values, _ = self._children or self._open()
+        fields, values, _ = self._children or self._load_children()
         return key in fields or values is not None
 
-    def _open(self) -> Children:
+    def _load_children(self) -> Children:
         assert self._expand is not None
         self._children = self._expand()
         return self._children

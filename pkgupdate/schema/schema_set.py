@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from pkgupdate.schema.api_versions import split_api_version, version_priority
 from pkgupdate.schema.builtin import builtin_types
 from pkgupdate.schema.crd import crd_schemas, generic_resource
-from pkgupdate.schema.entries import KUSTOMIZATION, SchemaEntry, with_entries
+from pkgupdate.schema.entries import KUSTOMIZATION, SchemaEntry, apply_schema_entries
 from pkgupdate.schema.schema import UNKNOWN, Children, Schema
 
 
@@ -64,7 +64,7 @@ class SchemaSet:
         entries = (
             entry for entry in (*self._entries, *KUSTOMIZATION) if entry.is_about(group, kind)
         )
-        return with_entries(self._base_schema(api_version, kind), entries)
+        return apply_schema_entries(self._base_schema(api_version, kind), entries)
 
     def _base_schema(self, api_version: str, kind: str) -> Schema:
         group, version = split_api_version(api_version)

@@ -17,7 +17,7 @@ IN_COMMENT: Final = regex(r'#[ \t]*\{[ \t]*"')
 """A quick test for comments that may contain a schema."""
 
 
-def stated_schema(comment: str) -> Schema | None:
+def parse_inline_schema(comment: str) -> Schema | None:
     """Parse an inline schema; return None if the comment does not affect merging."""
     if not IN_COMMENT.match(comment):
         return None
@@ -31,7 +31,7 @@ def _build_schema(stated: Any) -> Schema | None:
     if not isinstance(stated, dict):
         return None
     if isinstance(reference := stated.get("$ref"), str):
-        return builtin_types().definition(reference)
+        return builtin_types().resolve_openapi_ref(reference)
     key = stated.get("x-kubernetes-patch-merge-key")
     strategies = str(stated.get("x-kubernetes-patch-strategy", "")).split(",")
     if not isinstance(key, str) or "merge" not in strategies:

@@ -7,10 +7,10 @@ from typing import Any, Final
 from pkgupdate.document.nodes import Node
 from pkgupdate.merge.policy import Target, WarningRule
 from pkgupdate.merge.warnings import HINTS
-from pkgupdate.paths import parse_pattern, positions_in
+from pkgupdate.paths import parse_pattern, positional_segments
 from pkgupdate.profiles import Row
 from pkgupdate.settings.field_reader import FieldReader
-from pkgupdate.settings.table import near_match
+from pkgupdate.settings.table import did_you_mean
 
 _EXAMPLES: Final[dict[str, dict[str, str]]] = {
     "references": {"kind": "Backup", "path": "spec.secretName", "to": "Secret"},
@@ -19,35 +19,39 @@ _EXAMPLES: Final[dict[str, dict[str, str]]] = {
 }
 
 
-def warning_rule(reader: FieldReader, node: Node) -> WarningRule:
+def read_warning_rule(reader: FieldReader, node: Node) -> WarningRule:
     """Read an entry of `warnings`. Raises PolicyError."""
-    fields = {"check": "*", "resource": "*"} | reader.fields(node, ("check", "resource", "then"))
+    fields = {"check": "*", "resource": "*"} | reader.plain_fields(
+        node, ("check", "resource", "then")
+    )
     for key, allowed in (("check", ("*", *HINTS)), ("then", ("ignore", "warn", "fail"))):
         if fields.get(key) not in allowed:
-            hint = near_match(str(fields.get(key)), allowed) or f"use one of {', '.join(allowed)}"
+            hint = did_you_mean(str(fields.get(key)), allowed) or f"use one of {', '.join(allowed)}"
             raise reader.error(
                 "policy-shape", f"this entry of warnings needs a valid `{key}`", node, hint=hint
             )
-    if not _is_name(fields["resource"]):
+    if not _is_nonempty_string(fields["resource"]):
         raise reader.error(
             "policy-shape", "`resource` must be one pattern", node, hint="resource: Job/*"
         )
     return WarningRule(fields["check"], fields["then"], Target(fields["resource"]))
 
 
-def profile_row(reader: FieldReader, table: str, node: Node) -> Row:
+def read_profile_row(reader: FieldReader, table: str, node: Node) -> Row:
     """Convert an entry of `references`, `unions` or `immutable` to a profile row."""
     example = _EXAMPLES[table]
-    fields = reader.fields(node, tuple(example))
+    fields = reader.plain_fields(node, tuple(example))
     hint = "- {" + ", ".join(f"{key}: {value}" for key, value in example.items()) + "}"
     for key in example:
-        if not (_is_name_group if key == "fields" else _is_name)(fields.get(key)):
+        if not (_is_list_of_several_names if key == "fields" else _is_nonempty_string)(
+            fields.get(key)
+        ):
             raise reader.error(
                 "policy-shape", f"this entry of {table} needs a valid `{key}`", node, hint=hint
             )
-    with reader.located(node):
+    with reader.locate_errors(node):
         patterns = [parse_pattern(path) for path in (fields["path"], *fields.get("fields", ()))]
-    if any(map(positions_in, patterns)):
+    if any(map(positional_segments, patterns)):
         raise reader.error(
             "policy-shape", "list positions are not supported here", node, hint="use `*`"
         )
@@ -57,9 +61,9 @@ def profile_row(reader: FieldReader, table: str, node: Node) -> Row:
     return row | {"at": fields.pop("path")} | fields
 
 
-def _is_name(value: Any) -> bool:
+def _is_nonempty_string(value: Any) -> bool:
     return isinstance(value, str) and bool(value)
 
 
-def _is_name_group(value: Any) -> bool:
-    return isinstance(value, list) and len(value) > 1 and all(map(_is_name, value))
+def _is_list_of_several_names(value: Any) -> bool:
+    return isinstance(value, list) and len(value) > 1 and all(map(_is_nonempty_string, value))

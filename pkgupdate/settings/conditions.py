@@ -20,7 +20,7 @@ from pkgupdate.merge.policy_rules import Asked, ConditionFailed, PolicyRule
 from pkgupdate.paths import format_path
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
-from pkgupdate.settings.table import near_match
+from pkgupdate.settings.table import did_you_mean
 
 _TEXT: Final = "string"
 _ANY: Final = "any"
@@ -58,7 +58,9 @@ _SAFE_ERROR: Final = regex(
 _NO_ORIGIN: Final = Origin(ValueSource.UNCOMMITTED)._replace(time="1970-01-01T00:00:00+00:00")
 
 
-def rule_of(text: str, then: Then, name: str, where: Location | None = None) -> PolicyRule:
+def compile_policy_rule(
+    text: str, then: Then, name: str, where: Location | None = None
+) -> PolicyRule:
     """Compile a policy rule with a CEL condition.
 
     Raises PolicyError `bad-condition` for a syntax error, an unknown name or a non-boolean result,
@@ -127,7 +129,7 @@ def _compile_expression(text: str, where: Location | None, names: tuple[str, ...
         hint = "write it in CEL: resource.kind == 'Service' && resource.name != 'web'"
         if name:
             why = f"there is no {name[1]!r}"
-            hint = near_match(name[1], (*names, *_FUNCTIONS)) or f"known: {', '.join(names)}"
+            hint = did_you_mean(name[1], (*names, *_FUNCTIONS)) or f"known: {', '.join(names)}"
         raise _bad_condition_error(text, where, f"{why}, at {at}", hint) from error
 
 

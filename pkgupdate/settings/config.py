@@ -18,10 +18,10 @@ from pkgupdate.limits import LIMITS
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.settings.policy_file import (
     SettingsFile,
-    only_one,
     parse_target,
     read_policy_files,
     read_user_file,
+    single_existing_path,
 )
 from pkgupdate.settings.table import SETTINGS, Setting, validate_setting
 from pkgupdate.user_folders import user_folder
@@ -110,7 +110,7 @@ def load_config(
     """
     env = os.environ if environment is None else environment
     policies = read_policy_files(package) if package else policies
-    user = read_user_file(user_file(env))
+    user = read_user_file(user_settings_path(env))
     files = [*policies, *([user] if user else [])]
     values = {s.name: _resolve_setting(s, (flags or {}).get(s.name), env, files) for s in SETTINGS}
     for limit in fields(LIMITS):
@@ -135,9 +135,9 @@ def _rules_from_flags(where: str, *, keep_local: bool) -> Iterator[PolicyRule]:
     """Yield the rules for `--where` and `--keep-local`."""
     if where:
         from pkgupdate.merge.decisions import Then
-        from pkgupdate.settings.conditions import rule_of
+        from pkgupdate.settings.conditions import compile_policy_rule
 
-        wanted = rule_of(where, Then.SKIP, "--where", Location("--where"))
+        wanted = compile_policy_rule(where, Then.SKIP, "--where", Location("--where"))
         yield wanted._replace(holds=lambda asked: not wanted.holds(asked))
     if keep_local:
         from pkgupdate.merge.policy_rules import KEEP_LOCAL
@@ -145,12 +145,12 @@ def _rules_from_flags(where: str, *, keep_local: bool) -> Iterator[PolicyRule]:
         yield KEEP_LOCAL
 
 
-def user_file(environment: Mapping[str, str] = os.environ) -> Path:
+def user_settings_path(environment: Mapping[str, str] = os.environ) -> Path:
     """Return the user's settings path: PKGUPDATE_CONFIG, or `config.yaml` in the config folder."""
     if path := environment.get(USER_FILE_VARIABLE):
         return Path(path)
     names = [str(user_folder("config") / name) for name in ("config.yaml", "config.yml")]
-    return Path(only_one(names, os.path.exists) or names[0])
+    return Path(single_existing_path(names, os.path.exists) or names[0])
 
 
 def _resolve_setting(
@@ -161,9 +161,9 @@ def _resolve_setting(
 ) -> Sourced:
     if flag is not None:
         return Sourced(flag, "flag")
-    if text := env.get(setting.variable):
+    if text := env.get(setting.env_variable):
         return Sourced(
-            validate_setting(setting, text, Location(setting.variable)), setting.variable
+            validate_setting(setting, text, Location(setting.env_variable)), setting.env_variable
         )
     if setting.name == "cache_dir" and (kpt := env.get(_KPT_CACHE)):
         return Sourced(str(Path(kpt) / "pkgupdate"), _KPT_CACHE)

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pkgupdate.errors import Location, PkgUpdateError, PolicyError
-from pkgupdate.settings.table import near_match
+from pkgupdate.settings.table import did_you_mean
 
 if TYPE_CHECKING:
     from pkgupdate.document import nodes
@@ -69,12 +69,12 @@ class FieldReader:
 
     def location(self, node: nodes.Node | None, path: str = "") -> Location:
         """Return a node's location, or the first line if the node is missing."""
-        line = self.document.line_of(node.start) if node is not None else 1
+        line = self.document.line_number(node.start) if node is not None else 1
         return Location(str(self.path), line, path=path)
 
-    def unknown(self, key: str, known: Sequence[str], node: nodes.Node) -> PolicyError:
+    def unknown_key_error(self, key: str, known: Sequence[str], node: nodes.Node) -> PolicyError:
         """Return the error for an unknown key."""
-        hint = near_match(key, tuple(known)) or "known: " + ", ".join(sorted(known))
+        hint = did_you_mean(key, tuple(known)) or "known: " + ", ".join(sorted(known))
         return self.error("unknown-setting", f"there is no setting {key!r} here", node, hint=hint)
 
     def check_header(self, root: nodes.Mapping, name: str, api_version: str, kind: str) -> None:
@@ -92,31 +92,31 @@ class FieldReader:
                     + (", or upgrade pkgupdate" if node and key == "apiVersion" else ""),
                 )
 
-    def plain(self, node: nodes.Node) -> object:
+    def plain_value(self, node: nodes.Node) -> object:
         """Return a node's value as plain data."""
         from pkgupdate.document.values import to_plain
 
         return to_plain(node.data)
 
-    def items(self, node: nodes.Node) -> Iterator[nodes.Node]:
+    def list_items(self, node: nodes.Node) -> Iterator[nodes.Node]:
         """Yield a list's items, treating null as an empty list."""
         from pkgupdate.document.nodes import Scalar, Sequence
 
-        if isinstance(node, Scalar) and self.plain(node) is None:
+        if isinstance(node, Scalar) and self.plain_value(node) is None:
             return
         if not isinstance(node, Sequence):
             raise self.error("policy-shape", "a list is expected here", node)
         for entry in node.entries:
             yield entry.value
 
-    def fields(self, node: nodes.Node, known: tuple[str, ...]) -> dict[str, Any]:
+    def plain_fields(self, node: nodes.Node, known: tuple[str, ...]) -> dict[str, Any]:
         """Return a map's fields as plain data."""
-        self.nodes_of(node, known)
-        data = self.plain(node)
+        self.field_nodes(node, known)
+        data = self.plain_value(node)
         assert isinstance(data, dict)
         return data
 
-    def nodes_of(self, node: nodes.Node, known: tuple[str, ...]) -> dict[str, nodes.Node]:
+    def field_nodes(self, node: nodes.Node, known: tuple[str, ...]) -> dict[str, nodes.Node]:
         """Return a map's value nodes by key, rejecting unknown keys."""
         from pkgupdate.document.nodes import Mapping as MappingNode
         from pkgupdate.document.nodes import key_data
@@ -128,11 +128,11 @@ class FieldReader:
         found = {str(key_data(entry)): entry.value for entry in node.entries}
         for key, value in found.items():
             if key not in known:
-                raise self.unknown(key, known, value)
+                raise self.unknown_key_error(key, known, value)
         return found
 
     @contextmanager
-    def located(self, node: nodes.Node) -> Iterator[None]:
+    def locate_errors(self, node: nodes.Node) -> Iterator[None]:
         """Add a node's location to errors raised in this context."""
         try:
             yield

@@ -21,7 +21,7 @@ from pkgupdate.settings.policy_file import (
     UNDEPLOYED_POLICY,
     parse_policy,
     policy_path,
-    schema_place,
+    policy_schema_path,
 )
 
 _NEW: Final = f"""\
@@ -38,7 +38,7 @@ protect:
 def _new_policy(folder: Path) -> str:
     if policy_path(folder).name == UNDEPLOYED_POLICY:
         return _NEW
-    place = os.path.relpath(schema_place(folder).absolute(), folder.absolute())
+    place = os.path.relpath(policy_schema_path(folder).absolute(), folder.absolute())
     return f"# yaml-language-server: $schema={place}\n{_NEW}"
 
 

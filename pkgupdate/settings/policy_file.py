@@ -16,10 +16,10 @@ from pkgupdate.document.encoding import lenient_text
 from pkgupdate.errors import Location, PolicyError
 from pkgupdate.limits import read_limited
 from pkgupdate.locks import open_file
-from pkgupdate.merge.policy import Target, WarningRule, rules_inside
+from pkgupdate.merge.policy import Target, WarningRule, rules_for_subdirectory
 from pkgupdate.paths import parse_pattern
 from pkgupdate.settings.field_reader import FieldReader, settings_text
-from pkgupdate.settings.table import BY_KEY, Where, near_match, validate_setting
+from pkgupdate.settings.table import BY_KEY, Where, did_you_mean, validate_setting
 
 if TYPE_CHECKING:
     from pkgupdate.document import nodes
@@ -61,22 +61,22 @@ class SettingsFile(NamedTuple):
     warning_rules: tuple[WarningRule, ...] = ()
     check_rows: tuple[Mapping[str, Any], ...] = ()
 
-    def inside(self, directory: str) -> SettingsFile:
+    def relative_to_directory(self, directory: str) -> SettingsFile:
         """Return these settings with paths made relative to a subdirectory."""
         protected, scope = (
             tuple(inner for target in targets if (inner := target.inside(directory)))
             for targets in (self.protected, self.scope)
         )
-        rules = tuple(rule.inside(directory) for rule in self.rules)
+        rules = tuple(rule.for_subdirectory(directory) for rule in self.rules)
         return self._replace(
             protected=protected,
             scope=scope,
             rules=rules,
-            warning_rules=rules_inside(self.warning_rules, directory),
+            warning_rules=rules_for_subdirectory(self.warning_rules, directory),
         )
 
 
-def only_one(paths: Sequence[str], exists: Callable[[str], bool]) -> str | None:
+def single_existing_path(paths: Sequence[str], exists: Callable[[str], bool]) -> str | None:
     """Return the one name under which a settings file exists, if any.
 
     Raises PolicyError `policy-unreadable` if it exists under several.
@@ -93,15 +93,15 @@ def only_one(paths: Sequence[str], exists: Callable[[str], bool]) -> str | None:
     return found[0] if found else None
 
 
-def policy_among(paths: Container[str], directory: str = "") -> str | None:
-    """Return the path of the policy file of a directory in a tree. Raises as `only_one`."""
+def find_policy_file(paths: Container[str], directory: str = "") -> str | None:
+    """Return the path of a directory's policy file in a tree. Raises as `single_existing_path`."""
     prefix = f"{directory}/" if directory else ""
-    return only_one([prefix + name for name in POLICY_FILES], paths.__contains__)
+    return single_existing_path([prefix + name for name in POLICY_FILES], paths.__contains__)
 
 
 def policy_path(folder: Path) -> Path:
-    """Return where the policy file of a folder is, or would be created. Raises as `only_one`."""
-    found = only_one([str(folder / name) for name in POLICY_FILES], os.path.lexists)
+    """Return where a folder's policy file is or would be. Raises as `single_existing_path`."""
+    found = single_existing_path([str(folder / name) for name in POLICY_FILES], os.path.lexists)
     if found and not found.endswith(UNDEPLOYED_POLICY):
         return Path(found)
     kptfile = folder / "Kptfile"
@@ -139,7 +139,7 @@ def read_policy_file(package: Path) -> SettingsFile | None:
 
 def read_policy(path: Path) -> SettingsFile | None:
     """Read a policy file of any name. Raises as `read_policy_file`."""
-    return _read(path, "policy")
+    return _read_settings_file(path, "policy")
 
 
 def read_policy_files(package: Path) -> list[SettingsFile]:
@@ -148,26 +148,26 @@ def read_policy_files(package: Path) -> list[SettingsFile]:
     Their paths are made relative to the package. Raises as `read_policy_file`.
     """
     found = []
-    for folder, below in folders_around(package):
-        if file := _read(policy_path(folder), "policy"):
-            found.append(file.inside(below) if below else file)
+    for folder, below in folder_and_parents(package):
+        if file := _read_settings_file(policy_path(folder), "policy"):
+            found.append(file.relative_to_directory(below) if below else file)
     return found
 
 
-def policy_files_at(path: Path) -> Iterator[Path]:
+def applicable_policy_files(path: Path) -> Iterator[Path]:
     """Yield the policy files that apply in and below a folder, or the given file itself."""
     if path.is_file():
         yield path
         return
-    for folder, below in folders_around(path):
+    for folder, below in folder_and_parents(path):
         if below and policy_path(folder).exists():
             yield policy_path(folder)
-    for folder in folders_with(POLICY_FILES, path):
+    for folder in folders_containing(POLICY_FILES, path):
         if folder.absolute().parts[-2:] != (".github", "workflows"):  # a workflow that runs us
             yield policy_path(folder)
 
 
-def folders_with(names: tuple[str, ...], top: Path) -> Iterator[Path]:
+def folders_containing(names: tuple[str, ...], top: Path) -> Iterator[Path]:
     """Yield the folders in and below `top` that contain one of these files.
 
     Symlinks are not followed. Inside a repository, submodules and nested repositories are skipped.
@@ -183,7 +183,7 @@ def folders_with(names: tuple[str, ...], top: Path) -> Iterator[Path]:
             yield Path(name)
 
 
-def folders_around(folder: Path) -> Iterator[tuple[Path, str]]:
+def folder_and_parents(folder: Path) -> Iterator[tuple[Path, str]]:
     """Yield a folder and its parents up to the repository root, each with the path down to it.
 
     Outside a repository, only the folder itself is yielded.
@@ -197,15 +197,15 @@ def folders_around(folder: Path) -> Iterator[tuple[Path, str]]:
             return
 
 
-def schema_place(folder: Path) -> Path:
+def policy_schema_path(folder: Path) -> Path:
     """Return the path of the policy JSON Schema at the repository root."""
-    *_, (top, _) = folders_around(folder)
+    *_, (top, _) = folder_and_parents(folder)
     return top / SCHEMA
 
 
 def read_user_file(path: Path) -> SettingsFile | None:
     """Read the user's settings file; None if there is none. Raises as `read_policy_file`."""
-    return _read(path, "user")
+    return _read_settings_file(path, "user")
 
 
 def parse_policy(text: str | bytes, name: str = POLICY_FILE) -> SettingsFile:
@@ -227,7 +227,7 @@ def parse_target(text: str) -> Target:
     return Target(resource, parse_pattern(path + text[len(outside) :]))
 
 
-def _read(path: Path, where: Where) -> SettingsFile | None:
+def _read_settings_file(path: Path, where: Where) -> SettingsFile | None:
     is_file = path.is_file() and not path.is_symlink()
     if where == "policy" and os.path.lexists(path) and not is_file:  # it came with the package
         raise PolicyError(
@@ -285,12 +285,12 @@ class _Reader(FieldReader):
             if key in _HEADER and self.where == "policy":
                 continue
             if key in _LISTS and self.where == "policy":
-                file = self._read_list(file, key, self.items(entry.value))
+                file = self._read_list(file, key, self.list_items(entry.value))
                 continue
             setting = BY_KEY.get(key)
             if setting is None or (setting.where == "user" and self.where == "policy"):
-                raise self.unknown(key, self._known_keys(), entry.value)
-            plain = self.plain(entry.value)
+                raise self.unknown_key_error(key, self._known_keys(), entry.value)
+            plain = self.plain_value(entry.value)
             values[setting.name] = validate_setting(setting, plain, self.location(entry.value, key))
         return file
 
@@ -306,21 +306,23 @@ class _Reader(FieldReader):
             return file._replace(rules=tuple(rules))
         if key == "branches":
             return file._replace(branches=tuple(map(self._read_branch, items)))
-        from pkgupdate.settings.check_settings import profile_row, warning_rule
+        from pkgupdate.settings.check_settings import read_profile_row, read_warning_rule
 
         if key == "warnings":
-            return file._replace(warning_rules=tuple(warning_rule(self, item) for item in items))
-        rows = (profile_row(self, key, item) for item in items)
+            return file._replace(
+                warning_rules=tuple(read_warning_rule(self, item) for item in items)
+            )
+        rows = (read_profile_row(self, key, item) for item in items)
         return file._replace(check_rows=(*file.check_rows, *rows))
 
-    def unknown(self, key: str, known: Sequence[str], node: nodes.Node) -> PolicyError:
+    def unknown_key_error(self, key: str, known: Sequence[str], node: nodes.Node) -> PolicyError:
         """Return the error for an unknown key, with a hint if it is a user-only setting."""
         if self.where == "policy" and key in BY_KEY:
             hint = "set it in the user's own settings file or in the environment"
             return self.error(
                 "unknown-setting", f"there is no setting {key!r} here", node, hint=hint
             )
-        return super().unknown(key, known, node)
+        return super().unknown_key_error(key, known, node)
 
     def _known_keys(self) -> tuple[str, ...]:
         if self.where == "user":
@@ -329,20 +331,20 @@ class _Reader(FieldReader):
         return (*_HEADER, *keys, *_LISTS)
 
     def _read_target(self, node: nodes.Node, key: str) -> Target:
-        fields = self.fields(node, ("resource", "path"))
+        fields = self.plain_fields(node, ("resource", "path"))
         resource = fields.get("resource")
         if not isinstance(resource, str) or not resource:
             raise self.error(
                 "policy-shape", f"an entry of {key} needs a resource", node, hint='resource: "*"'
             )
-        with self.located(node):
+        with self.locate_errors(node):
             return Target(resource, parse_pattern(str(fields.get("path") or "")))
 
     def _read_rule(self, node: nodes.Node, name: str) -> PolicyRule:
         from pkgupdate.merge.decisions import Then
-        from pkgupdate.settings.conditions import rule_of
+        from pkgupdate.settings.conditions import compile_policy_rule
 
-        fields = self.fields(node, ("when", "then"))
+        fields = self.plain_fields(node, ("when", "then"))
         when, then = fields.get("when"), fields.get("then")
         words = tuple(word.value for word in Then)
         if not isinstance(when, str) or then not in words:
@@ -351,12 +353,12 @@ class _Reader(FieldReader):
                 "an entry of rules needs a valid `when` and `then`",
                 node,
                 path=name,
-                hint=near_match(str(then), words) if then else "when: path == 'spec.replicas'",
+                hint=did_you_mean(str(then), words) if then else "when: path == 'spec.replicas'",
             )
-        return rule_of(when, Then(then), name, self.location(node, name))
+        return compile_policy_rule(when, Then(then), name, self.location(node, name))
 
     def _read_branch(self, node: nodes.Node) -> str:
-        name = self.plain(node)
+        name = self.plain_value(node)
         if not isinstance(name, str) or not name:
             raise self.error(
                 "policy-shape", "an entry of branches must be a branch name", node, hint="- main"
@@ -367,7 +369,7 @@ class _Reader(FieldReader):
         from pkgupdate.schema.entries import SchemaEntry
         from pkgupdate.schema.schema import ListRule
 
-        fields = self.fields(node, _SCHEMA_FIELDS)
+        fields = self.plain_fields(node, _SCHEMA_FIELDS)
         keys = fields.get("keys") or []
         list_type = fields.get("type", "map" if keys else "")
         is_text = isinstance(keys, list) and all(isinstance(key, str) for key in keys)
@@ -379,7 +381,7 @@ class _Reader(FieldReader):
                 hint="write keys: [name], or type: set, or type: atomic",
             )
         defaults = {str(k): str(v) for k, v in (fields.get("defaults") or {}).items()}
-        with self.located(node):
+        with self.locate_errors(node):
             return SchemaEntry(
                 str(fields.get("resource", "*")),
                 parse_pattern(str(fields.get("path", ""))),

@@ -38,7 +38,7 @@ class Setting(NamedTuple):
         return first + "".join(part.capitalize() for part in rest)
 
     @property
-    def variable(self) -> str:
+    def env_variable(self) -> str:
         """The environment variable."""
         return "PKGUPDATE_" + self.name.upper()
 
@@ -126,7 +126,7 @@ def validate_setting(setting: Setting, value: object, where: Location) -> Any:
         f"{setting.key} cannot be {text!r}",
         where=where,
         why=f"it must be {_describe_expected_type(setting)}",
-        hint=near_match(text, setting.choices),
+        hint=did_you_mean(text, setting.choices),
     )
 
 
@@ -147,7 +147,7 @@ def _parse_string_list(value: object) -> tuple[str, ...] | None:
     return None
 
 
-def near_match(word: str, words: tuple[str, ...]) -> str:
+def did_you_mean(word: str, words: tuple[str, ...]) -> str:
     """Return ``did you mean 'x'?``, or an empty string if no word is similar."""
     found = get_close_matches(word, words, n=1)
     return f"did you mean {found[0]!r}?" if found else ""

@@ -8,7 +8,7 @@ from urllib.parse import quote, unquote
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.address import parse_address
-from pkgupdate.upstream.remote import bad_address
+from pkgupdate.upstream.remote import raise_bad_address
 from pkgupdate.upstream.versions import LATEST
 
 VERSION: Final = "{version}"
@@ -55,7 +55,7 @@ def parse_source(text: str) -> SourceAddress | None:
     elif VERSION not in url and (not _DOWNLOAD.search(url) or _is_git_address(text)):
         return None
     if _CREDENTIAL.search(url):
-        bad_address(
+        raise_bad_address(
             url.partition("?")[0],
             "its query holds a credential, which would be stored in the Kptfile",
             "put the login in ~/.netrc, or download the file yourself and use --from",
@@ -74,7 +74,9 @@ def parse_oci(text: str) -> SourceAddress:
     """Parse ``oci://HOST/NAME[//FOLDER][:TAG][@VERSION]``; VERSION may be a digest."""
     match = _OCI.fullmatch(text)
     if match is None or text.startswith("oci://-"):
-        bad_address(text, "it is not oci://HOST/NAME:TAG", "for credentials, use `oras login`")
+        raise_bad_address(
+            text, "it is not oci://HOST/NAME:TAG", "for credentials, use `oras login`"
+        )
     return SourceAddress("oci", match[1].rstrip("/"), match[3] or match[2] or "")
 
 

@@ -12,14 +12,14 @@ from typing import Final, NamedTuple
 
 from pkgupdate.document.document import BOM
 from pkgupdate.document.encoding import decode
-from pkgupdate.errors import Location, PackageError, newer_format
+from pkgupdate.errors import Location, PackageError, newer_format_error
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.kptfile.kptfile import Kptfile
-from pkgupdate.limits import check_size
+from pkgupdate.limits import check_size_limit
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.sources.masking import Masker
-from pkgupdate.sources.source import Files, digest_of
+from pkgupdate.sources.source import Files, oci_digest
 
 _HEADER: Final = "%pkgupdate-base "
 _FORMAT: Final = "2"
@@ -36,9 +36,11 @@ class Base(NamedTuple):
     files: Files
 
     @property
-    def id(self) -> str:
+    def content_hash(self) -> str:
         """The hash that the Kptfile records."""
-        files = {path: [state.kind, digest_of(state.content)] for path, state in self.files.items()}
+        files = {
+            path: [state.kind, oci_digest(state.content)] for path, state in self.files.items()
+        }
         data = json.dumps([self.source, self.version, self.salt, files], sort_keys=True)
         return hashlib.sha256(data.encode()).hexdigest()[:40]
 
@@ -54,7 +56,7 @@ class Base(NamedTuple):
         data = {"source": self.source, "version": self.version, "salt": self.salt, "files": files}
         text = json.dumps(data, separators=(",\n", ": "))
         content = f"{_HEADER}{_FORMAT}\n{text}\n".encode()
-        check_size(len(content), BASE_FILE)
+        check_size_limit(len(content), BASE_FILE)
         return content
 
 
@@ -63,7 +65,7 @@ def parse_base(text: str) -> Base:
     header, _, body = text.removeprefix(BOM).partition("\n")
     version = header.removeprefix(_HEADER).strip()
     if version.isdigit() and version not in _READABLE:
-        raise newer_format("the stored base", BASE_FILE, version)
+        raise newer_format_error("the stored base", BASE_FILE, version)
     try:
         data = json.loads(body)
         files = {
@@ -82,7 +84,7 @@ def read_base(tree: Tree, kptfile: Kptfile) -> Base:
     if BASE_FILE not in tree.entries:
         raise _damaged_base_error("the file is missing; it must be committed with the package")
     base = parse_base(decode(tree.read(BASE_FILE)) or "")
-    if base.id != kptfile.tracking.get("base"):
+    if base.content_hash != kptfile.tracking.get("base"):
         raise _damaged_base_error("it does not match the annotation pkgupdate.dev/base")
     check_upstream_paths(frozenset(base.files))
     return base
@@ -91,7 +93,7 @@ def read_base(tree: Tree, kptfile: Kptfile) -> Base:
 def read_base_tree(tree: Tree, kptfile: Kptfile) -> Tree:
     """Return a package's base with the secret values that are unchanged locally."""
     base = read_base(tree, kptfile)
-    return MemoryTree(Masker(base.salt).restore(base.files, tree))
+    return MemoryTree(Masker(base.salt).restore_secrets(base.files, tree))
 
 
 def _damaged_base_error(why: str) -> PackageError:

@@ -20,11 +20,11 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import NULL
 from pkgupdate.errors import DocumentError, PkgUpdateError, UpstreamError
-from pkgupdate.limits import LIMITS, check_size, read_limited
-from pkgupdate.package.tree import DiskTree, FileKind, FileState, state_in
+from pkgupdate.limits import LIMITS, check_size_limit, read_limited
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.printable import printable
-from pkgupdate.sources.source import Download, Files, bad_content
+from pkgupdate.sources.source import Download, Files, bad_content_error
 
 DEFAULT_NAME: Final = "manifests.yaml"
 _YAML: Final = (".yaml", ".yml")
@@ -48,12 +48,12 @@ def read_input(path: str) -> Download:
             return unpack_download(content, "standard input")
         if Path(path).is_dir():
             tree = DiskTree(Path(path))
-            files = {name: state for name in tree.entries if (state := state_in(tree, name))}
+            files = {name: state for name in tree.entries if (state := read_file_state(tree, name))}
             return Download(select_folder(files, "", path))
         with Path(path).open("rb") as file:
             return unpack_download(read_limited(file, path), path)
     except OSError as error:
-        raise bad_content(path, "cannot be read", error.strerror or "") from error
+        raise bad_content_error(path, "cannot be read", error.strerror or "") from error
 
 
 def unpack_download(content: bytes, name: str, folder: str = "") -> Download:
@@ -90,7 +90,7 @@ def _convert_archive_errors(name: str) -> Iterator[None]:
     except PkgUpdateError:
         raise
     except Exception as error:  # each decompressor has its own exception types
-        raise bad_content(
+        raise bad_content_error(
             name, "is a damaged or truncated archive", printable(str(error))
         ) from error
 
@@ -99,12 +99,12 @@ def check_manifest(content: bytes, name: str) -> None:
     """Refuse empty output, error pages and cut-off text, which would delete resources."""
     text = decode(content)
     if text is None:
-        raise bad_content(name, "is neither text nor a tar or zip archive")
+        raise bad_content_error(name, "is neither text nor a tar or zip archive")
     if _HTML.match(text.removeprefix(BOM)):
-        raise bad_content(name, "is an HTML page, not a manifest")
+        raise bad_content_error(name, "is an HTML page, not a manifest")
     parts = [part for part in Stream(text, name=name).parts if not part.is_empty]
     if not parts:
-        raise bad_content(name, "is empty")
+        raise bad_content_error(name, "is empty")
     # Parsing everything is slow. Log lines and truncation affect the two ends.
     for part in parts:
         if part in (parts[0], parts[-1]) or not _RESOURCE.search(part.text):
@@ -113,13 +113,15 @@ def check_manifest(content: bytes, name: str) -> None:
             except DocumentError as error:
                 if error.code == "too-large":
                     raise
-                raise bad_content(
+                raise bad_content_error(
                     name, f"is not valid YAML at line {error.where.line}", error.why or error.what
                 ) from error
             if not isinstance(data, dict | list) and (data != NULL or len(parts) == 1):
-                raise bad_content(name, f"has no manifest at line {part.first_line}")
+                raise bad_content_error(name, f"has no manifest at line {part.first_line}")
             if part is parts[0] and _is_log_record(data) and _RESOURCE.search(text):
-                raise bad_content(name, "starts with a document that has no kind", "is it a log?")
+                raise bad_content_error(
+                    name, "starts with a document that has no kind", "is it a log?"
+                )
 
 
 def _is_log_record(data: object) -> bool:
@@ -137,7 +139,7 @@ def select_folder(files: Files, folder: str, name: str, *, strip_top: bool = Fal
         if any(state.content.strip() for state in found.values()):
             check_upstream_paths(frozenset(found))
             return found
-    raise bad_content(name, f"has no files in {printable(folder)}" if folder else "is empty")
+    raise bad_content_error(name, f"has no files in {printable(folder)}" if folder else "is empty")
 
 
 def read_archive(content: bytes, name: str) -> Files:
@@ -147,7 +149,7 @@ def read_archive(content: bytes, name: str) -> Files:
     members = _zip_members if content.startswith(b"PK\x03\x04") else _tar_members
     with _convert_archive_errors(name):
         for number, (path, mode, data) in enumerate(members(content, name), 1):
-            check_size(size := size + len(data), name)
+            check_size_limit(size := size + len(data), name)
             if number > LIMITS.max_entries:
                 raise UpstreamError(
                     "too-large",
@@ -169,7 +171,7 @@ def _tar_members(content: bytes, name: str) -> Iterator[tuple[str, int, bytes]]:
     content = _decompress(content, name)
     with tarfile.open(fileobj=io.BytesIO(content), mode="r:") as archive:
         for member in archive:
-            check_size(member.size, name)
+            check_size_limit(member.size, name)
             if member.issym():
                 yield member.name, stat.S_IFLNK, os.fsencode(member.linkname)
             elif file := archive.extractfile(member):
@@ -182,7 +184,7 @@ def _tar_members(content: bytes, name: str) -> Iterator[tuple[str, int, bytes]]:
 
 def _zip_members(content: bytes, name: str) -> Iterator[tuple[str, int, bytes]]:
     with zipfile.ZipFile(io.BytesIO(content)) as archive:
-        check_size(sum(member.file_size for member in archive.infolist()), name)
+        check_size_limit(sum(member.file_size for member in archive.infolist()), name)
         for member in archive.infolist():
             mode = stat.S_IFDIR if member.is_dir() else member.external_attr >> 16
             with archive.open(member) as file:

@@ -13,32 +13,37 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Final
 
-from pkgupdate.credentials import password_names
+from pkgupdate.credentials import password_name_pattern
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.limits import check_size
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.limits import check_size_limit
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.printable import printable
 from pkgupdate.secrets import hide_secrets
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.content import DEFAULT_NAME
-from pkgupdate.sources.helm_chart import Chart, Keys, leaf_values, load_values, served_apis
-from pkgupdate.sources.helm_effects import MAX_TRIALS, Trials, given_values, unused_values
-from pkgupdate.sources.helm_hooks import is_never_deployed, is_teardown
+from pkgupdate.sources.helm_chart import Chart, Keys, builtin_api_versions, leaf_values, load_values
+from pkgupdate.sources.helm_effects import (
+    MAX_TRIALS,
+    Trials,
+    unused_values,
+    values_with_source_file,
+)
+from pkgupdate.sources.helm_hooks import is_never_deployed, is_teardown_hook
 from pkgupdate.sources.oci import OciSource
 from pkgupdate.sources.programs import run_program
 from pkgupdate.sources.source import (
     Download,
     Files,
-    bad_content,
-    check_transport,
-    digest_of,
+    bad_content_error,
     is_loopback,
+    oci_digest,
+    require_secure_url,
 )
-from pkgupdate.upstream.remote import bad_address
+from pkgupdate.upstream.remote import raise_bad_address
 
 _ADDRESS = re.compile(r"(\w+://[^@/]+(?:/[^@]*)?|\w[^@/:]*)/([^@/]+)(?:@([^/]*))?")
 _EXACT = re.compile(r"sha\d+:|v?\d+\.\d+\.\d")
@@ -63,9 +68,9 @@ def parse_chart(text: str) -> SourceAddress:
     # A host followed by a version looks like credentials, which errors hide.
     if host := re.fullmatch(r"(https?://[\w.-]+(?::\d+)?)/?@(v?\d[\d.]*)", text):
         why = f"it has the version {host[2]}, but no chart name"
-        bad_address(host[1], why, f"write {host[1]}/CHART@{host[2]}")
+        raise_bad_address(host[1], why, f"write {host[1]}/CHART@{host[2]}")
     if (match := _ADDRESS.fullmatch(text)) is None:
-        bad_address(
+        raise_bad_address(
             text,
             "it needs a repository and a chart name, and must not contain credentials",
             "write https://charts.example.com/CHART@VERSION. Add a private repository with "
@@ -75,7 +80,7 @@ def parse_chart(text: str) -> SourceAddress:
     if "://" not in repository and not (
         repository := _configured_repositories().get(repository, "")
     ):
-        bad_address(
+        raise_bad_address(
             text,
             f"helm has no repository named '{printable(match[1])}'",
             printable(
@@ -154,9 +159,9 @@ class HelmSource:
             outputs = render({}, ()), render({}, ())
             (first, omitted), (second, _) = map(split_render, outputs)
             if not first:
-                raise bad_content(self.source, "renders no resources")
+                raise bad_content_error(self.source, "renders no resources")
             chart = Chart(content := archive.read_bytes(), self.source)
-            trials, given = Trials(render, *outputs), given_values(self.values)
+            trials, given = Trials(render, *outputs), values_with_source_file(self.values)
             apis = _missing_apis(chart, options, trials)
             unused = tuple(unused_values(chart, given, trials))
         hooks = [path for path, state in first.items() if _HOOK.search(state.content)]
@@ -179,7 +184,7 @@ class HelmSource:
         is_exact = self.source.startswith("oci://") and _EXACT.match(version)
         return Download(
             first,
-            digest_of(content),
+            oci_digest(content),
             second=second,
             notes=tuple(printable(note) for note, applies in notes.items() if applies),
             helm=json.dumps(options, sort_keys=True),
@@ -194,7 +199,7 @@ class HelmSource:
         words = [f"{chart}@{version}"] if ":" in version else [chart, f"--version={version}"]
         self._run_helm("pull", *words, *flags, "-d", folder)
         archive = next(Path(folder).glob("*.tgz"))
-        check_size(archive.stat().st_size, self.source)
+        check_size_limit(archive.stat().st_size, self.source)
         return archive
 
     def _render(
@@ -205,7 +210,11 @@ class HelmSource:
         apis: Sequence[str],
     ) -> bytes:
         """Run `helm template`. `--skip-tests` would also drop a `pre-install,test` hook."""
-        apis = [*served_apis(options["kubeVersion"]), *options.get("apiVersions", ()), *apis]
+        apis = [
+            *builtin_api_versions(options["kubeVersion"]),
+            *options.get("apiVersions", ()),
+            *apis,
+        ]
         words = [
             f"--namespace={options['namespace']}",
             f"--kube-version={options['kubeVersion']}",
@@ -234,7 +243,7 @@ class HelmSource:
         if self.source.startswith("oci://"):
             return [parse_oci(self.source).source, *["--plain-http"] * is_loopback(self.source)]
         url, _, chart = self.source.rpartition("/")
-        check_transport(url)
+        require_secure_url(url)
         flags = [f"--repository-cache={folder}/cache"]
         if alias := next(
             (name for name, known in _configured_repositories().items() if known == url), ""
@@ -259,9 +268,9 @@ class HelmSource:
 
 def _missing_apis(chart: Chart, options: Mapping[str, Any], trials: Trials) -> list[str]:
     """List the APIs outside Kubernetes that were not given and would change the output."""
-    built_in = {api.partition("/")[0] for api in served_apis(options["kubeVersion"])}
-    asked = [api for api in chart.asked_apis if api.partition("/")[0] not in built_in]
-    inert = trials.inert(asked, partial(trials.is_same, {}))
+    built_in = {api.partition("/")[0] for api in builtin_api_versions(options["kubeVersion"])}
+    asked = [api for api in chart.queried_api_versions if api.partition("/")[0] not in built_in]
+    inert = trials.items_without_effect(asked, partial(trials.is_render_unchanged, {}))
     return [api for api in asked if api not in inert]
 
 
@@ -270,8 +279,8 @@ def _password_candidates(chart: Chart, given: Mapping[Keys, tuple[str, Any]]) ->
     own = [leaf for keys, (_, value) in given.items() for leaf in _walk_values(keys, value)]
     named = [
         leaf
-        for leaf in (*own, *chart.defaults.items())
-        if re.search(password_names(), ".".join(leaf[0]), re.I)
+        for leaf in (*own, *chart.default_values.items())
+        if re.search(password_name_pattern(), ".".join(leaf[0]), re.I)
     ]
     return tuple(str(v) for _, v in (*named, *own) if v and type(v) in (str, int))
 
@@ -306,8 +315,8 @@ def split_render(output: bytes) -> tuple[Files, list[str]]:
                 p for p in source[1].strip().split("/") if p not in ("charts", "templates")
             )
             path += "" if path.endswith((".yaml", ".yml")) else ".yaml"
-        if is_teardown(text):
-            omitted.append(str(identity_of_part(Part(text, path, 1))))
+        if is_teardown_hook(text):
+            omitted.append(str(document_identity(Part(text, path, 1))))
         elif _CONTENT.search(text) and not is_never_deployed(text):
             documents[path].append(text)
     check_upstream_paths(frozenset(documents))

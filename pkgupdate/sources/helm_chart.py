@@ -43,7 +43,7 @@ def leaf_values(data: Any, path: Keys = ()) -> Iterator[tuple[Keys, Any]]:
         yield path, data
 
 
-def served_apis(kube_version: str) -> list[str]:
+def builtin_api_versions(kube_version: str) -> list[str]:
     """List the built-in APIs of a Kubernetes version, as `GROUP/VERSION` and with `/KIND`."""
     match = re.match(r"v?1\.(\d+)", kube_version)
     minor = int(match[1]) if match else -1
@@ -79,7 +79,7 @@ class Chart:
                 self._templates.append((prefix, decode(state.content) or ""))
 
     @cached_property
-    def defaults(self) -> dict[Keys, Any]:
+    def default_values(self) -> dict[Keys, Any]:
         """The default values. A parent chart overrides its subcharts."""
         files = sorted(self._defaults, key=lambda file: -len(file[0]))
         return dict(
@@ -104,6 +104,6 @@ class Chart:
         return find_value_paths(_PATH), find_value_paths(*_WHOLE)
 
     @property
-    def asked_apis(self) -> list[str]:
+    def queried_api_versions(self) -> list[str]:
         """The APIs that templates look up in `.Capabilities.APIVersions`."""
         return sorted({api for _, text in self._templates for api in _ASKED.findall(text)})

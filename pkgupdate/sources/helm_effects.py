@@ -30,7 +30,7 @@ class Trials:
         self._random = max((one - other).total(), (other - one).total())
         self.count = 0
 
-    def is_same(self, values: Mapping[str, Any], apis: Sequence[str] = ()) -> bool:
+    def is_render_unchanged(self, values: Mapping[str, Any], apis: Sequence[str] = ()) -> bool:
         """Return whether the output is unchanged. A chart that refuses a value reads it."""
         self.count += 1
         try:
@@ -39,17 +39,24 @@ class Trials:
             return False
         return self._stable <= lines and (lines - self._stable).total() <= self._random
 
-    def inert(self, items: Sequence[_Item], test: Callable[[Sequence[_Item]], bool]) -> list[_Item]:
+    def items_without_effect(
+        self, items: Sequence[_Item], test: Callable[[Sequence[_Item]], bool]
+    ) -> list[_Item]:
         """Return the items that pass a test, trying whole groups first to save renders."""
         if not items or self.count >= MAX_TRIALS:
             return []
         if test(items):
             return list(items)
         half = len(items) // 2
-        return self.inert(items[:half], test) + self.inert(items[half:], test) if half else []
+        return (
+            self.items_without_effect(items[:half], test)
+            + self.items_without_effect(items[half:], test)
+            if half
+            else []
+        )
 
 
-def given_values(files: Mapping[str, bytes]) -> dict[Keys, tuple[str, Any]]:
+def values_with_source_file(files: Mapping[str, bytes]) -> dict[Keys, tuple[str, Any]]:
     """Return each value with the last file that sets it."""
     return {
         keys: (name, value)
@@ -67,19 +74,21 @@ def unused_values(
         for keys, (_, value) in given.items()
         if value not in (None, "", [], {})
         and not chart.templates_read_value(keys)
-        and chart.defaults.get(keys) != value
+        and chart.default_values.get(keys) != value
     ]
 
     def has_no_effect(group: Sequence[Keys]) -> bool:
         # Either change alone can be invisible: `x | default 1` hides removal, `if x` an edit.
         return all(
-            trials.is_same(_nest_values({keys: change(given[keys][1]) for keys in group}))
+            trials.is_render_unchanged(
+                _nest_values({keys: change(given[keys][1]) for keys in group})
+            )
             for change in (_altered_value, _empty_value)
         )
 
     for is_known in (False, True):
-        group = [keys for keys in suspects if (keys in chart.defaults) == is_known]
-        for keys in trials.inert(group, has_no_effect):
+        group = [keys for keys in suspects if (keys in chart.default_values) == is_known]
+        for keys in trials.items_without_effect(group, has_no_effect):
             yield UnusedValue(given[keys][0], keys, _renamed_key(keys, chart))
 
 
@@ -116,7 +125,7 @@ def _renamed_key(old: Keys, chart: Chart) -> Keys:
     stem = old[-1].lower().removesuffix("s")
     similar = [
         keys
-        for keys in chart.defaults
+        for keys in chart.default_values
         if keys != old
         and (stem in keys[-1].lower() or name_similarity(keys[-1], old[-1]) >= MIN_SUCCESSOR_SCORE)
     ]

@@ -9,12 +9,12 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.paths import format_path
 from pkgupdate.printable import printable
-from pkgupdate.sources.helm_hooks import is_teardown
-from pkgupdate.sources.previous_values import resources_in
+from pkgupdate.sources.helm_hooks import is_teardown_hook
+from pkgupdate.sources.previous_values import list_resources
 from pkgupdate.sources.source import Files, UnusedValue
 
 
-def dropped_value(value: UnusedValue, version: str) -> MergeWarning:
+def dropped_value_warning(value: UnusedValue, version: str) -> MergeWarning:
     """Warn about a value that the previous chart read."""
     successor = f"; its successor may be `{format_path(value.successor)}`" * bool(value.successor)
     message = f"version {version} of the chart no longer reads this value{successor}"
@@ -29,11 +29,11 @@ def unused_value_names(values: Iterable[UnusedValue]) -> Iterator[str]:
         yield printable(f"{format_path(value.keys)} in {value.file}{meant}")
 
 
-def edited_hooks(local: Files, original: Files) -> Iterator[MergeWarning]:
+def edited_hook_warnings(local: Files, original: Files) -> Iterator[MergeWarning]:
     """Warn about delete and rollback hooks that are not simply removed as upstream's files."""
-    unedited = {identity: part for _, identity, part in resources_in(original)}
-    for file, identity, part in resources_in(local):
-        if is_teardown(part.text):
+    unedited = {identity: part for _, identity, part in list_resources(original)}
+    for file, identity, part in list_resources(local):
+        if is_teardown_hook(part.text):
             with suppress(DocumentError):
                 if identity in unedited and unedited[identity].document.data == part.document.data:
                     continue

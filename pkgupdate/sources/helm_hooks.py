@@ -6,7 +6,7 @@ from typing import Final
 
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
-from pkgupdate.references.fields import values
+from pkgupdate.references.fields import field_values
 
 HOOK: Final = "helm.sh/hook"
 DEPLOY_EVENTS: Final = frozenset({"pre-install", "post-install", "pre-upgrade", "post-upgrade"})
@@ -23,7 +23,7 @@ def hook_events(document: str) -> frozenset[str]:
         return frozenset()
     return frozenset(
         event.strip().lower()
-        for annotations in values(data, "metadata.annotations")
+        for annotations in field_values(data, "metadata.annotations")
         if isinstance(annotations, dict) and isinstance(annotations.get(HOOK), str)
         for event in annotations[HOOK].split(",")
     )
@@ -35,6 +35,6 @@ def is_never_deployed(document: str) -> bool:
     return bool(events) and not events & DEPLOY_EVENTS
 
 
-def is_teardown(document: str) -> bool:
+def is_teardown_hook(document: str) -> bool:
     """Return whether Helm runs a hook on delete or rollback, and on neither install nor upgrade."""
     return is_never_deployed(document) and not hook_events(document).isdisjoint(TEARDOWN_EVENTS)

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from typing import Any, Final
 
-from pkgupdate.credentials import credentials_in
+from pkgupdate.credentials import find_credentials
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
@@ -21,21 +21,21 @@ from pkgupdate.document.stream import Part
 from pkgupdate.document.values import NULL
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import BASE_FILE
-from pkgupdate.package.tree import FileState, Tree, state_in
+from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.secrets import HIDDEN, hide_secrets, may_be_redacted, secret_spans
 from pkgupdate.sources.scalars import (
-    from_base64,
-    parts_of,
+    decode_base64_text,
     replace_scalars,
     scalar_source,
+    split_into_documents,
     walk_scalars,
-    with_texts,
+    with_document_texts,
 )
 from pkgupdate.sources.secret_copies import (
-    copy_pattern,
-    passwords_in,
+    candidates_for_masked_gaps,
+    find_passwords,
     searchable_forms,
-    values_between,
+    secret_copy_regex,
 )
 from pkgupdate.sources.secret_lines import secret_lines
 from pkgupdate.sources.source import Files
@@ -56,22 +56,22 @@ class Masker:
         self._restored: set[str] = set()
         self._found: set[str] = set()
 
-    def mask(self, files: Files, inputs: Iterable[str] = ()) -> Files:
-        """Replace secret values by placeholders, and remember the values for `restore`.
+    def mask_secrets(self, files: Files, inputs: Iterable[str] = ()) -> Files:
+        """Replace secret values by placeholders, and remember the values for `restore_secrets`.
 
         inputs: secrets that the files were rendered from, which may appear under any name.
         """
         masked, secrets = self._mask_values(files)
         secrets.update(*map(searchable_forms, inputs))
         texts = _decode_files(masked) if secrets or self._restored else {}
-        if copies := copy_pattern(secrets | self._restored, "\n".join(texts.values())):
+        if copies := secret_copy_regex(secrets | self._restored, "\n".join(texts.values())):
             # An existing placeholder matches first, so a hexadecimal secret cannot damage it.
             pattern = re.compile(f"{PLACEHOLDER.pattern}|{copies.pattern}")
             for path, text in texts.items():
                 if (
                     new := pattern.sub(lambda match: self._raw_text_placeholder(match[0]), text)
                 ) != text:
-                    masked[path] = with_texts(masked[path], [new])
+                    masked[path] = with_document_texts(masked[path], [new])
         self._secrets |= secrets
         return masked
 
@@ -79,7 +79,7 @@ class Masker:
         """Mask entire values and files; also return the secrets to look for in the rest."""
         masked, self._found = dict(files), set()
         for path, state in files.items():
-            parts = parts_of(state)
+            parts = split_into_documents(state)
             if path.endswith((".yaml", ".yml", ".json")):
                 texts = [self._mask_document(part) for part in parts]
             elif path.endswith(".md"):
@@ -87,11 +87,11 @@ class Masker:
             else:
                 texts = [self._mask_text(part.text, path.endswith(".env")) for part in parts]
             if texts != [part.text for part in parts]:
-                masked[path] = with_texts(state, texts)
+                masked[path] = with_document_texts(state, texts)
         found = {value for value in self._found if not PLACEHOLDER.search(value)}
         return masked, {form for value in found for form in searchable_forms(value)}
 
-    def restore(self, files: Files, *trees: Tree) -> Files:
+    def restore_secrets(self, files: Files, *trees: Tree) -> Files:
         """Replace placeholders by remembered values, searching `trees` for the missing ones."""
         texts = _decode_files(files)
         wanted = {path: set(PLACEHOLDER.findall(text)) for path, text in texts.items()}
@@ -100,7 +100,7 @@ class Masker:
             for path in sorted(
                 tree.entries.keys() - {BASE_FILE}, key=lambda p: (not wanted.get(p), p)
             ):
-                if needed - self._known.keys() and (state := state_in(tree, path)):
+                if needed - self._known.keys() and (state := read_file_state(tree, path)):
                     self._learn_secrets(path, state, wanted.get(path, set()))
         for word in (
             self._candidate_values(texts.values(), trees) if needed - self._known.keys() else ()
@@ -112,7 +112,7 @@ class Masker:
         # A value restored in one place may have copies that only its Secret identified.
         self._restored |= {self._known.get(each, "") for each in needed} & self._secrets
         return files | {
-            path: with_texts(
+            path: with_document_texts(
                 files[path], [PLACEHOLDER.sub(lambda m: self._known.get(m[0], m[0]), text)]
             )
             for path, text in texts.items()
@@ -125,22 +125,29 @@ class Masker:
         text = (decode(state.content) or "") if wanted - self._known.keys() else ""
         if "\n" in text:
             other = text.replace("\r\n", "\n") if "\r\n" in text else text.replace("\n", "\r\n")
-            self._mask_values({path: with_texts(state, [other])})
+            self._mask_values({path: with_document_texts(state, [other])})
 
     def _candidate_values(self, masked: Iterable[str], trees: Iterable[Tree]) -> Iterator[str]:
         """Yield possible values of masked copies. Their Secret may be deleted or encrypted."""
-        files = {p: s for t in trees for p in t.entries if p != BASE_FILE and (s := state_in(t, p))}
+        files = {
+            p: s
+            for t in trees
+            for p in t.entries
+            if p != BASE_FILE and (s := read_file_state(t, p))
+        }
         local = "\n".join(_decode_files(files).values())
         for line in (line for text in masked for line in text.split("\n")):
             if set(PLACEHOLDER.findall(line)) - self._known.keys():
-                yield from values_between(PLACEHOLDER.split(line.strip()), local)
+                yield from candidates_for_masked_gaps(PLACEHOLDER.split(line.strip()), local)
         yield from sorted(self._secrets)
 
     def _mask_document(self, part: Part) -> str:
         text = part.text
         if _CRD in text:  # too large to parse, and its `password` keys are schemas
-            text = self._replace(text, [each[:2] for each in credentials_in(text)])
-            return self._replace(text, secret_lines(text, is_crd=True))
+            text = self._replace_with_placeholders(
+                text, [each[:2] for each in find_credentials(text)]
+            )
+            return self._replace_with_placeholders(text, secret_lines(text, is_crd=True))
         if not may_be_redacted(text):
             return text
         try:
@@ -152,11 +159,11 @@ class Masker:
         sources = {s: self._make_placeholder(s.text, scalar_source(document, s)) for s in found}
         for _, scalar in walk_scalars(document.root):
             if "\n" in scalar.text and may_be_redacted(scalar.text):
-                self._found.update(passwords_in(scalar.text))
+                self._found.update(find_passwords(scalar.text))
                 if scalar not in found and (source := self._mask_config(document, scalar)):
                     sources[scalar] = source
         text = replace_scalars(document, sources)
-        return self._mask_parts(text) if "#" in text or credentials_in(text) else text
+        return self._mask_secret_spans(text) if "#" in text or find_credentials(text) else text
 
     def _mask_config(self, document: Document, scalar: nodes.Scalar) -> str:
         """Return the source of an embedded file with its secrets masked; empty if it has none."""
@@ -173,28 +180,32 @@ class Masker:
             value = text[start:end]
             position = len(source) - len(source.split(value, text.count(value, 0, start) + 1)[-1])
             in_source.append((position - len(value), position))
-        return self._replace(source, in_source)
+        return self._replace_with_placeholders(source, in_source)
 
     def _mask_text(self, text: str, is_secret: bool = False) -> str:
         """Mask unparsed text, entirely if it has a Secret and is not a template."""
         is_template = "{{" in text
         if is_secret or _PRIVATE_KEY in text or (_SENSITIVE.search(text) and not is_template):
             return self._raw_text_placeholder(text)
-        return self._mask_lines(text) if is_template else self._mask_parts(text)
+        return self._mask_lines(text) if is_template else self._mask_secret_spans(text)
 
     def _mask_lines(self, text: str) -> str:
         """Mask only the secret lines of a template or Markdown, so that the rest still merges."""
-        text = self._mask_parts(text, is_example=True)
-        return self._replace(text, secret_lines(text))
+        text = self._mask_secret_spans(text, is_example=True)
+        return self._replace_with_placeholders(text, secret_lines(text))
 
-    def _mask_parts(self, text: str, *, is_example: bool = False) -> str:
+    def _mask_secret_spans(self, text: str, *, is_example: bool = False) -> str:
         """Mask the parts of a text that reports hide, such as comments, keys and config values."""
         spans = secret_spans(text, is_example=is_example)
         if spans is None and PLACEHOLDER.search(text):  # a digest must not cover a different digest
-            spans = [each[:2] for each in credentials_in(text)]
-        return self._raw_text_placeholder(text) if spans is None else self._replace(text, spans)
+            spans = [each[:2] for each in find_credentials(text)]
+        return (
+            self._raw_text_placeholder(text)
+            if spans is None
+            else self._replace_with_placeholders(text, spans)
+        )
 
-    def _replace(self, text: str, spans: Iterable[tuple[int, int]]) -> str:
+    def _replace_with_placeholders(self, text: str, spans: Iterable[tuple[int, int]]) -> str:
         pieces, position = list[str](), 0
         for start, end in sorted(spans):
             if position <= start < end and not PLACEHOLDER.search(text, start, end):
@@ -254,6 +265,6 @@ def _is_secret(scalar: nodes.Scalar, shown: Any) -> bool:
 def _hash_secret(value: str, salt: str) -> str:
     """Hash slowly against guessing; keys and certificates cannot be guessed, so hash them fast."""
     data = value.encode(errors="surrogatepass")
-    if (from_base64(value) or value).startswith("-----BEGIN "):
+    if (decode_base64_text(value) or value).startswith("-----BEGIN "):
         return hashlib.sha256(salt.encode() + data).hexdigest()[:32]
     return hashlib.scrypt(data, salt=salt.encode(), n=1 << 12, r=8, p=1, dklen=16).hex()

@@ -6,13 +6,13 @@ import json
 from typing import Any, Final
 
 from pkgupdate.errors import UsageError
-from pkgupdate.limits import check_size
+from pkgupdate.limits import check_size_limit
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.sources.addresses import parse_oci, split_folder
 from pkgupdate.sources.content import read_archive, select_folder
 from pkgupdate.sources.programs import run_program
-from pkgupdate.sources.source import Download, Files, bad_content, digest_of, is_loopback
+from pkgupdate.sources.source import Download, Files, bad_content_error, is_loopback, oci_digest
 
 _FLUX: Final = "application/vnd.cncf.flux.content.v1.tar+gzip"
 _CHART: Final = "application/vnd.cncf.helm.chart.content.v1.tar+gzip"
@@ -44,18 +44,18 @@ class OciSource:
             if data.get("manifests"):
                 data = json.loads(self._fetch_manifest(data["manifests"][0]["digest"]))
             layers = data["layers"]
-            check_size(sum(layer["size"] for layer in layers), self._url)
+            check_size_limit(sum(layer["size"] for layer in layers), self._url)
             for layer in layers:
                 files |= self._read_layer(layer)
-                check_size(sum(len(state.content) for state in files.values()), self._url)
+                check_size_limit(sum(len(state.content) for state in files.values()), self._url)
         except (ValueError, KeyError, TypeError, AttributeError) as error:
-            raise bad_content(self._url, "is not a Flux or oras artifact") from error
+            raise bad_content_error(self._url, "is not a Flux or oras artifact") from error
         check_upstream_paths(frozenset(files))
         # oras packs a folder under its own name, but `.` under none.
         annotations = [layer.get("annotations", {}) for layer in layers]
         is_folder = all(_UNPACK in a and a.get(_TITLE) not in (".", "./") for a in annotations)
         return Download(
-            select_folder(files, self._folder, self._url, strip_top=is_folder), digest_of(manifest)
+            select_folder(files, self._folder, self._url, strip_top=is_folder), oci_digest(manifest)
         )
 
     def _fetch_manifest(self, version: str) -> bytes:

@@ -13,19 +13,19 @@ from pkgupdate.merge.match.item_names import key_by_name
 from pkgupdate.merge.match.lists import match_by_key
 from pkgupdate.merge.match.positional import match_items
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.identity import Identity, identity_of_part
-from pkgupdate.sources.scalars import parts_of
+from pkgupdate.package.model.identity import Identity, document_identity
+from pkgupdate.sources.scalars import split_into_documents
 from pkgupdate.sources.source import Files
 
 _Located = tuple[str, Identity, Part]
 
 
-def resources_in(files: Files) -> list[_Located]:
+def list_resources(files: Files) -> list[_Located]:
     """List each document with its file and identity, which is empty for non-KRM YAML."""
     return [
-        (file, identity_of_part(part) or Identity("", ""), part)
+        (file, document_identity(part) or Identity("", ""), part)
         for file, state in files.items()
-        for part in parts_of(state)
+        for part in split_into_documents(state)
         if not part.is_empty
     ]
 
@@ -34,9 +34,9 @@ class PreviousResources:
     """The resources of an earlier version, matched to those of a new render."""
 
     def __init__(self, old: Files, new: Files) -> None:
-        self._old, self._new = resources_in(old), resources_in(new)
+        self._old, self._new = list_resources(old), list_resources(new)
 
-    def find(self, file: str, identity: Identity) -> Document | None:
+    def find_counterpart(self, file: str, identity: Identity) -> Document | None:
         """Match by identity, by name, or as the only renamed resource of its kind in the file."""
         old, new = (
             [r for r in side if r[1].kind == identity.kind] for side in (self._old, self._new)

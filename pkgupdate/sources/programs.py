@@ -5,8 +5,8 @@ from __future__ import annotations
 import subprocess
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.limits import LOCAL_SECONDS, check_size
-from pkgupdate.printable import clean
+from pkgupdate.limits import LOCAL_SECONDS, check_size_limit
+from pkgupdate.printable import sanitize_lines
 
 
 def run_program(*words: str, timeout: float | None) -> bytes:
@@ -30,8 +30,8 @@ def run_program(*words: str, timeout: float | None) -> bytes:
             hint="check the connection, or raise --timeout",
         ) from None
     if done.returncode:
-        why = clean(done.stderr.decode(errors="replace").strip())
+        why = sanitize_lines(done.stderr.decode(errors="replace").strip())
         hint = "check the address, the version and your login"
         raise UpstreamError("source-failed", f"`{command}` failed", why=why, hint=hint)
-    check_size(len(done.stdout), command)
+    check_size_limit(len(done.stdout), command)
     return done.stdout

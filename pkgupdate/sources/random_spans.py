@@ -30,7 +30,7 @@ class Span(NamedTuple):
     is_word: bool = False
 
 
-def random_spans(text: str, other: str, offset: int = 0) -> Iterator[Span]:
+def find_generated_spans(text: str, other: str, offset: int = 0) -> Iterator[Span]:
     """Yield the parts in which a string differs from a second render."""
     ours, theirs = WORD.split(text), WORD.split(other)
     if ours[::2] == theirs[::2]:
@@ -42,7 +42,7 @@ def random_spans(text: str, other: str, offset: int = 0) -> Iterator[Span]:
                 yield Span(offset + word.start() + head, offset + word.end() - tail, True)
     elif len(lines := _LINE.findall(text)) == len(twins := _LINE.findall(other)) > 1:
         for line, twin in zip(lines, twins, strict=True):
-            yield from random_spans(line, twin, offset)
+            yield from find_generated_spans(line, twin, offset)
             offset += len(line)
     else:
         head, tail = _fixed_end_lengths(text, other, r"\W")
@@ -107,7 +107,9 @@ class _Words:
         return tuple(found)
 
 
-def previous_parts(text: str, spans: Sequence[Span], previous: str) -> list[tuple[Span, str]]:
+def previous_generated_parts(
+    text: str, spans: Sequence[Span], previous: str
+) -> list[tuple[Span, str]]:
     """Find each generated part in the previous string; empty where it is absent or ambiguous.
 
     A span grows to its entire word if the previous word cannot be divided like the new one.

@@ -22,28 +22,28 @@ from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.package.model.identity import Identity, identity_of_part
+from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.printable import printable
 from pkgupdate.sources.masking import PLACEHOLDER
-from pkgupdate.sources.previous_values import PreviousResources, matching_scalars, resources_in
+from pkgupdate.sources.previous_values import PreviousResources, list_resources, matching_scalars
 from pkgupdate.sources.random_spans import (
     SALTED_HASH,
     WORD,
     Span,
+    find_generated_spans,
     has_fixed_text,
-    previous_parts,
-    random_spans,
+    previous_generated_parts,
     replace_spans,
 )
 from pkgupdate.sources.salted_hashes import hash_of_current_password
 from pkgupdate.sources.scalars import (
     Steps,
-    from_base64,
-    parts_of,
+    decode_base64_text,
     replace_scalars,
     scalar_source,
+    split_into_documents,
     walk_scalars,
-    with_texts,
+    with_document_texts,
 )
 from pkgupdate.sources.source import Files
 
@@ -101,16 +101,16 @@ class _Random:
     def find_previous_parts(self, previous: str) -> None:
         """Split the scalar into fixed and generated parts, and look those up in `previous`."""
         texts = [self.scalar.text, self.other, previous]
-        if all(decoded := [from_base64(text) for text in texts[:2]]):
-            texts = [*decoded, from_base64(previous)]
+        if all(decoded := [decode_base64_text(text) for text in texts[:2]]):
+            texts = [*decoded, decode_base64_text(previous)]
         self.text, other, before = texts
-        self.spans = list(random_spans(self.text, other))
+        self.spans = list(find_generated_spans(self.text, other))
         if sorted(WORD.findall(self.text)) == sorted(WORD.findall(other)):  # only the order varies
             is_same = sorted(WORD.findall(self.text)) == sorted(WORD.findall(before))
             self.spans, self.parts = [Span(0, len(self.text))], [before if is_same else self.text]
         elif has_fixed_text(self.text, self.spans):
             spans, self.parts = map(
-                list, zip(*previous_parts(self.text, self.spans, before), strict=True)
+                list, zip(*previous_generated_parts(self.text, self.spans, before), strict=True)
             )
             if spans != self.spans and not PLACEHOLDER.search(before):
                 self.problem = _FROZEN
@@ -140,7 +140,7 @@ class _Random:
             self.result = self.old
 
 
-def stabilize(
+def keep_generated_values(
     first: Files, second: Files, base: Files, local: Files, passwords: Iterable[str] = ()
 ) -> Stabilized:
     """Replace the generated values of `first` by those of the base.
@@ -186,7 +186,7 @@ def _find_generated_values(first: Files, second: Files) -> Iterator[_Random]:
         if first[file] == second[file]:
             continue
         for number, (one, other) in enumerate(
-            zip(parts_of(first[file]), parts_of(second[file]), strict=False)
+            zip(split_into_documents(first[file]), split_into_documents(second[file]), strict=False)
         ):
             if one.text == other.text:
                 continue
@@ -195,7 +195,7 @@ def _find_generated_values(first: Files, second: Files) -> Iterator[_Random]:
                 if sorted(s.text for _, s in ours) == sorted(s.text for _, s in theirs):
                     continue  # only the order varies
                 twins = dict(theirs)
-                place = file, number, identity_of_part(one) or Identity("", ""), one.document
+                place = file, number, document_identity(one) or Identity("", ""), one.document
                 for steps, scalar in dict(ours).items():
                     if steps in twins and twins[steps].text != scalar.text:
                         yield _Random(*place, steps, scalar, twins[steps].text)
@@ -209,14 +209,14 @@ def _previous_values(
     for _, group in groupby(found, lambda each: (each.file, each.part)):
         wanted = {each.scalar: each for each in group}
         some = next(iter(wanted.values()))
-        if document := previous.find(some.file, some.identity):
+        if document := previous.find_counterpart(some.file, some.identity):
             for new, old in matching_scalars(some.document.root, document.root, list(wanted)):
                 result[wanted[new]] = old.text, scalar_source(document, old)
     return result
 
 
 def _secret_texts(files: Files) -> Iterator[str]:
-    for _, identity, part in resources_in(files):
+    for _, identity, part in list_resources(files):
         if identity.kind == "Secret":
             with suppress(DocumentError):
                 texts = _decoded_entries(part.document).values()
@@ -226,7 +226,7 @@ def _secret_texts(files: Files) -> Iterator[str]:
 def _decoded_entries(document: Document) -> dict[str, str]:
     """Return the decoded entries of a Secret or ConfigMap."""
     return {
-        steps[-1]: from_base64(scalar.text) or scalar.text
+        steps[-1]: decode_base64_text(scalar.text) or scalar.text
         for steps, scalar in walk_scalars(document.root)
         if steps and steps[0] in _DATA
     }
@@ -252,9 +252,9 @@ def _renew_hashes(
 def _renew_checksums(found: Sequence[_Random], previous: PreviousResources, files: Files) -> None:
     """Renew checksums if the data that they may cover has changed."""
     has_generated = {(each.file, each.identity.kind) for each in found}
-    for file, identity, part in resources_in(files):
+    for file, identity, part in list_resources(files):
         if identity.kind not in ("Secret", "ConfigMap") or not (
-            old := previous.find(file, identity)
+            old := previous.find_counterpart(file, identity)
         ):
             continue
         with suppress(DocumentError):
@@ -276,19 +276,19 @@ def _flag_replaced_words(found: Sequence[_Random], base: Files, files: Files) ->
 
     def generated_words_of_kind(side: Files, kind: str) -> set[str]:
         words = set()
-        for _, identity, part in resources_in(side):
+        for _, identity, part in list_resources(side):
             with suppress(DocumentError):
                 for steps, scalar in (
                     walk_scalars(part.document.root) if identity.kind == kind else ()
                 ):
                     if steps[:1] != ("metadata",):
-                        text = from_base64(scalar.text) or scalar.text
+                        text = decode_base64_text(scalar.text) or scalar.text
                         words |= {*WORD.findall(text), *re.split(r"[\s\"']+", text), text}
         return words
 
     gone: dict[str, set[object]] = {}
     for each in found:
-        result, kind = from_base64(each.result) or each.result, each.identity.kind
+        result, kind = decode_base64_text(each.result) or each.result, each.identity.kind
         pairs = zip(each.generated_words, each.parts, strict=True)
         new = [w for w, part in pairs if not part and w in result and len(w) >= MIN_WORD]
         if new and not each.is_checksum:
@@ -307,14 +307,14 @@ def _flag_replaced_words(found: Sequence[_Random], base: Files, files: Files) ->
 def _write_kept_values(first: Files, found: Sequence[_Random]) -> Files:
     files, spellings = dict(first), {each.old: each.source for each in found if each.old}
     for file, in_file in groupby(found, lambda each: each.file):
-        texts = [part.text for part in parts_of(first[file])]
+        texts = [part.text for part in split_into_documents(first[file])]
         for part, in_part in groupby(in_file, lambda each: each.part):
             edited = [each for each in in_part if each.result != each.scalar.text]
             if edits := {
                 each.scalar: _format_like_render(each, each.result, spellings) for each in edited
             }:
                 texts[part] = replace_scalars(edited[0].document, edits)
-        files[file] = with_texts(first[file], texts)
+        files[file] = with_document_texts(first[file], texts)
     return files
 
 
@@ -327,7 +327,7 @@ def _encode_base64(text: str) -> str:
 def _substitute_values(text: str, values: Mapping[str, str]) -> str:
     if text in values:
         return values[text]
-    if (plain := from_base64(text)) and (kept := _substitute_values(plain, values)) != plain:
+    if (plain := decode_base64_text(text)) and (kept := _substitute_values(plain, values)) != plain:
         return _encode_base64(kept)
     for new in sorted(values, key=len, reverse=True):
         if len(new) >= MIN_WORD:

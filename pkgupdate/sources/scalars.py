@@ -8,22 +8,22 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import BOM, Document
-from pkgupdate.document.encoding import decode, encode, encoding_of
+from pkgupdate.document.encoding import decode, detect_encoding, encode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.package.tree import FileState
 
 Steps = tuple[str, ...]
 
 
-def parts_of(state: FileState) -> list[Part]:
+def split_into_documents(state: FileState) -> list[Part]:
     """Split a file into documents; links and binary files have none."""
     text = decode(state.content) if state.kind.is_file else None
     return Stream(text).parts if text else []
 
 
-def with_texts(state: FileState, texts: Iterable[str]) -> FileState:
+def with_document_texts(state: FileState, texts: Iterable[str]) -> FileState:
     """Return a file with new documents, in its original encoding."""
-    return FileState.whole(state.kind, encode("".join(texts), encoding_of(state.content)))
+    return FileState.whole(state.kind, encode("".join(texts), detect_encoding(state.content)))
 
 
 def walk_scalars(
@@ -59,7 +59,7 @@ def replace_scalars(document: Document, replacements: Mapping[nodes.Scalar, str]
     return "".join([*pieces, document.text[position:]])
 
 
-def from_base64(text: str) -> str:
+def decode_base64_text(text: str) -> str:
     """Decode base64-encoded text; return an empty string for anything else."""
     try:
         return base64.b64decode(text, validate=True).decode()

@@ -7,8 +7,8 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from pkgupdate.credentials import REFERENCE, password_names
-from pkgupdate.sources.scalars import from_base64
+from pkgupdate.credentials import REFERENCE, password_name_pattern
+from pkgupdate.sources.scalars import decode_base64_text
 
 # Without spaces, quotes and escapes, a value has the same source in every scalar style.
 _WORD: Final = r"""[^\s'"\\]{8,}"""
@@ -22,27 +22,27 @@ def searchable_forms(value: str) -> set[str]:
 
     Lowercase words, such as `postgres`, also occur by chance. Certificates are public.
     """
-    plain = from_base64(value).strip() or value
+    plain = decode_base64_text(value).strip() or value
     if plain.startswith("-----BEGIN CERTIFICATE") and "PRIVATE KEY" not in plain:
         return set()
     forms = {value, plain, base64.b64encode(plain.encode(errors="replace")).decode()}
     return {
         form
-        for form in forms | passwords_in(plain)
+        for form in forms | find_passwords(plain)
         if re.fullmatch(_WORD, form) and not (form.isalpha() and form.islower())
     }
 
 
-def passwords_in(text: str) -> set[str]:
+def find_passwords(text: str) -> set[str]:
     """Find the passwords in the assignments and URLs of a config file."""
     assigned = (
-        rf"""(?i){password_names()}['"]?[ \t]*[:=][ \t]*['"]?(?!{REFERENCE})({_WORD})"""
+        rf"""(?i){password_name_pattern()}['"]?[ \t]*[:=][ \t]*['"]?(?!{REFERENCE})({_WORD})"""
         r"""|://[^\s/:@]*:([^\s/@]+)@"""
     )
     return {match[1] or match[2] for match in re.finditer(assigned, text)}
 
 
-def copy_pattern(values: Iterable[str], text: str) -> re.Pattern[str] | None:
+def secret_copy_regex(values: Iterable[str], text: str) -> re.Pattern[str] | None:
     """Match the values that occur in `text`, except in names, which the merge needs as keys."""
     found = {value for value in values if value in text}
     names = "\n".join(_NAME.findall(text)) if found else ""
@@ -50,7 +50,7 @@ def copy_pattern(values: Iterable[str], text: str) -> re.Pattern[str] | None:
     return re.compile("|".join(map(re.escape, ordered))) if ordered else None
 
 
-def values_between(pieces: list[str], text: str) -> Iterator[str]:
+def candidates_for_masked_gaps(pieces: list[str], text: str) -> Iterator[str]:
     """Yield the words of `text` that could fill the gaps between the pieces of a masked line."""
     first, *middle, last = map(re.escape, pieces)
     # Atomic groups keep a line with many gaps from backtracking.

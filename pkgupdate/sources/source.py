@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 from pkgupdate.errors import UpstreamError
 from pkgupdate.package.tree import FileState
 from pkgupdate.printable import printable
-from pkgupdate.upstream.remote import bad_address
+from pkgupdate.upstream.remote import raise_bad_address
 
 Files = dict[str, FileState]
 
@@ -56,7 +56,7 @@ class Source(Protocol):
         """Download one version."""
 
 
-def digest_of(content: bytes) -> str:
+def oci_digest(content: bytes) -> str:
     """Return a digest in OCI notation."""
     return f"sha256:{hashlib.sha256(content).hexdigest()}"
 
@@ -70,19 +70,19 @@ def is_loopback(url: str) -> bool:
         return host == "localhost"
 
 
-def check_transport(url: str) -> None:
+def require_secure_url(url: str) -> None:
     """Require HTTPS, or HTTP on loopback. Raises UpstreamError `bad-address`."""
     with suppress(ValueError):
         parts = urlsplit(url)
         is_safe = parts.scheme == "https" or (parts.scheme == "http" and is_loopback(url))
         if is_safe and parts.hostname and parts.port != 0:
             return
-    bad_address(
+    raise_bad_address(
         url.partition("?")[0], "it is not a valid HTTPS URL", "plain HTTP works only on loopback"
     )
 
 
-def bad_content(name: str, problem: str, why: str = "") -> UpstreamError:
+def bad_content_error(name: str, problem: str, why: str = "") -> UpstreamError:
     """Return the error for content that cannot be a package."""
     return UpstreamError(
         "source-invalid",

@@ -22,15 +22,15 @@ from urllib.parse import quote, unquote, urljoin, urlsplit
 from urllib.request import HTTPRedirectHandler, HTTPSHandler, Request, build_opener
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.limits import LIMITS, check_size
-from pkgupdate.printable import clean, printable, redact
+from pkgupdate.limits import LIMITS, check_size_limit
+from pkgupdate.printable import printable, redact, sanitize_lines
 from pkgupdate.sources.addresses import VERSION, SourceAddress, release_repository, split_folder
 from pkgupdate.sources.content import unpack_download
 from pkgupdate.sources.source import (
     Download,
-    check_transport,
-    digest_of,
     is_loopback,
+    oci_digest,
+    require_secure_url,
 )
 
 MAX_REDIRECTS: Final = 10
@@ -73,13 +73,15 @@ class UrlSource:
             raise UpstreamError(
                 "source-failed",
                 f"cannot download {printable(name)}",
-                why=f"HTTP status {status}" if status else clean(str(cause).partition("?")[0]),
+                why=f"HTTP status {status}"
+                if status
+                else sanitize_lines(str(cause).partition("?")[0]),
                 hint=_download_hint(url, status, cause),
             ) from None
         download = unpack_download(content, name, folder)
         if download.is_file and not download.notes:  # the same with and without compression
             content = next(iter(download.files.values())).content
-        return download._replace(digest=digest_of(content), version=version)
+        return download._replace(digest=oci_digest(content), version=version)
 
     def _download_asset(self, url: str, name: str) -> bytes:
         """Download a URL. GitHub serves the assets of a private repository only by its API."""
@@ -106,7 +108,7 @@ class UrlSource:
         ) as response:
             while chunk := response.read1(1 << 16):
                 content += chunk
-                check_size(len(content) + (response.length or 0), name)
+                check_size_limit(len(content) + (response.length or 0), name)
                 if time.monotonic() > deadline:
                     raise TimeoutError("timed out")
                 if self.progress:
@@ -122,7 +124,7 @@ class UrlSource:
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         url, opener = first, build_opener(_NoRedirects, HTTPSHandler(context=context))
         for _ in range(MAX_REDIRECTS + 1):
-            check_transport(url)
+            require_secure_url(url)
             if is_loopback(url) and not is_loopback(first):
                 raise HTTPException("the server redirects to this machine")
             if urlsplit(url).username:

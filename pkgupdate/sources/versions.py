@@ -93,11 +93,11 @@ class VersionList(Upstream):
         )
         return sum(compare(first, version) < 0 <= compare(last, version) for version in known)
 
-    def is_fixed(self, ref: str, directory: str) -> bool:
+    def is_pinned_ref(self, ref: str, directory: str) -> bool:
         """Return True: there are no branches."""
         return True
 
-    def is_older(self, commit: str, other: str, directory: str, *, is_next: bool) -> bool:
+    def is_downgrade(self, commit: str, other: str, directory: str, *, is_next: bool) -> bool:
         """Return False: only version numbers have an order."""
         return False
 

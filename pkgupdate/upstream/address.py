@@ -15,10 +15,10 @@ from pkgupdate.regex import regex
 from pkgupdate.upstream.remote import (
     Remote,
     absolute_path,
-    bad_address,
-    check_text,
+    check_address_part,
     is_repository,
     parse_remote,
+    raise_bad_address,
     redacted,
     scp_match,
 )
@@ -57,7 +57,7 @@ class Address(NamedTuple):
     @property
     def public_repo(self) -> str:
         """The repository without credentials."""
-        return parse_remote(self.repo).public
+        return parse_remote(self.repo).public_url
 
     def redacted(self) -> str:
         """Return the full address, safe for display."""
@@ -71,10 +71,10 @@ def parse_address(text: str) -> Address:
 
     Raises UpstreamError `bad-address`.
     """
-    check_text(text, text)
+    check_address_part(text, text)
     repo, rest = _split_repository(from_web_url(text) or _from_kustomize_url(text) or text)
     directory, _, ref = rest.partition("@")
-    remote = parse_remote(repo).stored
+    remote = parse_remote(repo).as_stored_by_kpt
     return Address(remote.url, normal_directory(directory), check_ref(ref))
 
 
@@ -121,12 +121,12 @@ def normal_directory(directory: str) -> str:
     Raises UpstreamError `bad-address` for `..`, a `.git` part and unprintable characters.
     """
     if not directory.isprintable():
-        bad_address(directory, "the directory has control or invisible characters")
+        raise_bad_address(directory, "the directory has control or invisible characters")
     parts = [part for part in directory.split("/") if part not in ("", ".")]
     if ".." in parts:
-        bad_address(directory, "the directory must not contain '..'")
+        raise_bad_address(directory, "the directory must not contain '..'")
     if any(part.lower() == ".git" for part in parts):
-        bad_address(directory, "the directory is inside '.git'")
+        raise_bad_address(directory, "the directory is inside '.git'")
     return "/" + "/".join(parts)
 
 
@@ -136,7 +136,7 @@ def parse_moves(pairs: Iterable[str]) -> dict[str, str]:
     for pair in pairs:
         old, sign, new = pair.partition("=")
         if not (old and sign):
-            bad_address(pair, "it is not a pair of upstream paths", "write --moved /OLD=/NEW")
+            raise_bad_address(pair, "it is not a pair of upstream paths", "write --moved /OLD=/NEW")
         found[normal_directory(old)] = new and normal_directory(new)
     return found
 
@@ -147,9 +147,9 @@ def check_ref(ref: str) -> str:
     Raises UpstreamError `bad-address`.
     """
     if ref:
-        check_text(ref, ref)
+        check_address_part(ref, ref)
         if _BAD_REF.search(ref) and not _DIGEST.fullmatch(ref):
-            bad_address(ref, "it is not a valid branch, tag, commit or version constraint")
+            raise_bad_address(ref, "it is not a valid branch, tag, commit or version constraint")
     return ref
 
 
@@ -184,7 +184,9 @@ def _split_on_disk(text: str) -> tuple[str, str]:
             if is_repository(candidate) or is_repository(named):
                 directory = base.relative_to(candidate).as_posix()
                 return f"{prefix}{candidate}", f"/{directory}{path[cut:]}"
-    return bad_address(text, "there is no Git repository at that path", _git_suffix_hint(text))
+    return raise_bad_address(
+        text, "there is no Git repository at that path", _git_suffix_hint(text)
+    )
 
 
 def _split_by_host(text: str, start: int) -> tuple[str, str]:
@@ -201,12 +203,16 @@ def _split_by_host(text: str, start: int) -> tuple[str, str]:
     ):
         size = 2
     else:
-        bad_address(text, "cannot determine where the repository path ends", _git_suffix_hint(text))
+        raise_bad_address(
+            text, "cannot determine where the repository path ends", _git_suffix_hint(text)
+        )
     directory = "/".join(parts[size:])
     slash = "/" if base.startswith("/") else ""
     repo = text[:start] + slash + "/".join(parts[:size])
     if _WEB_PAGE.match(directory):
-        bad_address(text, "this is the URL of a web page", f"write {redacted(repo)}.git/DIR@REF")
+        raise_bad_address(
+            text, "this is the URL of a web page", f"write {redacted(repo)}.git/DIR@REF"
+        )
     return repo, f"/{directory}{at}{ref}"
 
 

@@ -151,7 +151,7 @@ class Cache:
         except OSError as error:
             raise _unwritable_error(self.root, error) from error
 
-    def check(self) -> None:
+    def verify_files(self) -> None:
         """Record this use, and verify the type and owner of every cached file.
 
         Git would block forever on a named pipe, and run programs named in a modified `config`.
@@ -201,7 +201,7 @@ class Cache:
                 raise _unwritable_error(self.root, error) from error
             yield
 
-    def sweep(self) -> None:
+    def remove_fetch_leftovers(self) -> None:
         """Remove the leftovers of a killed fetch. The caller must hold the lock."""
         for pattern in _LEFTOVERS:
             for leftover in self.path.glob(pattern):
@@ -211,25 +211,27 @@ class Cache:
         """Return whether to repack. Every fetch adds a pack, which slows reading."""
         return len(list(self.path.glob("objects/pack/*.pack"))) > MAX_PACKS
 
-    def is_ready(self, commit: str, directory: str | None = None) -> bool:
+    def is_fetched(self, commit: str, directory: str | None = None) -> bool:
         """Return whether the trees of `commit`, and the blobs below `directory`, were fetched."""
         if directory is None:
-            return self.has(commit)
-        return self.has(f"{commit}.all") or self.has(_marker_name(commit, directory))
+            return self.has_marker(commit)
+        return self.has_marker(f"{commit}.all") or self.has_marker(_marker_name(commit, directory))
 
-    def set_ready(self, commit: str, directory: str | None = None, *, whole: bool = False) -> None:
+    def mark_fetched(
+        self, commit: str, directory: str | None = None, *, whole: bool = False
+    ) -> None:
         """Mark a commit and a directory as fetched. whole: mark every directory."""
-        self.record(commit)
+        self.write_marker(commit)
         if whole:
-            self.record(f"{commit}.all")
+            self.write_marker(f"{commit}.all")
         elif directory is not None:
-            self.record(_marker_name(commit, directory))
+            self.write_marker(_marker_name(commit, directory))
 
-    def has(self, mark: str) -> bool:
+    def has_marker(self, mark: str) -> bool:
         """Return whether `mark` was recorded."""
         return (self.path / "ready" / mark).exists()
 
-    def record(self, mark: str) -> None:
+    def write_marker(self, mark: str) -> None:
         """Create a marker file, which lasts as long as the repository."""
         try:
             (self.path / "ready").mkdir(exist_ok=True)
@@ -237,7 +239,7 @@ class Cache:
         except OSError as error:
             raise self._write_error(error) from error
 
-    def keep(self, commit: str) -> None:
+    def pin_commit(self, commit: str) -> None:
         """Give a commit fetched by name its own ref, as fetching it by id would."""
         try:
             (self.path / "refs" / "pkgupdate" / commit).write_text(f"{commit}\n")
@@ -252,36 +254,36 @@ class Cache:
             return CacheDamaged(f"{error.filename}: {error.strerror}")
         return _unwritable_error(self.root, error)
 
-    def keep_listing(self, listing: bytes) -> None:
+    def save_ref_list(self, listing: bytes) -> None:
         """Save the list of branches and tags, ignoring write errors."""
         with contextlib.suppress(OSError):
             with atomic_replacement(self.path / _LISTING) as new:
                 new.write_bytes(listing)
             (self.path / _NAMES).unlink(missing_ok=True)
 
-    def kept_listing(self) -> bytes | None:
+    def load_ref_list(self) -> bytes | None:
         """Return the last saved list of branches and tags, if any."""
-        return _read(self.path / _LISTING)
+        return _read_optional_file(self.path / _LISTING)
 
-    def keep_names(self, lines: bytes) -> None:
+    def save_fetched_refs(self, lines: bytes) -> None:
         """Save individually fetched refs, ignoring write errors."""
         with contextlib.suppress(OSError), (self.path / _NAMES).open("ab") as file:
             file.write(lines)
 
-    def kept_names(self) -> bytes:
+    def load_fetched_refs(self) -> bytes:
         """Return the refs saved since the last full list, in `ls-remote` format."""
-        return _read(self.path / _NAMES) or b""
+        return _read_optional_file(self.path / _NAMES) or b""
 
 
 def cache_name(remote: Remote) -> str:
     """Return a readable cache folder name that is unique to the address."""
-    public = remote.public
+    public = remote.public_url
     slug = re.sub(r"[^A-Za-z0-9]+", "-", public.partition("://")[2] or public).strip("-")
     digest = hashlib.sha256(public.encode("utf-8", "surrogateescape")).hexdigest()[:16]
     return f"{slug[-60:].lstrip('-')}-{digest}"
 
 
-def _read(path: Path) -> bytes | None:
+def _read_optional_file(path: Path) -> bytes | None:
     try:
         return path.read_bytes() if path.is_file() else None
     except OSError:

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Self, TypeVar
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import clean, printable
+from pkgupdate.printable import printable, sanitize_lines
 from pkgupdate.upstream.cache import (
     LOCK_SECONDS,
     Cache,
@@ -22,13 +22,13 @@ from pkgupdate.upstream.cache import (
 from pkgupdate.upstream.failures import (
     classify_failure,
     is_hash_mismatch,
-    not_found,
-    unknown_failure,
+    is_repository_not_found,
+    unknown_failure_error,
 )
 from pkgupdate.upstream.fetch import HISTORY, LARGE, Fetcher, FilterRefused
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.upstream.objects import Absent, ObjectReader, TooLarge, TreeLister
-from pkgupdate.upstream.remote import bad_address, is_source, parse_remote
+from pkgupdate.upstream.remote import is_non_git_source, parse_remote, raise_bad_address
 
 _T = TypeVar("_T")
 
@@ -57,10 +57,10 @@ class CachedRepository:
         progress: Callable[[str], None] | None = None,
         note: Callable[[str], None] | None = None,
     ) -> None:
-        if is_source(repo):
-            bad_address(repo, "it is not a Git repository")
+        if is_non_git_source(repo):
+            raise_bad_address(repo, "it is not a Git repository")
         self._remote = parse_remote(repo)
-        self.repo = self._remote.public
+        self.repo = self._remote.public_url
         self._offline = offline
         self._lock_seconds = LOCK_SECONDS if timeout is None else timeout
         self._cache = Cache((cache_dir or default_cache_dir()).absolute(), cache_name(self._remote))
@@ -133,7 +133,7 @@ class CachedRepository:
         for commit, directory in self._ensured:
             if directory is None:
                 continue
-            for entry in self._lister.files(commit, directory, self.repo).values():
+            for entry in self._lister.list_files(commit, directory, self.repo).values():
                 if entry.oid == oid:
                     return printable(f"{directory.rstrip('/')}/{entry.path}")
         return ""
@@ -142,27 +142,27 @@ class CachedRepository:
         """Fetch missing (commit, directory) pairs. A directory of None fetches only trees."""
         with self._lock_cache():
             commits = dict.fromkeys(commit for commit, _ in places)
-            absent = [commit for commit in commits if not self._cache.is_ready(commit)]
-            if absent and self._cache.has(HISTORY):
+            absent = [commit for commit in commits if not self._cache.is_fetched(commit)]
+            if absent and self._cache.has_marker(HISTORY):
                 # Commits fetched with history already have their trees. A shallow fetch of such a
                 # commit would truncate that history.
                 for commit in filter(self._is_cached, absent):
-                    self._cache.set_ready(commit)
-                absent = [commit for commit in absent if not self._cache.is_ready(commit)]
+                    self._cache.mark_fetched(commit)
+                absent = [commit for commit in absent if not self._cache.is_fetched(commit)]
             if absent:
-                self._fetcher.commits(absent, self._is_cached, self.repo)
-            without = [place for place in places if not self._cache.is_ready(*place)]
+                self._fetcher.fetch_commits(absent, self._is_cached, self.repo)
+            without = [place for place in places if not self._cache.is_fetched(*place)]
             try:
                 if without:
-                    known = [place for place in self._ensured if self._cache.is_ready(*place)]
+                    known = [place for place in self._ensured if self._cache.is_fetched(*place)]
                     self._fetch_blobs(without, known)
             except FilterRefused:
                 self._fetcher.filtering = False
                 self._discard_cache()
                 everything = dict.fromkeys([*commits, *(commit for commit, _ in self._ensured)])
-                self._fetcher.commits(list(everything), self._is_cached, self.repo)
+                self._fetcher.fetch_commits(list(everything), self._is_cached, self.repo)
             for commit, directory in without:
-                self._cache.set_ready(commit, directory)
+                self._cache.mark_fetched(commit, directory)
             if self._cache.has_many_packs():
                 self._reader.close()
                 self._fetcher.repack()
@@ -180,7 +180,7 @@ class CachedRepository:
             if directory is None:
                 continue
             try:
-                entries = self._lister.files(commit, directory, self.repo)
+                entries = self._lister.list_files(commit, directory, self.repo)
                 trees.append(self._lister.tree_id(commit, directory, self.repo))
             except UpstreamError as error:
                 if error.code != "directory-missing":
@@ -189,7 +189,7 @@ class CachedRepository:
             directories.add(directory)
             blobs += [entry.oid for entry in entries.values() if entry.kind != "submodule"]
         commits = [commit for commit, directory in known if directory in directories]
-        self._fetcher.blobs(blobs, trees, commits)
+        self._fetcher.fetch_blobs(blobs, trees, commits)
 
     def _is_cached(self, commit: str) -> bool:
         try:
@@ -232,7 +232,7 @@ class CachedRepository:
     def _retry_with_suffix(self, error: UpstreamError) -> bool:
         """Switch to `REPO.git` if that may help. Some servers need the suffix, which kpt drops."""
         cause = error.__cause__
-        is_missing = isinstance(cause, GitFailure) and not_found(cause)
+        is_missing = isinstance(cause, GitFailure) and is_repository_not_found(cause)
         return is_missing and self._fetcher.use_git_suffix()
 
     def _run_with_recovery(self, work: Callable[[], _T]) -> _T:
@@ -240,7 +240,7 @@ class CachedRepository:
         self._create_cache_repository()
         try:
             if not self._is_checked:
-                self._cache.check()
+                self._cache.verify_files()
                 self._is_checked = True
             return work()
         except GitFailure as failure:
@@ -249,14 +249,17 @@ class CachedRepository:
             elif error := classify_failure(failure, self._remote):
                 raise error from failure
             else:
-                why = clean(failure.stderr, self._remote.secrets).partition("\n")[0] or "git failed"
+                why = (
+                    sanitize_lines(failure.stderr, self._remote.secrets).partition("\n")[0]
+                    or "git failed"
+                )
         except CacheDamaged as damage:
             why = str(damage)
         self._rebuild_cache()
         try:
             result = work()
         except GitFailure as failure:
-            error = classify_failure(failure, self._remote) or unknown_failure(
+            error = classify_failure(failure, self._remote) or unknown_failure_error(
                 failure, self._remote
             )
             raise error from failure
@@ -280,7 +283,7 @@ class CachedRepository:
         try:
             self._fetch_missing(list(self._ensured))
         except GitFailure as failure:
-            error = classify_failure(failure, self._remote) or unknown_failure(
+            error = classify_failure(failure, self._remote) or unknown_failure_error(
                 failure, self._remote
             )
             raise error from failure

@@ -6,13 +6,13 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.lines import bare_lines
-from pkgupdate.printable import clean, printable, redact
+from pkgupdate.lines import plain_lines
+from pkgupdate.printable import printable, redact, sanitize_lines
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.upstream.objects import ObjectReader
 
 FORMAT: Final = "%H%x00%an%x00%ae%x00%aI%x00%B"
-"""The `git log -z` format that `commit_of` parses."""
+"""The `git log -z` format that `parse_commit` parses."""
 
 
 class Commit(NamedTuple):
@@ -45,7 +45,7 @@ def log(
     )
 
 
-def commits_named(gateway: Gateway, ids: Sequence[str]) -> list[Commit]:
+def commits_by_id(gateway: Gateway, ids: Sequence[str]) -> list[Commit]:
     """Return these commits, in their order. Raises GitFailure."""
     return _read_commits(gateway, "--no-walk=unsorted", *ids) if ids else []
 
@@ -53,7 +53,7 @@ def commits_named(gateway: Gateway, ids: Sequence[str]) -> list[Commit]:
 def parents(gateway: Gateway, ids: Sequence[str]) -> dict[str, list[str]]:
     """Return the parents of each non-root commit. Raises GitFailure."""
     listing = gateway.run("rev-list", "--no-walk=unsorted", "--parents", *ids).stdout.decode()
-    lines = (line.split(" ") for line in bare_lines(listing))
+    lines = (line.split(" ") for line in plain_lines(listing))
     return {commit: above for commit, *above in lines if above}
 
 
@@ -65,7 +65,7 @@ def file_versions(gateway: Gateway, commit: str, path: str) -> dict[str, str]:
     options = ("--format=%H", "--raw", "--no-abbrev", "--no-renames", "--no-show-signature")
     changes = gateway.run("--literal-pathspecs", "log", *options, commit, "--", path).stdout
     found: dict[str, str] = {}
-    for line in bare_lines(changes.decode(errors="replace")):
+    for line in plain_lines(changes.decode(errors="replace")):
         if line.startswith(":"):
             found.setdefault(line.split(" ")[3], commit)
         elif line:
@@ -100,10 +100,10 @@ def _read_commits(gateway: Gateway, *which: str) -> list[Commit]:
         *which,
     )
     fields = output.stdout.decode("utf-8", "replace").split("\0")
-    return [commit_of(fields[start : start + 5]) for start in range(0, len(fields) - 4, 5)]
+    return [parse_commit(fields[start : start + 5]) for start in range(0, len(fields) - 4, 5)]
 
 
-def commit_of(fields: Sequence[str]) -> Commit:
+def parse_commit(fields: Sequence[str]) -> Commit:
     """Parse the fields printed with `FORMAT`."""
     commit, author, email, date, message = fields
     first, _, body = redact(message).strip().partition("\n\n")
@@ -156,11 +156,11 @@ def _tag_headers(tag_object: bytes) -> dict[str, str]:
 
 def _verify_signature(gateway: Gateway, command: str, oid: str, what: str) -> None:
     try:
-        gateway.ask(command, oid)
+        gateway.run_with_user_config(command, oid)
     except GitFailure as failure:
         raise UpstreamError(
             "signature-bad",
             f"the signature of {what} is not trusted",
-            why=clean(failure.stderr),
+            why=sanitize_lines(failure.stderr),
             hint=_HINT,
         ) from failure

@@ -14,13 +14,13 @@ from tempfile import TemporaryDirectory
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import clean, sanitize_program_output
+from pkgupdate.printable import sanitize_lines, sanitize_program_output
 from pkgupdate.regex import regex
 from pkgupdate.upstream.failures import (
     classify_failure,
     may_be_concurrent_push,
     refuses_whole_push,
-    unknown_failure,
+    unknown_failure_error,
 )
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.refs import parse_all_refs
@@ -94,24 +94,24 @@ class Downstream(Upstream):
 
     def all_refs(self, patterns: Iterable[str]) -> tuple[str, Mapping[str, str]]:
         """Return the default branch and the refs matching the patterns, by full name."""
-        return parse_all_refs(self._run_online(lambda: self._fetcher.all_refs(patterns)))
+        return parse_all_refs(self._run_online(lambda: self._fetcher.list_refs(patterns)))
 
-    def ensure_trees(self, commits: Iterable[str]) -> None:
+    def fetch_trees(self, commits: Iterable[str]) -> None:
         """Cache the commits and their trees with a single fetch."""
         wanted: dict[tuple[str, str | None], None] = dict.fromkeys((c, None) for c in commits)
         self._ensured |= wanted
-        absent = [place for place in wanted if not self._cache.is_ready(*place)]
+        absent = [place for place in wanted if not self._cache.is_fetched(*place)]
         if absent:
             self._run_online(lambda: self._fetch_missing(absent))
 
-    def message(self, commit: str) -> tuple[str, str]:
+    def read_commit_message(self, commit: str) -> tuple[str, str]:
         """Return a commit's raw headers (tree, parents, author, committer) and message."""
         head, _, text = self._reader.read_one(commit).data.partition(b"\n\n")
         return head.decode("utf-8", "surrogateescape"), text.decode("utf-8", "surrogateescape")
 
-    def date(self, commit: str) -> int:
+    def commit_timestamp(self, commit: str) -> int:
         """Return the committer date as a Unix timestamp."""
-        head, _ = self.message(commit)
+        head, _ = self.read_commit_message(commit)
         found = _DATE.search(head)
         return int(found[1]) if found else 0
 
@@ -120,13 +120,15 @@ class Downstream(Upstream):
 
         Fetches the history.
         """
-        self.ensure_history([commit])
+        self.cache_history([commit])
         args = ("log", "-1", "--first-parent", "--format=%H %ct")
         output = self._run_with_recovery(lambda: self.git.run(*args, commit, "--", path))
         changed, _, date = output.stdout.decode().partition(" ")
         return changed, int(date or 0)
 
-    def commits_not_in(self, commits: Iterable[str], base: str) -> list[tuple[str, str, str]]:
+    def commits_ahead_of_base(
+        self, commits: Iterable[str], base: str
+    ) -> list[tuple[str, str, str]]:
         """List the commits reachable from `commits` but not from `base`, fetching history.
 
         Each result is (id, the tip that reaches it, message).
@@ -134,7 +136,7 @@ class Downstream(Upstream):
         wanted = list(dict.fromkeys(commits))
         if not wanted:
             return []
-        self.ensure_history([base, *wanted])
+        self.cache_history([base, *wanted])
         args = ("log", "-z", "--no-color", "--no-show-signature", "--format=%H %S %B", "--stdin")
         listed = "".join(f"{commit}\n" for commit in wanted).encode()
         output = self._run_with_recovery(lambda: self.git.run(*args, f"^{base}", stdin=listed))
@@ -167,7 +169,7 @@ class Downstream(Upstream):
         args = ("diff-tree", "-r", "-z", "--name-only", "--no-renames", one, other)
         return {*self._run_with_recovery(lambda: self.git.run(*args)).stdout.split(b"\0")} - {b""}
 
-    def as_stored(self, commit: str, edits: Sequence[FileEdit]) -> Sequence[FileEdit]:
+    def normalize_line_endings(self, commit: str, edits: Sequence[FileEdit]) -> Sequence[FileEdit]:
         """Normalize the edits' line endings according to a commit's `.gitattributes`.
 
         Filters, such as that of Git LFS, are not run.
@@ -218,7 +220,7 @@ class Downstream(Upstream):
             )
             made = output.stdout.decode().split()
             for commit in made:
-                self._cache.set_ready(commit)
+                self._cache.mark_fetched(commit)
         return made
 
     def push(self, changes: Iterable[RefChange], options: Iterable[str] = ()) -> dict[str, str]:
@@ -263,7 +265,7 @@ class Downstream(Upstream):
                     tries -= 1
                     continue  # on the retry, Git reports which refs are stale
                 if not found:
-                    error = classify_failure(failure, self._remote) or unknown_failure(
+                    error = classify_failure(failure, self._remote) or unknown_failure_error(
                         failure, self._remote
                     )
                     raise error from failure
@@ -272,12 +274,14 @@ class Downstream(Upstream):
         return refused
 
     def _failed_options(self, answer: str) -> str:
-        lines = _REMOTE_LINE.findall(sanitize_program_output(clean(answer, self._remote.secrets)))
+        lines = _REMOTE_LINE.findall(
+            sanitize_program_output(sanitize_lines(answer, self._remote.secrets))
+        )
         found = _OPTIONS_FAILED.search(" ".join(line.strip() for line in lines))
         return f"{NOT_ASKED}{found[1]}" if found else ""
 
     def _refusal_reasons(self, changes: Iterable[RefChange], failure: GitFailure) -> dict[str, str]:
-        text = clean(failure.stderr, self._remote.secrets)
+        text = sanitize_lines(failure.stderr, self._remote.secrets)
         reasons = dict(_REFUSED.findall(text))
         for name, existing, beside in _REF_CONFLICT.findall(text):
             below = [c.name for c in changes if existing and c.name.startswith(f"{existing}/")]

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import clean
+from pkgupdate.printable import sanitize_lines
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.remote import Remote
 
@@ -88,12 +88,12 @@ _ERRORS = (
 )
 
 
-def refused_ids(failure: GitFailure) -> bool:
+def refuses_fetch_by_id(failure: GitFailure) -> bool:
     """Return whether the server refuses fetches by id, or lacks the commit."""
     return _stderr_matches(failure, _REFUSED)
 
 
-def refused_filter(failure: GitFailure) -> bool:
+def refuses_clone_filter(failure: GitFailure) -> bool:
     """Return whether the server supports partial clones, but not this filter."""
     return _stderr_matches(failure, "filter '[^']*' not supported")
 
@@ -103,7 +103,7 @@ def is_hash_mismatch(failure: GitFailure) -> bool:
     return _stderr_matches(failure, "mismatched algorithms")
 
 
-def not_found(failure: GitFailure) -> bool:
+def is_repository_not_found(failure: GitFailure) -> bool:
     """Return whether there is no repository at the address."""
     return _stderr_matches(failure, _NOT_FOUND) and not _stderr_matches(failure, _NO_CONNECTION)
 
@@ -120,7 +120,7 @@ def refuses_whole_push(why: str) -> bool:
 
 def classify_failure(failure: GitFailure, remote: Remote) -> UpstreamError | None:
     """Return the error to raise, or None if a damaged cache may be the cause."""
-    repo = remote.public
+    repo = remote.public_url
     if failure.timed_out:
         return UpstreamError(
             "timeout",
@@ -133,18 +133,19 @@ def classify_failure(failure: GitFailure, remote: Remote) -> UpstreamError | Non
             return UpstreamError(
                 code,
                 what.format(repo=repo),
-                why=clean(failure.stderr, remote.secrets),
+                why=sanitize_lines(failure.stderr, remote.secrets),
                 hint=hint.format(repo=repo),
             )
     return None
 
 
-def unknown_failure(failure: GitFailure, remote: Remote) -> UpstreamError:
+def unknown_failure_error(failure: GitFailure, remote: Remote) -> UpstreamError:
     """Return the error for an unrecognized failure that rebuilding the cache did not fix."""
     return UpstreamError(
         "git-failed",
-        f"git {failure.command} failed for {remote.public}",
-        why=clean(failure.stderr, remote.secrets) or f"it exited with status {failure.status}",
+        f"git {failure.command} failed for {remote.public_url}",
+        why=sanitize_lines(failure.stderr, remote.secrets)
+        or f"it exited with status {failure.status}",
     )
 
 

@@ -13,9 +13,9 @@ from typing import Final
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.limits import LIMITS
-from pkgupdate.lines import bare_lines
+from pkgupdate.lines import plain_lines
 from pkgupdate.upstream.cache import Cache
-from pkgupdate.upstream.failures import refused_filter, refused_ids
+from pkgupdate.upstream.failures import refuses_clone_filter, refuses_fetch_by_id
 from pkgupdate.upstream.gateway import REMOTE, Gateway, GitFailure, Output
 from pkgupdate.upstream.remote import Remote
 
@@ -58,15 +58,15 @@ class Fetcher:
         self._url += ".git"
         return True
 
-    def branches_and_tags(self) -> bytes:
+    def list_branches_and_tags(self) -> bytes:
         """Return git's list of all branches and tags. Raises GitFailure."""
         return self._run_remote_command("ls-remote", "--heads", "--tags", REMOTE).stdout
 
-    def head(self) -> bytes:
+    def list_head(self) -> bytes:
         """Return the `ls-remote` output for HEAD. Raises GitFailure."""
         return self._run_remote_command("ls-remote", "--symref", REMOTE, "HEAD").stdout
 
-    def all_refs(self, patterns: Iterable[str]) -> bytes:
+    def list_refs(self, patterns: Iterable[str]) -> bytes:
         """Return the `ls-remote` output for HEAD and the patterns. Raises GitFailure."""
         return self._run_remote_command("ls-remote", "--symref", REMOTE, "HEAD", *patterns).stdout
 
@@ -86,7 +86,7 @@ class Fetcher:
                 raise
             return self._run_remote_command("push", "--no-verify", *args, REMOTE, *refspecs).stderr
 
-    def commits(
+    def fetch_commits(
         self, commits: list[str], is_cached: Callable[[str], bool], repo: str, *, depth: int = 1
     ) -> None:
         """Fetch commits with their trees, and with their blobs where the server sends them.
@@ -94,26 +94,26 @@ class Fetcher:
         depth: as `git fetch --depth`; only for a cache without the HISTORY marker. Raises
         UpstreamError `commit-gone`, GitFailure.
         """
-        self._cache.sweep()
+        self._cache.remove_fetch_leftovers()
         try:
             output = self._run_git_fetch(
                 f"--depth={depth}", "--stdin", REMOTE, stdin=_commit_refspecs(commits)
             )
         except GitFailure as failure:
-            if not refused_ids(failure):
+            if not refuses_fetch_by_id(failure):
                 raise
             output = self.fetch_everything()
             for commit in commits:
                 if not is_cached(commit):
-                    raise commit_gone(commit, repo) from failure
-        self.record(commits, output)
+                    raise commit_gone_error(commit, repo) from failure
+        self.mark_fetched(commits, output)
 
-    def names(self, names: Iterable[str], commits: Iterable[str]) -> Output:
+    def fetch_refs(self, names: Iterable[str], commits: Iterable[str]) -> Output:
         """Fetch full ref names and commits in one round trip, ignoring refs that do not exist.
 
         Each name gets a `*`, because Git allows a pattern to match nothing. Raises GitFailure.
         """
-        self._cache.sweep()
+        self._cache.remove_fetch_leftovers()
         starred = (name.removeprefix("refs/").replace("s/", "*s/", 1) for name in names)
         wanted = [f"+refs/{name}:refs/pkgupdate/{name}" for name in starred]
         kept = [f"+{commit}:refs/pkgupdate/{commit}" for commit in commits]
@@ -121,36 +121,36 @@ class Fetcher:
 
     def fetch_everything(self) -> Output:
         """Fetch all branches and tags with their history. Raises GitFailure."""
-        self._cache.sweep()
-        self._cache.record(HISTORY)
+        self._cache.remove_fetch_leftovers()
+        self._cache.write_marker(HISTORY)
         shallow = (self._cache.path / "shallow").exists()
         depth = [_WHOLE_HISTORY] if shallow else []
         return self._run_git_fetch(*depth, "--prune", REMOTE, *_EVERYTHING)
 
     def omit_blobs(self) -> None:
         """Fetch file contents only on demand from now on, even from this machine."""
-        self._cache.record(_PARTIAL)
+        self._cache.write_marker(_PARTIAL)
 
-    def all_trees(self) -> None:
+    def fetch_all_trees(self) -> None:
         """Fetch the whole history without file contents, even from this machine."""
         self.omit_blobs()
         self.fetch_everything()
 
-    def deepen(self, commits: list[str]) -> None:
+    def deepen_history(self, commits: list[str]) -> None:
         """Fetch the history of commits. Raises GitFailure."""
-        self._cache.sweep()
-        self._cache.record(HISTORY)
+        self._cache.remove_fetch_leftovers()
+        self._cache.write_marker(HISTORY)
         output = self._run_git_fetch(
             _WHOLE_HISTORY, "--stdin", REMOTE, stdin=_commit_refspecs(commits)
         )
-        self.record(commits, output)
+        self.mark_fetched(commits, output)
 
-    def tag(self, tag: str) -> None:
+    def fetch_tag(self, tag: str) -> None:
         """Fetch the object of an annotated tag. Raises GitFailure."""
-        self._cache.sweep()
+        self._cache.remove_fetch_leftovers()
         self._run_git_fetch("--depth=1", REMOTE, f"+refs/tags/{tag}:refs/pkgupdate/tags/{tag}")
 
-    def blobs(self, oids: Iterable[str], trees: Iterable[str], known: Iterable[str]) -> None:
+    def fetch_blobs(self, oids: Iterable[str], trees: Iterable[str], known: Iterable[str]) -> None:
         """Fetch the missing blobs below the trees, up to the size limit.
 
         The size filter applies to blobs requested through a tree, but not by id. `known` lists
@@ -164,7 +164,7 @@ class Fetcher:
                 if missing := self._missing_objects(wanted):
                     self._fetch_tree_contents(trees, having, missing)
         except GitFailure as failure:
-            if refused_ids(failure):
+            if refuses_fetch_by_id(failure):
                 raise FilterRefused from failure
             raise
 
@@ -178,7 +178,7 @@ class Fetcher:
             options = ("--depth=1", *having, "--stdin", REMOTE)
             self._run_git_fetch(*options, stdin=_oid_lines(trees), negotiate=negotiate, blobs=True)
         except GitFailure as failure:
-            if not refused_filter(failure):
+            if not refuses_clone_filter(failure):
                 raise
             self._run_git_fetch("--stdin", REMOTE, stdin=_oid_lines(blobs), negotiate="noop")
 
@@ -189,18 +189,18 @@ class Fetcher:
 
     def _missing_objects(self, oids: Iterable[str]) -> list[str]:
         answer = self._gateway.run("cat-file", "--batch-check", stdin=_oid_lines(oids)).stdout
-        lines = (line.split() for line in bare_lines(answer.decode()))
+        lines = (line.split() for line in plain_lines(answer.decode()))
         return [fields[0] for fields in lines if fields[1:] == ["missing"]]
 
-    def record(self, commits: Iterable[str], output: Output) -> None:
+    def mark_fetched(self, commits: Iterable[str], output: Output) -> None:
         """Mark commits as fetched. `output` shows whether the server applied the filter."""
         is_filtered = self.filtering and "filtering not recognized" not in output.stderr
         if is_filtered and not self._is_local:
-            self._cache.record(_PARTIAL)
+            self._cache.write_marker(_PARTIAL)
         # A server assumes that we have all blobs of earlier commits, even filtered ones.
-        whole = not self._cache.has(_PARTIAL)
+        whole = not self._cache.has_marker(_PARTIAL)
         for commit in commits:
-            self._cache.set_ready(commit, whole=whole)
+            self._cache.mark_fetched(commit, whole=whole)
 
     def _run_git_fetch(
         self, *args: str, stdin: bytes = b"", negotiate: str = "", blobs: bool = False
@@ -209,7 +209,7 @@ class Fetcher:
         if self.filtering:
             limit = LIMITS.max_file_size + 1
             which = "none"
-            if blobs or (self._is_local and not self._cache.has(_PARTIAL)):
+            if blobs or (self._is_local and not self._cache.has_marker(_PARTIAL)):
                 which = f"limit={limit if blobs else min(limit, LARGE)}"
             config = {**_PROMISOR, "remote.upstream.partialCloneFilter": f"blob:{which}"}
         if self._is_local:
@@ -219,7 +219,7 @@ class Fetcher:
         try:
             return self._run_remote_command(*_FETCH, *args, config=config, stdin=stdin)
         except GitFailure as failure:
-            if blobs or not self.filtering or not refused_filter(failure):
+            if blobs or not self.filtering or not refuses_clone_filter(failure):
                 raise
             self.filtering = False
             return self._run_git_fetch(*args, stdin=stdin, negotiate=negotiate)
@@ -227,10 +227,10 @@ class Fetcher:
     def _run_remote_command(
         self, *args: str, config: dict[str, str] | None = None, stdin: bytes = b""
     ) -> Output:
-        if self._gateway.has_config_for(f"{self._url}.git"):  # which kpt does not store
+        if self._gateway.has_config_for_url(f"{self._url}.git"):  # which kpt does not store
             self.use_git_suffix()
         config = {"remote.upstream.url": self._url, **(config or {})}
-        return self._gateway.ask(*args, config=config, stdin=stdin)
+        return self._gateway.run_with_user_config(*args, config=config, stdin=stdin)
 
 
 def _oid_lines(oids: Iterable[str]) -> bytes:
@@ -242,7 +242,7 @@ def _commit_refspecs(commits: Iterable[str]) -> bytes:
     return "".join(f"+{commit}:refs/pkgupdate/{commit}\n" for commit in commits).encode()
 
 
-def commit_gone(commit: str, repo: str) -> UpstreamError:
+def commit_gone_error(commit: str, repo: str) -> UpstreamError:
     """Return the error for a commit that the upstream no longer has."""
     return UpstreamError(
         "commit-gone",

@@ -139,10 +139,10 @@ class _Listener:
         self._kept: list[bytes] = []
         self.last_output: float | None = None
         child.stderr = None  # only this listener reads it
-        self._thread = threading.Thread(target=self._read, daemon=True)
+        self._thread = threading.Thread(target=self._read_stderr, daemon=True)
         self._thread.start()
 
-    def rest(self) -> bytes:
+    def stderr_without_progress(self) -> bytes:
         """Return a finished process's stderr without the progress lines.
 
         The wait is bounded because a persistent SSH connection can keep the pipe open.
@@ -150,7 +150,7 @@ class _Listener:
         self._thread.join(_GRACE)
         return b"".join(self._kept)
 
-    def _read(self) -> None:
+    def _read_stderr(self) -> None:
         line = b""
         with self._stream:
             while chunk := os.read(self._stream.fileno(), 4096):
@@ -211,7 +211,7 @@ class Gateway:
             args, config or {}, stdin, _ProcessContext(self._work_tree or self.git_dir, ())
         )
 
-    def ask(
+    def run_with_user_config(
         self, *args: str, config: Mapping[str, str] | None = None, stdin: bytes = b""
     ) -> Output:
         """Run a command that needs the user's settings for remotes or trusted keys."""
@@ -246,7 +246,7 @@ class Gateway:
             import_until(lambda: child.poll() is not None)
             stdout, stderr = self._wait_for_process(child, began, listener)
             if listener:
-                stderr = listener.rest()
+                stderr = listener.stderr_without_progress()
         except _Timeout as over:
             self.stop(child)
             raise GitFailure(command, -1, str(over), timed_out=is_remote) from None
@@ -406,7 +406,7 @@ class Gateway:
         self._log_command(command, began=began)
         return here.stdout
 
-    def has_config_for(self, address: str) -> bool:
+    def has_config_for_url(self, address: str) -> bool:
         """Return whether Git has a setting for exactly this URL."""
         return address in self._remote_context().named
 

@@ -35,7 +35,7 @@ class _History(Protocol):
     def is_file(self, commit: str, path: str) -> bool: ...
     def tree(self, commit: str, directory: str) -> Mapping[str, TreeEntry]: ...
     def parents(self, ids: Sequence[str]) -> dict[str, list[str]]: ...
-    def query(self, *args: str) -> str: ...
+    def run_query(self, *args: str) -> str: ...
     def ensure_all(self, places: Iterable[tuple[str, str]]) -> None: ...
     def ensure_past_trees(self, commits: Iterable[str]) -> None: ...
 
@@ -118,11 +118,11 @@ def _disappearance_points(
     """Yield pairs of a commit with the path and a commit without it, the closest pair first."""
     is_known = bool(upstream.content_id(known, path))
     files = list(_identifying_files(upstream, known, path)) if is_known else [path[1:]]
-    if removal := upstream.query("rev-list", "-1", target, "--", *files).split():
+    if removal := upstream.run_query("rev-list", "-1", target, "--", *files).split():
         parents = upstream.parents(removal).get(removal[0], ())
         yield from ((each, removal[0]) for each in parents if upstream.content_id(each, path))
     elif is_known:
-        first = upstream.query("rev-list", known, "--", path[1:]).split()[-1]
+        first = upstream.run_query("rev-list", known, "--", path[1:]).split()[-1]
         yield from ((first, each) for each in upstream.parents([first]).get(first, ()))
     if is_known:  # the path may have been copied in one commit and removed in a later one
         yield known, target
@@ -146,7 +146,7 @@ def _score_candidates(upstream: _History, path: str, old: str, new: str) -> dict
     upstream.ensure_all([*((old, f"/{s}") for s in sources), *((new, f"/{a}") for a in added)])
     # -C reports every similar file; -M would pick one of several equal ones.
     options = ("-r", "-z", "--name-status", "--diff-filter=CR", f"-C{MIN_LISTED}%", "-l0")
-    fields = upstream.query("diff-tree", *options, old, new, "--", *sources, *added).split("\0")
+    fields = upstream.run_query("diff-tree", *options, old, new, "--", *sources, *added).split("\0")
     found: dict[str, dict[str, int]] = defaultdict(dict)
     for status, source, copy in zip(fields[::3], fields[1::3], fields[2::3], strict=False):
         parts = copy.split("/")
@@ -172,7 +172,7 @@ def _added_files(upstream: _History, old: str, new: str, sources: Collection[str
 
     A file with the name of a different removed file is that file's successor, however similar.
     """
-    listing = upstream.query("diff-tree", "-r", "-z", "--name-status", "--no-renames", old, new)
+    listing = upstream.run_query("diff-tree", "-r", "-z", "--name-status", "--no-renames", old, new)
     fields = listing.split("\0")
     changes = list(zip(fields[::2], map(PurePosixPath, fields[1::2]), strict=False))
     names = {PurePosixPath(source).name for source in sources}

@@ -96,7 +96,7 @@ class ObjectReader:
         """Return one object; raises as `read`."""
         return next(self.read([oid]))
 
-    def id_of(self, name: str) -> str:
+    def resolve_object_id(self, name: str) -> str:
         """Resolve a ref or `REF^{commit}` to an object id; empty if it does not exist."""
         self._request_objects([name])
         assert self._child and self._child.stdout
@@ -183,7 +183,7 @@ class TreeLister:
         self._reader = reader
         self._trees: dict[str, list[_Item]] = {}
 
-    def files(self, commit: str, directory: str, repo: str) -> dict[str, TreeEntry]:
+    def list_files(self, commit: str, directory: str, repo: str) -> dict[str, TreeEntry]:
         """Return everything below `directory` by path, in git's order; a file lists only itself.
 
         Raises UpstreamError `directory-missing` (with near matches) and `too-large`.
@@ -214,7 +214,7 @@ class TreeLister:
         """Return the id of a directory or file. Raises UpstreamError `directory-missing`."""
         return self._require_entry(commit, directory, repo).oid
 
-    def find(self, commit: str, path: str) -> _Item | None:
+    def find_entry(self, commit: str, path: str) -> _Item | None:
         """Return the directory or regular file at a path, if there is one."""
         item, reached = self._deepest_entry(commit, path)
         is_usable = stat.S_ISDIR(item.mode) or stat.S_ISREG(item.mode)
@@ -234,7 +234,7 @@ class TreeLister:
         return item, reached
 
     def _require_entry(self, commit: str, path: str, repo: str) -> _Item:
-        if found := self.find(commit, path):
+        if found := self.find_entry(commit, path):
             return found
         item, reached = self._deepest_entry(commit, path)
         if (kind := _kind_from_mode(item.mode)) in ("submodule", "link"):
@@ -273,7 +273,7 @@ class TreeLister:
         kind = "file" if wanted.endswith((".yaml", ".yml", ".json")) else "directory"
         paths = self._list_directories(commit)
         if kind == "file":
-            folders = {path: self.find(commit, path) for path in ("", *paths)}
+            folders = {path: self.find_entry(commit, path) for path in ("", *paths)}
             paths = [
                 f"{path}/{item.name}".lstrip("/")
                 for path, folder in folders.items()

@@ -43,7 +43,7 @@ class Refs(NamedTuple):
     tags: Mapping[str, str]
     tag_objects: Mapping[str, str]
 
-    def unknown(self, ref: str, repo: str) -> UpstreamError:
+    def unknown_ref_error(self, ref: str, repo: str) -> UpstreamError:
         """Return the error for a missing ref, suggesting similar names."""
         import difflib
 
@@ -148,7 +148,7 @@ class ResolvedRef(NamedTuple):
 
 def resolve_name(ref: str, directory: str, refs: Refs) -> ResolvedRef | None:
     """Find a branch or tag among `refs`; None if there is none of that name."""
-    for name in full_names(ref, directory):
+    for name in candidate_ref_names(ref, directory):
         tag, branch = name.removeprefix(TAGS), name.removeprefix(BRANCHES)
         if tag != name and tag in refs.tags:
             return ResolvedRef(refs.tags[tag], ref if ref == name else tag, "tag")
@@ -157,20 +157,22 @@ def resolve_name(ref: str, directory: str, refs: Refs) -> ResolvedRef | None:
     return None
 
 
-def full_names(ref: str, directory: str) -> list[str]:
+def candidate_ref_names(ref: str, directory: str) -> list[str]:
     """Return the full ref names that `ref` may mean, in order of precedence."""
     if ref.startswith((TAGS, BRANCHES)):
         return [ref]
     tags = (f"{TAGS}{prefix}{ref}" for prefix in _directory_prefixes(directory))
-    return [*filter(is_name, tags), f"{BRANCHES}{ref}"]
+    return [*filter(is_valid_ref_name, tags), f"{BRANCHES}{ref}"]
 
 
 def is_neither_branch_nor_tag(ref: str) -> bool:
     """Return whether a full ref is neither a branch nor a tag, such as `refs/pull/7/head`."""
-    return ref.startswith("refs/") and not ref.startswith((TAGS, BRANCHES)) and is_name(ref)
+    return (
+        ref.startswith("refs/") and not ref.startswith((TAGS, BRANCHES)) and is_valid_ref_name(ref)
+    )
 
 
-def is_name(ref: str) -> bool:
+def is_valid_ref_name(ref: str) -> bool:
     """Return whether Git allows a branch or tag of that name (`git help check-ref-format`)."""
     return not _INVALID_NAME.search(ref)
 
@@ -202,7 +204,7 @@ def resolve_constraint(
         raise UpstreamError(
             "version-unknown",
             f"no version tag matches '{text}'",
-            hint=f"the newest is {last}" if last else _other_versions(refs),
+            hint=f"the newest is {last}" if last else _available_tags_hint(refs),
         )
     highest = {refs.tags[v.tag]: v for v in matching if compare(v, matching[-1]) == 0}
     best = highest[newest(highest)] if len(highest) > 1 else matching[-1]
@@ -279,7 +281,7 @@ def _compare_unless_prefix(one: Version, other: Version) -> int:
     return 0 if may_be_same else compare(one, other)
 
 
-def may_be_locked_as(ref: str, locked: str, directory: str) -> bool:
+def may_resolve_to_lock(ref: str, locked: str, directory: str) -> bool:
     """Return whether `ref` could have resolved to `locked`, without contacting the server."""
     if locked == ref:
         return True
@@ -296,7 +298,7 @@ def is_short_id(ref: str) -> bool:
     return bool(_SHORT_ID.fullmatch(ref))
 
 
-def _other_versions(refs: Refs) -> str:
+def _available_tags_hint(refs: Refs) -> str:
     others = [tag for tag in refs.tags if parse_version(tag)][-_LISTED:]
     listed = ", ".join(map(printable, others))
     return f"specify one of the tags: {listed}" if listed else "no tag is a version such as v1.2.3"

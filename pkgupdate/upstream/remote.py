@@ -48,7 +48,7 @@ class Remote(NamedTuple):
         return self._format_url(self.userinfo)
 
     @property
-    def public(self) -> str:
+    def public_url(self) -> str:
         """The address without credentials: for the lock, messages, reports and cache names."""
         if self.scheme == "ssh":
             return self._format_url(self.userinfo.partition(":")[0])
@@ -68,13 +68,13 @@ class Remote(NamedTuple):
         host, _, port = self.host.lower().rpartition(":")
         if not (host and port == _DEFAULT_PORTS.get(self.scheme)):
             host = self.host.lower()
-        path = cut_suffix(self.path)
+        path = strip_git_suffix(self.path)
         return self.scheme, host, path.lstrip("/") if self.scheme == "ssh" else path
 
     @property
-    def stored(self) -> Remote:
+    def as_stored_by_kpt(self) -> Remote:
         """The remote without `.git`, as kpt stores it, unless that is a different repository."""
-        path = cut_suffix(self.path)
+        path = strip_git_suffix(self.path)
         has_suffix = self.path.endswith(".git") and not self.path.endswith("/.git")
         if self.scheme == "file" and has_suffix and is_repository(Path(self.path)):
             path = self.path if is_repository(Path(path)) else path
@@ -94,30 +94,30 @@ def parse_remote(text: str) -> Remote:
 
     Raises UpstreamError `bad-address` for anything that is not an allowed address.
     """
-    check_text(text, text)
-    if is_source(text):
+    check_address_part(text, text)
+    if is_non_git_source(text):
         return Remote("path", "source", "", "", redact(text))
     if _TRANSPORT.match(text):
-        bad_address(text, "remote helper transports are not allowed")
+        raise_bad_address(text, "remote helper transports are not allowed")
     if match := _URL.match(text):
         return _parse_url(text, match)
     if match := scp_match(text):
         user, host, path = match["user"] or "", match["host"], match["path"].rstrip("/")
         if (user and not _USER.fullmatch(user)) or not _HOST.fullmatch(host) or not path.strip("/"):
-            bad_address(text, "the host or the path is not valid")
+            raise_bad_address(text, "the host or the path is not valid")
         if path.startswith("-"):
-            bad_address(text, "the path begins with '-'")
+            raise_bad_address(text, "the path begins with '-'")
         if host.lower() in SCHEMES:
-            bad_address(text, "'://' is missing after the scheme")
+            raise_bad_address(text, "'://' is missing after the scheme")
         return Remote("scp", "ssh", user, host, path)
     try:
         path = absolute_path(Path(text).expanduser())
     except RuntimeError as error:  # `~name/…` with an unknown user
-        bad_address(text, str(error))
+        raise_bad_address(text, str(error))
     return Remote("path", "file", "", "", str(path))
 
 
-def is_source(repo: str) -> bool:
+def is_non_git_source(repo: str) -> bool:
     """Return whether this is ``TYPE::SOURCE``, a source that must never be passed to Git."""
     return repo.startswith(("generator::", "url::", "helm::", "oci::"))
 
@@ -147,25 +147,25 @@ def is_repository(path: Path) -> bool:
     return (path / ".git").exists() or ((path / "HEAD").is_file() and (path / "objects").is_dir())
 
 
-def cut_suffix(path: str) -> str:
+def strip_git_suffix(path: str) -> str:
     """Strip trailing slashes, then `.git` or `/.git`, as kpt does."""
     bare = path.rstrip("/")
     return bare.removesuffix(".git").rstrip("/") or ("/" if path.startswith("/") else "")
 
 
-def check_text(part: str, whole: str) -> None:
+def check_address_part(part: str, whole: str) -> None:
     """Reject an address part that is empty, too long, unprintable or looks like an option."""
     if not part.strip():
-        bad_address(whole, "it is empty")
+        raise_bad_address(whole, "it is empty")
     if part.startswith("-"):
-        bad_address(whole, "it begins with '-'")
+        raise_bad_address(whole, "it begins with '-'")
     if len(part) > MAX_LENGTH:
-        bad_address(whole[:80] + "…", f"it is longer than {MAX_LENGTH} characters")
+        raise_bad_address(whole[:80] + "…", f"it is longer than {MAX_LENGTH} characters")
     if not part.isprintable():
-        bad_address(whole, "it has control or invisible characters")
+        raise_bad_address(whole, "it has control or invisible characters")
 
 
-def bad_address(text: str, why: str, hint: str = "") -> NoReturn:
+def raise_bad_address(text: str, why: str, hint: str = "") -> NoReturn:
     """Raise the error for an address that cannot be used."""
     raise UpstreamError(
         "bad-address",
@@ -179,24 +179,26 @@ def bad_address(text: str, why: str, hint: str = "") -> NoReturn:
 def _parse_url(text: str, match: re.Match[str]) -> Remote:
     scheme, authority, path = match["scheme"].lower(), match["authority"], match["path"]
     if scheme not in SCHEMES:
-        bad_address(text, f"only {', '.join(SCHEMES)}, user@host:path and local paths are allowed")
+        raise_bad_address(
+            text, f"only {', '.join(SCHEMES)}, user@host:path and local paths are allowed"
+        )
     if " " in text and scheme != "file":
-        bad_address(text, "a URL cannot contain spaces")
+        raise_bad_address(text, "a URL cannot contain spaces")
     if scheme != "file" and ("?" in path or "#" in path):
-        bad_address(
+        raise_bad_address(
             text, "a repository URL cannot have a query or fragment", "write the ref as @REF"
         )
     userinfo, _, host = authority.rpartition("@")
     path = path.rstrip("/")
     if scheme == "file":
         if authority not in ("", "localhost"):
-            bad_address(text, "a file URL cannot have a host", "write file:///absolute/path")
+            raise_bad_address(text, "a file URL cannot have a host", "write file:///absolute/path")
         return Remote("url", scheme, "", "", path or "/")
     name, colon, port = host.rpartition(":") if not host.endswith("]") else (host, "", "")
     if not _HOST.fullmatch(name if colon else host) or (colon and not port.isdigit()):
-        bad_address(text, "the host is not valid")
+        raise_bad_address(text, "the host is not valid")
     if userinfo.startswith("-"):
-        bad_address(text, "the user begins with '-'")
+        raise_bad_address(text, "the user begins with '-'")
     if not path.strip("/"):
-        bad_address(text, "it names a host, but no repository")
+        raise_bad_address(text, "it names a host, but no repository")
     return Remote("url", scheme, userinfo, host, path)

@@ -13,8 +13,8 @@ from pkgupdate.upstream import commits
 from pkgupdate.upstream.address import normal_directory
 from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.cached_repository import CachedRepository
-from pkgupdate.upstream.failures import is_hash_mismatch, refused_ids
-from pkgupdate.upstream.fetch import HISTORY, commit_gone
+from pkgupdate.upstream.failures import is_hash_mismatch, refuses_fetch_by_id
+from pkgupdate.upstream.fetch import HISTORY, commit_gone_error
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.objects import TreeEntry
 from pkgupdate.upstream.refs import (
@@ -23,12 +23,12 @@ from pkgupdate.upstream.refs import (
     Fetched,
     Refs,
     ResolvedRef,
-    full_names,
+    candidate_ref_names,
     is_commit_id,
     is_floating_tag,
-    is_name,
     is_neither_branch_nor_tag,
     is_short_id,
+    is_valid_ref_name,
     package_versions,
     parse_all_refs,
     parse_head,
@@ -55,12 +55,12 @@ class Upstream(CachedRepository):
     def refs(self) -> Refs:
         """Return the branches and tags, asking the server once. Offline, use the cached list."""
         if self._refs is None:
-            listing = self._run_with_recovery(self._cache.kept_listing) if self._offline else None
+            listing = self._run_with_recovery(self._cache.load_ref_list) if self._offline else None
             if listing is not None:
-                listing += self._cache.kept_names()
+                listing += self._cache.load_fetched_refs()
             else:
-                listing = self._run_online(self._fetcher.branches_and_tags)
-                self._cache.keep_listing(listing)
+                listing = self._run_online(self._fetcher.list_branches_and_tags)
+                self._cache.save_ref_list(listing)
             self._refs = parse_refs(listing)
         return self._refs
 
@@ -93,7 +93,7 @@ class Upstream(CachedRepository):
             )
         if is_short_id(ref):
             return ResolvedRef(self._full_id(ref), ref, "commit")
-        raise refs.unknown(ref, self.repo)
+        raise refs.unknown_ref_error(ref, self.repo)
 
     def fetch_ref(
         self,
@@ -109,13 +109,13 @@ class Upstream(CachedRepository):
         A named branch or tag is resolved and fetched in one round trip, together with the merge
         base `base`.
         """
-        names = full_names(ref, directory)
+        names = candidate_ref_names(ref, directory)
         if self._refs is None and not self._asked and self._is_fetched_by_name(ref, fetched):
             self._asked = frozenset(names)
-            if fetched and is_name(fetched.ref):  # to detect a moved tag
+            if fetched and is_valid_ref_name(fetched.ref):  # to detect a moved tag
                 self._asked |= {TAGS + fetched.ref.removeprefix(TAGS)}
             if self._offline:
-                self._named = parse_refs(self._cache.kept_names())
+                self._named = parse_refs(self._cache.load_fetched_refs())
             else:
                 self._named = self._run_online(lambda: self._fetch_named_refs(self._asked, base))
         has_asked = self._refs is None and self._asked.issuperset(names)
@@ -124,18 +124,23 @@ class Upstream(CachedRepository):
 
     def _is_fetched_by_name(self, ref: str, fetched: Fetched | None) -> bool:
         """Return whether to fetch the ref directly instead of listing all refs first."""
-        if is_commit_id(ref) or is_short_id(ref) or is_constraint(ref) or not is_name(ref):
+        if (
+            is_commit_id(ref)
+            or is_short_id(ref)
+            or is_constraint(ref)
+            or not is_valid_ref_name(ref)
+        ):
             return False
         if is_neither_branch_nor_tag(ref):
             return False
         if self._offline:
-            return self._cache.kept_listing() is None
-        if self._cache.has(HISTORY):
+            return self._cache.load_ref_list() is None
+        if self._cache.has_marker(HISTORY):
             return False
         # A locked version tag rarely moves. Listing refs lets us suggest a newer version.
         return fetched is None or fetched.ref != ref or parse_version(ref) is None
 
-    def tag_now(self, tag: str) -> str:
+    def current_tag_commit(self, tag: str) -> str:
         """Return the commit of a tag; empty if there is none. Asks the server at most once."""
         if self._refs is None and f"{TAGS}{tag}" in self._asked:
             return self._named.tags.get(tag, "")
@@ -154,7 +159,7 @@ class Upstream(CachedRepository):
 
         Raises what `resolve` raises.
         """
-        if not self.is_fixed(ref, directory):
+        if not self.is_pinned_ref(ref, directory):
             return self.resolve(ref, directory, fetched=fetched, prereleases=prereleases)
         try:
             return self.resolve(LATEST, directory, fetched=fetched, prereleases=prereleases)
@@ -163,7 +168,7 @@ class Upstream(CachedRepository):
                 raise
             return self.resolve(ref, directory)
 
-    def is_fixed(self, ref: str, directory: str) -> bool:
+    def is_pinned_ref(self, ref: str, directory: str) -> bool:
         """Return whether a ref is a version or commit, so updating requires a different ref."""
         found = None if is_commit_id(ref) else resolve_name(ref, directory, self.refs())
         if found is None:
@@ -178,13 +183,13 @@ class Upstream(CachedRepository):
         """
         among = list(among)
         with contextlib.suppress(UpstreamError):
-            self.ensure_history(among)
+            self.cache_history(among)
         dates = {commit: date for commit, date in self._commit_dates(among).items() if date}
         ids = {self._full_id(commit): commit for commit in reversed(dates)}
         last = self._run_with_recovery(lambda: commits.independent_commits(self.git, list(ids)))
         return max((ids[commit] for commit in last), key=dates.__getitem__, default="")
 
-    def is_older(self, commit: str, other: str, directory: str, *, is_next: bool) -> bool:
+    def is_downgrade(self, commit: str, other: str, directory: str, *, is_next: bool) -> bool:
         """Guess whether moving a directory from `other` to `commit` is a downgrade.
 
         It is if more commits are lost than gained, even across branches. Without history, only
@@ -201,7 +206,7 @@ class Upstream(CachedRepository):
             return dates[commit] < dates[other]
         return behind > 0 and (behind, dates[other]) > (ahead, dates[commit])
 
-    def lacks(self, commit: str, other: str, directory: str) -> bool:
+    def lacks_changes(self, commit: str, other: str, directory: str) -> bool:
         """Return whether `commit` lacks changes in `other`; True if history is unavailable."""
         try:
             return self._ahead_behind(commit, other, directory)[1] > 0
@@ -211,8 +216,8 @@ class Upstream(CachedRepository):
     def _ahead_behind(self, commit: str, other: str, directory: str) -> tuple[int, int]:
         """Count the commits to a directory by which `commit` is ahead of and behind `other`."""
         new, old = self._full_id(commit), self._full_id(other)
-        if self._cache.has(HISTORY):
-            self.ensure_history([new, old])
+        if self._cache.has_marker(HISTORY):
+            self.cache_history([new, old])
         else:
             self._run_online(lambda: self._fetch_recent_commits([new, old]))
         ahead, behind = (len(self._read_log(*span, directory)) for span in ((old, new), (new, old)))
@@ -225,7 +230,7 @@ class Upstream(CachedRepository):
             try:
                 full = self._full_id(commit)
                 if not self._is_cached(full):
-                    self.ensure_history([full])
+                    self.cache_history([full])
             except UpstreamError as error:
                 if error.code not in ("commit-gone", "ref-unknown"):
                     raise
@@ -249,7 +254,7 @@ class Upstream(CachedRepository):
         full = ((self._full_id(commit), normal_directory(place)) for commit, place in places)
         wanted: dict[tuple[str, str | None], None] = dict.fromkeys(full)
         self._ensured |= wanted
-        absent = [place for place in wanted if not self._cache.is_ready(*place)]
+        absent = [place for place in wanted if not self._cache.is_fetched(*place)]
         if absent:
             self._run_online(lambda: self._fetch_missing(absent))
 
@@ -260,7 +265,7 @@ class Upstream(CachedRepository):
         `unsafe-path`.
         """
         full, directory = self._full_id(commit), normal_directory(directory)
-        return self._run_with_recovery(lambda: self._lister.files(full, directory, self.repo))
+        return self._run_with_recovery(lambda: self._lister.list_files(full, directory, self.repo))
 
     def tree_id(self, commit: str, directory: str) -> str:
         """Return a directory's object id, which changes only with its content."""
@@ -271,13 +276,13 @@ class Upstream(CachedRepository):
 
     def is_file(self, commit: str, path: str) -> bool:
         """Return whether a path is a regular file in a cached commit."""
-        item = self._run_with_recovery(lambda: self._lister.find(self._full_id(commit), path))
+        item = self._run_with_recovery(lambda: self._lister.find_entry(self._full_id(commit), path))
         return item is not None and stat.S_ISREG(item.mode)
 
     def content_id(self, commit: str, path: str) -> str:
         """Return the id of a file or directory in a cached commit; empty if it is absent."""
         try:
-            item = self._lister.find(self._full_id(commit), path)
+            item = self._lister.find_entry(self._full_id(commit), path)
         except (CacheDamaged, UpstreamError):  # such as a tag of a blob
             return ""
         return item.oid if item else ""
@@ -312,25 +317,25 @@ class Upstream(CachedRepository):
         )
         return next((ref for ref, commit in sample.items() if self.content_id(commit, path)), "")
 
-    def ensure_all_history(self) -> None:
+    def cache_all_history(self) -> None:
         """Cache the commits and trees of all branches and tags, asking the server once."""
 
         def fetch() -> None:
             with self._lock_cache():
-                self._fetcher.all_trees()
+                self._fetcher.fetch_all_trees()
 
-        if not (self._has_all_history or (self._offline and self._cache.has(HISTORY))):
+        if not (self._has_all_history or (self._offline and self._cache.has_marker(HISTORY))):
             self._run_online(fetch)
         self._has_all_history = True
 
     def changes_to(self, path: str) -> dict[str, int]:
         """Return the time of each commit to a path on any branch or tag, oldest first."""
-        self.ensure_all_history()
+        self.cache_all_history()
         options = ("--all", "--timestamp", "--date-order", "--reverse")
-        fields = self.query("rev-list", *options, "--", path[1:] or ".").split()
+        fields = self.run_query("rev-list", *options, "--", path[1:] or ".").split()
         return {commit: int(time) for time, commit in zip(fields[::2], fields[1::2], strict=True)}
 
-    def query(self, *args: str) -> str:
+    def run_query(self, *args: str) -> str:
         """Run a Git command that reads only cached objects. Paths are literal."""
         output = self._run_with_recovery(lambda: self.git.run("--literal-pathspecs", *args))
         return output.stdout.decode("utf-8", "surrogateescape")
@@ -364,7 +369,7 @@ class Upstream(CachedRepository):
     def nearest_tag(self, commit: str) -> str:
         """Return the closest tag among a commit's ancestors, whose history must be cached."""
         tags = {target: tag for tag, target in self.refs().tags.items()}
-        ancestors = self.query("rev-list", commit)
+        ancestors = self.run_query("rev-list", commit)
         return next((tags[each] for each in ancestors.split() if each in tags), "")
 
     def history(
@@ -375,7 +380,7 @@ class Upstream(CachedRepository):
         Renames of the directory are followed. first_parents: as `git log --first-parent`.
         """
         first, last = self._full_id(old), self._full_id(new)
-        self.ensure_history([first, last])
+        self.cache_history([first, last])
         names = self._path_names_between(first, last, directory)
         return self._read_log(first, last, *names, first_parents=first_parents)
 
@@ -387,18 +392,18 @@ class Upstream(CachedRepository):
             lambda: commits.log(self.git, old, new, *places, first_parents=first_parents)
         )
 
-    def versions(self, commit: str, path: str) -> dict[str, str]:
+    def file_versions(self, commit: str, path: str) -> dict[str, str]:
         """Map each past blob id of a file to the commit that introduced it, newest first.
 
         Fetches the history.
         """
         last = self._full_id(commit)
-        self.ensure_history([last])
+        self.cache_history([last])
         return self._run_with_recovery(lambda: commits.file_versions(self.git, last, path))
 
     def commits_named(self, ids: Sequence[str]) -> list[commits.Commit]:
         """Return cached commits by full id, in the given order."""
-        return self._run_with_recovery(lambda: commits.commits_named(self.git, ids))
+        return self._run_with_recovery(lambda: commits.commits_by_id(self.git, ids))
 
     def parents(self, ids: Sequence[str]) -> dict[str, list[str]]:
         """Return the parents of each non-root commit. The history must be cached."""
@@ -410,17 +415,17 @@ class Upstream(CachedRepository):
         Fetches the history of both.
         """
         first, second = self._full_id(one), self._full_id(other)
-        self.ensure_history([first, second])
+        self.cache_history([first, second])
         return self._run_with_recovery(lambda: commits.merge_base(self.git, first, second))
 
     def ensure_past_trees(self, commits: Iterable[str]) -> None:
-        """Like `ensure_history`, but without file contents even from this machine."""
+        """Like `cache_history`, but without file contents even from this machine."""
         if not self._offline:
             with self._lock_cache():
                 self._fetcher.omit_blobs()
-        self.ensure_history(commits)
+        self.cache_history(commits)
 
-    def ensure_history(self, commits: Iterable[str]) -> None:
+    def cache_history(self, commits: Iterable[str]) -> None:
         """Cache the history of the commits with a single fetch.
 
         Raises UpstreamError `commit-gone`.
@@ -428,7 +433,7 @@ class Upstream(CachedRepository):
         wanted = list(dict.fromkeys(self._full_id(commit) for commit in commits))
         if self._has_all_history and all(map(self._is_cached, wanted)):
             return
-        if not all(self._cache.has(f"{commit}.log") for commit in wanted):
+        if not all(self._cache.has_marker(f"{commit}.log") for commit in wanted):
             self._run_online(lambda: self._deepen_history(wanted))
 
     def verify_signature(self, commit: str, ref: str) -> None:
@@ -450,11 +455,11 @@ class Upstream(CachedRepository):
     def _remote_commit(self, ref: str) -> str:
         """Ask the server for the commit of a full ref; empty if it has no such ref."""
         peeled = f"{ref}^{{}}"
-        _, found = parse_all_refs(self._run_online(lambda: self._fetcher.all_refs([ref, peeled])))
+        _, found = parse_all_refs(self._run_online(lambda: self._fetcher.list_refs([ref, peeled])))
         return found.get(peeled) or found.get(ref, "")
 
     def _default_branch(self) -> ResolvedRef:
-        listing = self._run_online(self._fetcher.head)
+        listing = self._run_online(self._fetcher.list_head)
         head = parse_head(listing)
         if head is None:
             raise UpstreamError(
@@ -474,9 +479,9 @@ class Upstream(CachedRepository):
                 raise UpstreamError("ref-unknown", f"'{printable(commit)}' is not a commit id")
             found = self._run_with_recovery(lambda: self._expand_short_id(commit))
             if not found and not self._offline:
-                found = self._run_online(lambda: self._fetch_all_for(commit))
+                found = self._run_online(lambda: self._fetch_all_and_expand_id(commit))
             if not found:
-                raise self.refs().unknown(commit, self.repo)
+                raise self.refs().unknown_ref_error(commit, self.repo)
             self._expanded = {**self._expanded, commit: found}
         return self._expanded[commit]
 
@@ -495,53 +500,57 @@ class Upstream(CachedRepository):
             raise
         return output.stdout.decode().strip()
 
-    def _fetch_all_for(self, short: str) -> str:
+    def _fetch_all_and_expand_id(self, short: str) -> str:
         with self._lock_cache():
             self._fetcher.fetch_everything()
         return self._expand_short_id(short)
 
     def _fetch_tag(self, tag: str) -> None:
         with self._lock_cache():
-            self._fetcher.tag(tag)
+            self._fetcher.fetch_tag(tag)
 
     def _fetch_named_refs(self, names: Iterable[str], base: str) -> Refs:
         """Fetch `base` and those of the named refs that exist."""
         with self._lock_cache():
-            commits = [base] if is_commit_id(base) and not self._cache.is_ready(base) else []
+            commits = [base] if is_commit_id(base) and not self._cache.is_fetched(base) else []
             try:
-                output = self._fetcher.names(names, commits)
+                output = self._fetcher.fetch_refs(names, commits)
             except GitFailure as failure:
                 # Git fails silently when there is nothing to fetch.
-                if failure.stderr and not refused_ids(failure) and not is_hash_mismatch(failure):
+                if (
+                    failure.stderr
+                    and not refuses_fetch_by_id(failure)
+                    and not is_hash_mismatch(failure)
+                ):
                     raise
                 return NO_REFS
             lines = []
             for name in names:
                 kept = name.replace("refs/", "refs/pkgupdate/", 1)
-                oid, commit = map(self._reader.id_of, (kept, f"{kept}^{{commit}}"))
+                oid, commit = map(self._reader.resolve_object_id, (kept, f"{kept}^{{commit}}"))
                 if commit:  # a tag can also point to a blob
-                    self._cache.keep(commit)
+                    self._cache.pin_commit(commit)
                     commits.append(commit)
                     lines += [f"{oid}\t{name}\n", f"{commit}\t{name}^{{}}\n"][: 1 + (oid != commit)]
-            self._fetcher.record(commits, output)
+            self._fetcher.mark_fetched(commits, output)
             listing = "".join(lines).encode("utf-8", "surrogateescape")
-            self._cache.keep_names(listing)
+            self._cache.save_fetched_refs(listing)
         return parse_refs(listing)
 
     def _fetch_recent_commits(self, commits: list[str]) -> None:
         with self._lock_cache():
-            self._fetcher.commits(commits, self._is_cached, self.repo, depth=_RECENT)
+            self._fetcher.fetch_commits(commits, self._is_cached, self.repo, depth=_RECENT)
 
     def _deepen_history(self, commits: list[str]) -> None:
         with self._lock_cache():
             try:
-                self._fetcher.deepen(commits)
+                self._fetcher.deepen_history(commits)
             except GitFailure as failure:
-                if not refused_ids(failure):
+                if not refuses_fetch_by_id(failure):
                     raise
                 self._fetcher.fetch_everything()
                 for commit in commits:
                     if not self._is_cached(commit):
-                        raise commit_gone(commit, self.repo) from failure
+                        raise commit_gone_error(commit, self.repo) from failure
             for commit in commits:
-                self._cache.record(f"{commit}.log")
+                self._cache.write_marker(f"{commit}.log")

@@ -37,6 +37,6 @@ def test_every_setting_is_documented() -> None:
         flag = "--" + setting.name.replace("_", "-")
         row = next(line for line in text.splitlines() if line.startswith(f"| {setting.key} |"))
         assert (f"`{flag}`" in row) is setting.has_flag
-        assert f"`{setting.variable}`" in row
+        assert f"`{setting.env_variable}`" in row
         assert all(choice in row for choice in setting.choices)
         assert row.endswith(("| both |",) if setting.where == "policy" else ("| user's file |",))

@@ -153,7 +153,7 @@ def test_fetch_progress_shows_objects_and_bytes(tmp_path: Path) -> None:
     subprocess.run(["git", "add", "-A"], cwd=source, check=True)
     subprocess.run(["git", "commit", "-qm", "all"], cwd=source, check=True)
     gateway = Gateway(target / ".git", name="shop", progress=told.append)
-    output = gateway.ask("fetch", str(source), "HEAD")
+    output = gateway.run_with_user_config("fetch", str(source), "HEAD")
     assert told[0] == "fetching shop"
     assert re.fullmatch(r"fetching shop: 122 of 122 objects(, [\d.]+ \w+)?", told[-2])
     assert told[-1] == ""

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from pkgupdate.sources.helm_chart import served_apis
+from pkgupdate.sources.helm_chart import builtin_api_versions
 from tests.sources.test_charts_and_artifacts import programs
 from tests.sources.test_generators_and_urls import change, documents
 from tests.support.command_fixtures import fork, isolated_home, run
@@ -112,4 +112,4 @@ def test_served_apis_are_those_of_the_server(api_server):
         for resource in read(f"/{'apis' if '/' in api else 'api'}/{api}")["resources"]
         if "/" not in resource["name"]
     }
-    assert set(served_apis(read("/version")["gitVersion"])) == {"v1", *versions, *served}
+    assert set(builtin_api_versions(read("/version")["gitVersion"])) == {"v1", *versions, *served}

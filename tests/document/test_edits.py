@@ -317,12 +317,12 @@ def test_comments_are_attached_to_their_entries() -> None:
         "# top\na: 1 # one\n\n# stray\n\n# head\nb: # key\n  # inner\n  c: 2\n  # foot\n"
         "d: [x] # d\n"
     )
-    assert document.comments(*at(document, "a")) == Comments(("# top",), "# one")
+    assert document.entry_comments(*at(document, "a")) == Comments(("# top",), "# one")
     head = ("# stray", "", "# head")
-    assert document.comments(*at(document, "b")) == Comments(head, "# key", ("# foot",))
-    assert document.comments(*at(document, "b", "c")) == Comments(("# inner",))
-    assert document.comments(*at(document, "d")) == Comments(line="# d")
-    assert document.comments(*at(document, "d", 0)) == Comments()
+    assert document.entry_comments(*at(document, "b")) == Comments(head, "# key", ("# foot",))
+    assert document.entry_comments(*at(document, "b", "c")) == Comments(("# inner",))
+    assert document.entry_comments(*at(document, "d")) == Comments(line="# d")
+    assert document.entry_comments(*at(document, "d", 0)) == Comments()
     assert [text for _, text in document.all_comments] == [
         "# top", "# one", "# stray", "# head", "# key", "# inner", "# foot", "# d",
     ]  # fmt: skip
@@ -341,7 +341,7 @@ HEADS = {
 def test_head_comments_are_found(name: str) -> None:
     text, head = HEADS[name]
     document = Document(text)
-    assert document.comments(*at(document, "b")).head == head
+    assert document.entry_comments(*at(document, "b")).head == head
 
 
 def test_edits_apply_to_data_without_text() -> None:

@@ -16,7 +16,7 @@ from pkgupdate.document.write.edits import (
     Reorder,
     SetValue,
 )
-from pkgupdate.document.write.fallback import round_trip, write_with_fallback
+from pkgupdate.document.write.fallback import dump_with_ruamel, write_with_fallback
 from pkgupdate.document.write.intent import Intent, apply_to_data
 from pkgupdate.document.write.verify import Expectation, same_value
 
@@ -47,7 +47,7 @@ def edits_of(document: Document) -> list[Edit]:
 def test_ruamel_fallback_round_trips(text: str) -> None:
     document = Document(text)
     edits = edits_of(document)
-    written = round_trip(Intent(document, group_edits(edits)))
+    written = dump_with_ruamel(Intent(document, group_edits(edits)))
     assert written is not None
     assert same_value(Document(written).data, apply_to_data(document, edits))
     assert ("\r\n" in written) == ("\r\n" in text)
@@ -57,7 +57,7 @@ def test_ruamel_fallback_round_trips(text: str) -> None:
 def test_ruamel_fallback_declines_unloadable_input() -> None:
     document = Document("a: !!int x\nb: 1\n")
     changes = group_edits([DeleteEntry(*at(document, "b"))])
-    written = round_trip(Intent(document, changes))
+    written = dump_with_ruamel(Intent(document, changes))
     assert written is None or "b" not in written
 
 
@@ -82,8 +82,10 @@ def test_verification_detects_a_lost_comment_and_a_changed_order() -> None:
     intent = Intent(document, group_edits(edits))
     expectation = Expectation(document, intent.changes, intent)
     good = TEXT.replace("map:\n  k: v\n", "map: {}\n")
-    assert expectation.holds(good)
-    assert not expectation.holds(good.replace(" # one", ""))
-    assert not expectation.holds(good.replace("- name: y", "- name: z"))
-    assert not expectation.holds(good.replace("# top\na: 1 # one\n", "# top\n") + "a: 1 # one\n")
-    assert not expectation.holds(good + "]")
+    assert expectation.is_met_by_text(good)
+    assert not expectation.is_met_by_text(good.replace(" # one", ""))
+    assert not expectation.is_met_by_text(good.replace("- name: y", "- name: z"))
+    assert not expectation.is_met_by_text(
+        good.replace("# top\na: 1 # one\n", "# top\n") + "a: 1 # one\n"
+    )
+    assert not expectation.is_met_by_text(good + "]")

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from pkgupdate.document.stream import Stream
-from pkgupdate.document.write.joined_check import check_text, documents_after
+from pkgupdate.document.write.joined_check import check_text, expected_documents
 from pkgupdate.errors import WriteCheckError
 
 DOCUMENTS = [
@@ -53,7 +53,7 @@ def test_lost_or_added_document_separator_is_detected(seed: int) -> None:
         parts = [part.text for part in stream.parts]
         added = [(chance.randrange(-1, len(parts)), "b: 1\n")]
         lines = stream.render({}, added).splitlines(keepends=True)
-        documents = documents_after(parts, {}, added)
+        documents = expected_documents(parts, {}, added)
         at = chance.choice([i for i, line in enumerate(lines) if line.strip() == "---"] or [0])
         without, twice = [*lines[:at], *lines[at + 1 :]], [*lines[:at], lines[at], *lines[at:]]
         values = values_in("".join(lines))
@@ -78,7 +78,7 @@ def test_random_files_pass_unless_corrupted(seed: int) -> None:
             (i, chance.choice(DOCUMENTS)) for i in range(-1, len(parts)) if chance.random() < 0.2
         ]
         text = stream.render(changed, added)
-        documents = documents_after(parts, changed, added)
+        documents = expected_documents(parts, changed, added)
         check_text("f.yaml", text, documents)
         if documents and documents[-1]:
             with pytest.raises(WriteCheckError):
@@ -96,5 +96,5 @@ def test_random_files_pass_unless_corrupted(seed: int) -> None:
 def test_file_with_mixed_line_endings_and_no_final_newline_passes(text: str) -> None:
     changed = text.replace("a: 1", "a: 2")
     check_text(
-        "f.yaml", Stream(text).render({0: changed}), documents_after([text], {0: changed}, [])
+        "f.yaml", Stream(text).render({0: changed}), expected_documents([text], {0: changed}, [])
     )

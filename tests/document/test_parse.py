@@ -9,7 +9,7 @@ import pytest
 from pkgupdate.document import yaml_events
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
-from pkgupdate.document.nodes import Node, walk
+from pkgupdate.document.nodes import Node, walk_nodes
 from pkgupdate.document.parse import MAX_DEPTH
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
@@ -46,7 +46,7 @@ def test_document_at_the_nesting_limit_can_be_compared_and_traversed() -> None:
     one, other = Document(text), Document(text)
     assert one.data == other.data
     assert one.root is not None
-    assert sum(1 for _ in walk(one.root)) == MAX_DEPTH
+    assert sum(1 for _ in walk_nodes(one.root)) == MAX_DEPTH
 
 
 def test_block_nesting_beyond_the_limit_is_rejected() -> None:
@@ -79,7 +79,7 @@ def test_duplicate_keys_have_their_lines() -> None:
 def _shape(root: Node | None) -> list[tuple[object, ...]]:
     return [
         (type(node).__name__, node.start, node.end, node.anchor, node.tag, repr(node.data))
-        for node in (walk(root) if root else ())
+        for node in (walk_nodes(root) if root else ())
     ]
 
 

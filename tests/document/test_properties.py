@@ -77,16 +77,16 @@ def touched_range(document: Document, edit: Edit) -> tuple[int, int]:
     assert isinstance(edit, SetValue | SetKey | DeleteEntry | InsertEntry | Reorder | SetComment)
     geometry, collection = document.geometry, edit.collection
     while True:
-        place = document.parents.get(id(collection))
+        place = document.collection_parents.get(id(collection))
         if place is None:
             return 0, len(geometry.text)
         outer, index = place
         if not outer.flow:
             break
         collection = outer
-    start = geometry.line_start(geometry.start(outer, index))
-    if geometry.on_own_line(outer, index):
-        start = geometry.head(outer, index)
+    start = geometry.line_start(geometry.entry_start(outer, index))
+    if geometry.is_on_own_line(outer, index):
+        start = geometry.head_comment_start(outer, index)
     return (
         geometry.blank_lines_start(start, 0),
         geometry.blank_lines_end(geometry.entry_end(outer, index)),
@@ -99,8 +99,8 @@ def entry_range(document: Document, edit: Edit) -> tuple[int, int]:
         collection: Collection = edit.collection
         geometry = document.geometry
         own = not collection.flow and len(collection.entries) > 1
-        if own and geometry.on_own_line(collection, 0):
-            start = geometry.head(collection, edit.index)
+        if own and geometry.is_on_own_line(collection, 0):
+            start = geometry.head_comment_start(collection, edit.index)
             end = geometry.entry_end(collection, edit.index)
             return geometry.blank_lines_start(start, 0), geometry.blank_lines_end(end)
     return touched_range(document, edit)

@@ -265,7 +265,7 @@ def test_review_is_replaced_only_without_manual_pushes(fleet: Fleet) -> None:
     fleet.git("team-0", "update-ref", review, main)
     change = RefChange("refs/for/main", main, None, beside=(review, main))
     with Downstream(f"{BASE}/team-0.git") as repository:
-        repository.ensure_trees([main])
+        repository.fetch_trees([main])
         fleet.commit("team-0", "main", "README.md", "by a person")
         fleet.git("team-0", "update-ref", review, "main")
         assert repository.push([change]) == {"refs/for/main": "stale info"}

@@ -11,7 +11,7 @@ import pytest
 
 from pkgupdate.git.commit import stepwise_commit_message
 from pkgupdate.report.report import Report
-from pkgupdate.upstream.commits import commit_of
+from pkgupdate.upstream.commits import parse_commit
 from tests.git.git_repository import Repository
 
 CM = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  color: blue\n"
@@ -306,5 +306,5 @@ def test_commit_in_a_missing_folder_is_an_error(consumer: Repository) -> None:
     ],
 )
 def test_walk_step_uses_the_upstream_commit_subject(message: str, subject: str) -> None:
-    commit = commit_of(["1a2b3c4", "Ann", "ann@example.org", "2025-01-01T00:00:00Z", message])
+    commit = parse_commit(["1a2b3c4", "Ann", "ann@example.org", "2025-01-01T00:00:00Z", message])
     assert stepwise_commit_message(Report("update"), commit, "v2").startswith(f"{subject}\n\n")

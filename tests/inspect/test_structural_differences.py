@@ -9,7 +9,7 @@ import pytest
 from pkgupdate.errors import PatchError
 from pkgupdate.inspect.differences import count_differences, file_changes
 from pkgupdate.inspect.patches import package_patches, render_patches
-from pkgupdate.package.comparison import differences
+from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.patch.patched_files import read_patches
 from pkgupdate.paths import format_path
@@ -144,9 +144,10 @@ def _tree(files: dict[str, str]) -> MemoryTree:
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_differences_are_found_by_file_resource_and_path(case: Case) -> None:
-    found = differences(_tree(case.before), _tree(case.after))
+    found = diff_trees(_tree(case.before), _tree(case.after))
     shown = [
-        f"{d.change} {d.place.file} {d.place.resource} {format_path(d.place.path)}" for d in found
+        f"{d.change_type} {d.place.file} {d.place.resource} {format_path(d.place.path)}"
+        for d in found
     ]
     assert sorted(shown) == sorted(case.expected)
 
@@ -159,14 +160,14 @@ def test_a_changed_mode_is_a_difference() -> None:
             "a.yaml": FileState.whole(FileKind.EXEC, CM.format("a").encode()),
         }
     )
-    found = [(d.place.file, d.before, d.after) for d in differences(before, after)]
+    found = [(d.place.file, d.before, d.after) for d in diff_trees(before, after)]
     assert found == [("a.yaml", "file", "exec"), ("run.sh", "file", "exec")]
 
 
 def test_extent_counts_each_location_once() -> None:
     before = _tree({"a.yaml": CM.format("a"), "n.txt": "n"})
     after = _tree({"a.yaml": CM.format("a").replace("one", "1").replace("two", "2"), "n.txt": "m"})
-    assert count_differences(differences(before, after)) == (1, 1, 3)
+    assert count_differences(diff_trees(before, after)) == (1, 1, 3)
 
 
 def test_file_changes_are_exact_and_in_order() -> None:

@@ -8,7 +8,7 @@ from pkgupdate.git.branch_merge import merge_file
 from pkgupdate.git.checks import check_package
 from pkgupdate.inspect.text_trees import trees_for_text_diff
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.comparison import differences
+from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.model.subpackages import package_dirs, package_name
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.whole_files import local_changes
@@ -40,7 +40,7 @@ def test_numeric_package_name_is_accepted() -> None:
 )
 def test_package_identity_fields_are_not_local_changes(own: str) -> None:
     original, local = tree(HEAD + TAIL), tree(HEAD.replace("shop", "web") + own + TAIL)
-    assert differences(original, local) == []
+    assert diff_trees(original, local) == []
     assert local_changes(Sides(original, original, local)) == []
     texts = trees_for_text_diff({"original": original, "local": local})
     assert texts["original"].read("Kptfile") == texts["local"].read("Kptfile")

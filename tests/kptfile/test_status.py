@@ -8,7 +8,7 @@ from pkgupdate import merge_package
 from pkgupdate.git.branch_merge import merge_file
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.comparison import differences
+from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.whole_files import local_changes
 
@@ -82,7 +82,7 @@ def test_a_package_that_was_rendered_is_deleted_with_upstream() -> None:
 
 
 def test_status_is_not_a_difference() -> None:
-    assert differences(tree(KPTFILE.format("x")), tree(KPTFILE.format("x") + TRUE)) == []
+    assert diff_trees(tree(KPTFILE.format("x")), tree(KPTFILE.format("x") + TRUE)) == []
 
 
 @pytest.mark.parametrize(

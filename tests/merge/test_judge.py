@@ -11,10 +11,10 @@ import pytest
 import pkgupdate
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.merge.decisions import FreeValue, Place, Rule, Subject
-from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, judge, restriction_at
+from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, pick_winner, restriction_at
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.paths import parse_pattern
 
 PLACE = Place("a.yaml", "ConfigMap/a")
@@ -74,10 +74,10 @@ def test_every_outcome_has_a_verdict_under_every_policy(subject: Subject) -> Non
     for policy, outcome in product(POLICIES, SIDES):
         is_whole_deletion = outcome == "edit-delete" and subject in WHOLES
         expected = EXPECTED[policy, "whole" if is_whole_deletion else outcome]
-        found = decide(*SIDES[outcome])
+        found = decide_three_way(*SIDES[outcome])
         assert found is not None
         case = Case(PLACE, subject=subject, values=SIDES[outcome])
-        verdict = judge(found, POLICIES[policy](subject), case)
+        verdict = pick_winner(found, POLICIES[policy](subject), case)
         told = verdict.kind.value + (">" if verdict.winner == "upstream" else "<")
         assert told == expected, (policy, outcome)
         upstream, local = SIDES[outcome][1:]
@@ -92,9 +92,9 @@ def test_every_outcome_has_a_verdict_under_every_policy(subject: Subject) -> Non
 
 def test_a_custom_value_wins() -> None:
     policy = Policy(choices={(*PLACE[:2], "a", "value"): FreeValue("mine")}, protected=PROTECTED)
-    outcome = decide("o", "u", "l")
+    outcome = decide_three_way("o", "u", "l")
     assert outcome is not None
-    verdict = judge(outcome, policy, Case(PLACE, ("a",), values=Sides("o", "u", "l")))
+    verdict = pick_winner(outcome, policy, Case(PLACE, ("a",), values=Sides("o", "u", "l")))
     assert (verdict.kind, verdict.rule, verdict.result) == ("collision", "choice", "mine")
 
 
@@ -102,9 +102,9 @@ def test_a_custom_value_wins() -> None:
 def test_protected_field_blocks_only_the_deletion_of_an_entire_object(subject: Subject) -> None:
     policy = Policy(protected=(Target("*", parse_pattern("data.a")),))
     for outcome, is_deletion in (("deleted", True), ("applied", False)):
-        found = decide(*SIDES[outcome])
+        found = decide_three_way(*SIDES[outcome])
         assert found is not None
-        verdict = judge(found, policy, Case(PLACE, subject=subject, values=SIDES[outcome]))
+        verdict = pick_winner(found, policy, Case(PLACE, subject=subject, values=SIDES[outcome]))
         is_withheld = is_deletion and subject in WHOLES
         assert verdict.kind == ("withheld" if is_withheld else "applied")
 

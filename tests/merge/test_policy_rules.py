@@ -13,7 +13,7 @@ from pkgupdate.merge.decisions import Ruling, Then
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.merge.policy_rules import KEEP_LOCAL, Asked, ConditionFailed, PolicyRule
-from pkgupdate.paths import covers, format_path, parse_pattern
+from pkgupdate.paths import covers_path, format_path, parse_pattern
 from tests.merge.helpers import merge
 from tests.merge.test_policy import PROTECTED, SCOPE, target
 from tests.merge.trees import THREE
@@ -27,7 +27,7 @@ def rule(then: str, *paths: str, holds: bool = True) -> PolicyRule:
     """Return a rule that matches at and below these paths; with `holds=False`, everywhere else."""
     patterns = [parse_pattern(path) for path in paths]
     return PolicyRule(
-        "r", lambda asked: any(covers(p, asked.path) for p in patterns) is holds, Then(then)
+        "r", lambda asked: any(covers_path(p, asked.path) for p in patterns) is holds, Then(then)
     )
 
 

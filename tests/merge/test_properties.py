@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.match.item_names import segments_of
+from pkgupdate.merge.match.item_names import item_path_segments
 from pkgupdate.merge.policy import OnConflict, Target
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.provenance.marks import origins_at_path
@@ -122,7 +122,7 @@ def stable_paths(value: Value, schema: Schema, path: Path = ()) -> Iterator[tupl
         for key, item in value.items():
             yield from stable_paths(item, schema.field(key_text(key)), (*path, key_text(key)))
     elif isinstance(value, list):
-        for segment, item in zip(segments_of(value, schema), value, strict=True):
+        for segment, item in zip(item_path_segments(value, schema), value, strict=True):
             if isinstance(segment, Keyed):
                 yield from stable_paths(item, schema.items(), (*path, segment))
 

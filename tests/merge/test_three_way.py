@@ -3,7 +3,7 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate.document.values import MISSING
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.three_way import decide_three_way
 
 NONE = MISSING
 
@@ -31,9 +31,9 @@ NONE = MISSING
 def test_every_three_way_combination_has_the_expected_outcome(
     original, upstream, local, expected
 ) -> None:
-    outcome = decide(original, upstream, local)
+    outcome = decide_three_way(original, upstream, local)
     assert (outcome and " ".join(outcome)) == expected
 
 
 def test_caller_can_supply_the_equality_function() -> None:
-    assert decide("a", "A", "b", same=lambda x, y: x.lower() == y.lower()).kind == "kept"
+    assert decide_three_way("a", "A", "b", same=lambda x, y: x.lower() == y.lower()).kind == "kept"

@@ -11,7 +11,7 @@ import pytest
 from pkgupdate.cli import console
 from pkgupdate.inspect.status import package_statuses, render_status
 from pkgupdate.package import workers
-from pkgupdate.package.workers import shared_out
+from pkgupdate.package.workers import map_in_workers
 from pkgupdate.planning.update_options import UpdateOptions
 from tests.cli.test_schemas import validated_json
 from tests.support.example import git
@@ -70,15 +70,15 @@ def test_parallel_and_sequential_updates_give_the_same_result(
     planned: list[int] = []
 
     def counted(*arguments: Any, **named: Any) -> dict[Any, Any]:
-        done = shared_out(*arguments, **named)
+        done = map_in_workers(*arguments, **named)
         planned.append(len(done))
         return done
 
-    monkeypatch.setattr(workers, "shared_out", counted)
-    monkeypatch.setattr(workers, "processes", lambda: 2)
+    monkeypatch.setattr(workers, "map_in_workers", counted)
+    monkeypatch.setattr(workers, "worker_count", lambda: 2)
     together = run(*command).out
     assert planned == [3]
-    monkeypatch.setattr(workers, "processes", lambda: 1)
+    monkeypatch.setattr(workers, "worker_count", lambda: 1)
     assert run(*command).out == together
     assert planned == [3]
 
@@ -249,7 +249,7 @@ def test_progress_names_the_current_package(
 ) -> None:
     told: list[str] = []
     monkeypatch.setattr(console, "show_task", told.append)
-    monkeypatch.setattr(workers, "processes", lambda: number)
+    monkeypatch.setattr(workers, "worker_count", lambda: number)
     assert run("update", "apps@v2", "--dry-run").code == 0
     assert re.search(r"merging apps/\w+ \([123] of 3\)", "\n".join(told))
 

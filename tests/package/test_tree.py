@@ -121,5 +121,5 @@ def test_ignore_patterns_are_relative_to_their_file() -> None:
     upstream = MemoryTree({".krmignore": b"examples/\n"})
     ignore = Ignore(upstream, local)
     ignored = ["a.tmpl", "sub/b.tmpl", "sub/x.yaml", "examples/a.yaml", "d/examples/a.yaml"]
-    assert all(ignore.covers(path) for path in ignored)
-    assert not any(ignore.covers(path) for path in ["keep.tmpl", "x.yaml", "sub/d/x.yaml", "a"])
+    assert all(ignore.is_ignored(path) for path in ignored)
+    assert not any(ignore.is_ignored(path) for path in ["keep.tmpl", "x.yaml", "sub/d/x.yaml", "a"])

@@ -22,7 +22,7 @@ from pkgupdate.package.checks import crds, preconditions
 from pkgupdate.package.combine import parallel as units
 from pkgupdate.package.combine.resources import Merged, UnitMerger
 from pkgupdate.package.package_merge import PackageMerge
-from pkgupdate.package.workers import processes, shared_out
+from pkgupdate.package.workers import map_in_workers, worker_count
 from pkgupdate.report import detail
 from tests.package.checks.test_crds import OLD, crd, database
 from tests.package.support import Files, merge, resource
@@ -66,7 +66,7 @@ def with_workers(number: int = 2) -> Iterator[None]:
         patch.setattr(units, "MIN_PARALLEL_CHARACTERS", 0)
         patch.setattr(detail, "MIN_PARALLEL_CHARACTERS", 0)
         patch.setattr(preconditions, "MIN_PARALLEL_CHARACTERS", 0)
-        patch.setattr(workers, "processes", lambda: number)
+        patch.setattr(workers, "worker_count", lambda: number)
         yield
 
 
@@ -222,7 +222,7 @@ def test_package_crds_apply_in_workers(first_has_list: bool) -> None:
 def waiting_parent(merges: int) -> Iterator[list[str]]:
     """Hold the parent until workers began this many merges; yield the files that it merges."""
     merged: list[str] = []
-    original, begun, fork, awaited = UnitMerger.merge, FORK.Semaphore(0), os.fork, []
+    original, begun, fork, awaited = UnitMerger.merge_resource, FORK.Semaphore(0), os.fork, []
 
     def fork_and_await() -> int:
         awaited[:] = range(merges)
@@ -240,7 +240,7 @@ def waiting_parent(merges: int) -> Iterator[list[str]]:
         return original(self, unit)
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(UnitMerger, "merge", merge_late)
+        patch.setattr(UnitMerger, "merge_resource", merge_late)
         patch.setattr(os, "fork", fork_and_await)
         yield merged
 
@@ -270,7 +270,7 @@ def test_crd_needed_by_a_worker_is_loaded_by_the_parent() -> None:
 def test_small_packages_are_merged_by_one_process(
     worker_pids: list[int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(workers, "processes", lambda: 2)
+    monkeypatch.setattr(workers, "worker_count", lambda: 2)
     merge(*edited(100))
     assert not worker_pids
     merge(*edited(1000))
@@ -288,15 +288,15 @@ def test_work_without_parsing_starts_no_workers(worker_pids: list[int]) -> None:
 def test_no_workers_start_while_other_threads_run(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "sched_getaffinity", lambda pid: range(64), raising=False)
     monkeypatch.setattr(threading, "active_count", lambda: 1)
-    assert processes() == 4
+    assert worker_count() == 4
     monkeypatch.setattr(threading, "active_count", lambda: 2)
-    assert processes() == 1
+    assert worker_count() == 1
 
 
 def test_no_workers_start_if_the_cpu_count_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(threading, "active_count", lambda: 1)
     monkeypatch.delattr(os, "sched_getaffinity", raising=False)
-    assert processes() == 1
+    assert worker_count() == 1
 
 
 def test_work_continues_in_the_parent_if_fork_fails(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -304,12 +304,12 @@ def test_work_continues_in_the_parent_if_fork_fails(monkeypatch: pytest.MonkeyPa
         raise BlockingIOError
 
     monkeypatch.setattr(os, "fork", fork)
-    assert shared_out(str, [1, 2, 3], 3) == {1: "1", 2: "2", 3: "3"}
+    assert map_in_workers(str, [1, 2, 3], 3) == {1: "1", 2: "2", 3: "3"}
 
 
 def test_every_worker_is_used_and_every_item_is_processed_once() -> None:
     meet = rendezvous(3)
-    done = shared_out(lambda item: meet() or (item * item, os.getpid()), range(1000), 3)
+    done = map_in_workers(lambda item: meet() or (item * item, os.getpid()), range(1000), 3)
     assert {item: square for item, (square, _) in done.items()} == {i: i * i for i in range(1000)}
     assert len({pid for _, pid in done.values()}) == 3
 
@@ -323,7 +323,7 @@ def test_killed_worker_delivers_nothing() -> None:
             os.kill(os.getpid(), signal.SIGKILL)
         return item * item
 
-    done = shared_out(work, range(100), 2)
+    done = map_in_workers(work, range(100), 2)
     assert len(done) == 99
     assert all(done[item] == item * item for item in done)
 
@@ -341,7 +341,7 @@ def test_results_sent_before_a_worker_is_killed_stay_intact(worker_pids: list[in
             os.waitid(os.P_PID, worker_pids[0], os.WEXITED | os.WNOWAIT)
         return bytes(50_000)  # more than a pipe holds at once
 
-    done = shared_out(work, range(60), 2)
+    done = map_in_workers(work, range(60), 2)
     assert 1 < len(done) < 60
     assert set(done.values()) == {bytes(50_000)}
 
@@ -351,14 +351,14 @@ def test_killed_worker_does_not_change_the_result(
 ) -> None:
     package = edited(100)
     alone = merge(*package)
-    original = UnitMerger.merge
+    original = UnitMerger.merge_resource
 
     def merge_or_die(self: UnitMerger, unit: units.Unit) -> Merged:
         if in_worker() and unit.local and unit.local.path > "050.yaml":
             os.kill(os.getpid(), signal.SIGKILL)
         return original(self, unit)
 
-    monkeypatch.setattr(UnitMerger, "merge", merge_or_die)
+    monkeypatch.setattr(UnitMerger, "merge_resource", merge_or_die)
     with with_workers(3):
         assert_same(merge(*package), alone)
     assert len(worker_pids) == 2
@@ -370,20 +370,20 @@ def test_work_that_fails_only_in_workers_is_redone_by_the_parent(
 ) -> None:
     package = edited(60)
     alone = merge(*package)
-    original = UnitMerger.merge
+    original = UnitMerger.merge_resource
 
     def merge_here(self: UnitMerger, unit: units.Unit) -> Merged:
         if in_worker():
             raise fault("only in a copy")
         return original(self, unit)
 
-    monkeypatch.setattr(UnitMerger, "merge", merge_here)
+    monkeypatch.setattr(UnitMerger, "merge_resource", merge_here)
     with with_workers():
         assert_same(merge(*package), alone)
 
 
 def test_first_failing_item_determines_the_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    original = UnitMerger.merge
+    original = UnitMerger.merge_resource
 
     def merge_some(self: UnitMerger, unit: units.Unit) -> Merged:
         assert unit.local
@@ -391,14 +391,14 @@ def test_first_failing_item_determines_the_error(monkeypatch: pytest.MonkeyPatch
             raise OSError(unit.local.path)
         return original(self, unit)
 
-    monkeypatch.setattr(UnitMerger, "merge", merge_some)
+    monkeypatch.setattr(UnitMerger, "merge_resource", merge_some)
     with with_workers(3), pytest.raises(OSError, match=r"^021.yaml$"):
         merge(*edited(60))
 
 
 def test_unpicklable_results_are_missing() -> None:
     meet = rendezvous(2)
-    done = shared_out(lambda item: meet() or (lambda: item), range(100), 2)
+    done = map_in_workers(lambda item: meet() or (lambda: item), range(100), 2)
     assert 0 < len(done) < 100  # those of this process
 
 
@@ -412,12 +412,12 @@ def test_interrupt_stops_workers_that_would_never_finish() -> None:
         raise KeyboardInterrupt
 
     with pytest.raises(KeyboardInterrupt):
-        shared_out(work, range(10), 3)
+        map_in_workers(work, range(10), 3)
 
 
 SCRIPT = """\
 import atexit, multiprocessing, os, signal, sys
-from pkgupdate.package.workers import shared_out
+from pkgupdate.package.workers import map_in_workers
 
 def work(item):
     if os.getpid() == program:
@@ -442,7 +442,7 @@ program = os.getpid()
 print("once", end=" ")
 atexit.register(print, "at the end")
 try:
-    shared_out(work, range(200), 3)
+    map_in_workers(work, range(200), 3)
 finally:
     print("finally")
 """

@@ -22,7 +22,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree
 from pkgupdate.planning.resource_merge import MergeSettings
-from pkgupdate.planning.strategies import strategy_named
+from pkgupdate.planning.strategies import find_strategy
 from pkgupdate.planning.trees import Workspace
 from tests.support.upstream_repo import config_map, kptfile
 
@@ -120,8 +120,8 @@ def test_every_file_type_change_is_merged_or_refused(
         workspace = Workspace(DiskTree(root))
         sides = Sides(MemoryTree(original), MemoryTree(upstream), workspace.tree(""))
         try:
-            merge = strategy_named(strategy)(sides, MergeSettings(Policy(), merge_comments=False))
-            workspace.take("", merge.changes)
+            merge = find_strategy(strategy)(sides, MergeSettings(Policy(), merge_comments=False))
+            workspace.add_changes("", merge.changes)
         except PackageError as error:
             ends[error.code] += 1
             assert error.code in ("local-changes", "paths-clash"), names

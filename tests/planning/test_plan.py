@@ -12,7 +12,7 @@ from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.planning.get import get_package
 from pkgupdate.planning.plan import Plan, apply_plan, plan_update
-from pkgupdate.planning.policies import policy_in
+from pkgupdate.planning.policies import policy_for_subdirectory
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.address import parse_address
 from tests.support.faults import snapshot
@@ -298,13 +298,13 @@ def test_policies_are_read_inside_subpackages_too() -> None:
         protected=(Target("sub/cm.yaml"), Target("apps/*")),
         choices={("sub/cm.yaml", "r", "p", "value"): "local", ("cm.yaml", "", "", "file"): "local"},
     )
-    inside = policy_in(policy, "sub")
+    inside = policy_for_subdirectory(policy, "sub")
     assert inside.protected == (Target("cm.yaml"), Target("apps/*"))
     assert inside.choices == {("cm.yaml", "r", "p", "value"): "local"}
-    assert policy_in(policy, "") is policy
+    assert policy_for_subdirectory(policy, "") is policy
     places = ("sub", "sub/deep", "other", "subway")
     policy = Policy(protected=tuple(Target("cm.yaml", directory=place) for place in places))
-    assert policy_in(policy, "sub").protected == (
+    assert policy_for_subdirectory(policy, "sub").protected == (
         Target("cm.yaml"),
         Target("cm.yaml", directory="deep"),
     )

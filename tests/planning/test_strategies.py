@@ -12,7 +12,7 @@ import yaml
 from pkgupdate.errors import PackageError
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.policy import Policy, Target
-from pkgupdate.package.comparison import differences
+from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree
 from pkgupdate.planning.get import get_package
 from pkgupdate.planning.plan import Plan, plan_update
@@ -235,7 +235,7 @@ def test_external_symlinks_are_created_on_request(up: Repo, use: Repo) -> None:
     assert [(d.file, d.kind) for d in fetched.decisions if d.note] == [("old", Kind.WITHHELD)]
     old = FileState.whole(FileKind.LINK, b"/etc/hostname")
     before = {"Kptfile": kptfile("shop").encode(), "a": b"a\n", "b": b"b\n", "old": old}
-    assert not differences(MemoryTree(before), DiskTree(root))
+    assert not diff_trees(MemoryTree(before), DiskTree(root))
     for strategy in ("fast-forward", "resource-merge", "force-delete-replace", "copy-merge"):
         options = UpdateOptions("v2", strategy, allow_dirty=True)
         plan = plan_update(root, options)

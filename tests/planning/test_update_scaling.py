@@ -44,9 +44,9 @@ class CountingTree(DiskTree):
         self.was_read.append(path)
         return super().read(path)
 
-    def hash(self, path: str) -> str:
+    def compute_blob_id(self, path: str) -> str:
         self.was_hashed.append(path)
-        return super().hash(path)
+        return super().compute_blob_id(path)
 
 
 def resources(number: int, **edited: str) -> dict[str, str | bytes | None]:
@@ -207,7 +207,7 @@ def test_driver_loads_only_what_it_needs(tmp_path: Path) -> None:
 def test_comments_are_merged_by_line_only_if_one_changed(monkeypatch, comment, line_merges):
     calls = []
     monkeypatch.setattr(
-        "pkgupdate.package.assemble.layout.with_comments_by_lines", lambda *a: calls.append(a)
+        "pkgupdate.package.assemble.layout.merge_comments_by_line", lambda *a: calls.append(a)
     )
     text = "a: {}\nb: 0\n{}\nc: 0\nd: {}\n".format
     merged = merge_yaml(text(1, "# old", 1), text(2, comment, 1), text(1, "# old", 2))

@@ -12,7 +12,7 @@ import pytest
 from pkgupdate.journal.state import lock_package
 from pkgupdate.package import workers
 from pkgupdate.package.combine import parallel as units
-from pkgupdate.package.workers import shared_out
+from pkgupdate.package.workers import map_in_workers
 from pkgupdate.planning.plan import Plan, plan_update
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.repository import Upstream
@@ -34,7 +34,7 @@ def test_exiting_workers_do_not_release_the_lock(tmp_path: Path) -> None:
 
     with lock_package(tmp_path):
         meet = rendezvous(3)
-        done = shared_out(lambda item: meet() or os.getpid(), range(20), 3)
+        done = map_in_workers(lambda item: meet() or os.getpid(), range(20), 3)
         assert len(set(done.values())) == 3
         assert "another update" in lock()
     assert lock() == ""
@@ -50,7 +50,7 @@ def test_workers_do_not_share_the_git_process_of_the_parent(up: Repo) -> None:
             meet()
             return upstream.read_one(entries[path].oid), os.getpid()
 
-        done = shared_out(read, sorted(entries), 2)
+        done = map_in_workers(read, sorted(entries), 2)
         assert 0 < len(done) < 50
         assert {pid for _, pid in done.values()} == {os.getpid()}
         for path in entries:
@@ -81,13 +81,13 @@ def test_update_with_workers_gives_the_same_result(
     taken: list[int] = []
 
     def counted(*arguments: object) -> object:
-        done = shared_out(*arguments)  # type: ignore[arg-type]
+        done = map_in_workers(*arguments)  # type: ignore[arg-type]
         taken.append(len(done))
         return done
 
     monkeypatch.setattr(units, "MIN_PARALLEL_CHARACTERS", 0)
-    monkeypatch.setattr(workers, "processes", lambda: 2)
-    monkeypatch.setattr(workers, "shared_out", counted)
+    monkeypatch.setattr(workers, "worker_count", lambda: 2)
+    monkeypatch.setattr(workers, "map_in_workers", counted)
     plan: Plan = update_package(package, UpdateOptions(ref="v2"))
     assert taken == [40]
     assert plan.changes == alone.changes

@@ -13,7 +13,7 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.paths import parse_pattern
 from pkgupdate.report.markdown import render_markdown
-from pkgupdate.report.report import Report, make_report, over_steps
+from pkgupdate.report.report import Report, make_report, net_effect_of_steps
 from pkgupdate.report.text import render_text
 
 CONTAINER = "spec.template.spec.containers[name={}]"
@@ -265,5 +265,5 @@ def test_walk_has_the_counts_of_a_single_update() -> None:
         merged = merge_trees(Sides(*sides), policy=Policy())
         return make_report("update", merged.decisions, merged.changes)
 
-    walked = Report("update", items=over_steps(update(0, 1).items + update(1, 2).items))
+    walked = Report("update", items=net_effect_of_steps(update(0, 1).items + update(1, 2).items))
     assert walked.counts == update(0, 2).counts == {Kind.APPLIED: 4, Kind.KEPT: 1}

@@ -18,10 +18,10 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.paths import format_path, parse_pattern
 from pkgupdate.report.applied import applied_sections
-from pkgupdate.report.brief import short_name, short_place
+from pkgupdate.report.brief import short_field_name, short_name
 from pkgupdate.report.display import cut_around_difference
 from pkgupdate.report.markdown import render_markdown
-from pkgupdate.report.report import Item, PackageLine, Report, make_report, over_steps
+from pkgupdate.report.report import Item, PackageLine, Report, make_report, net_effect_of_steps
 from pkgupdate.report.text import render_text
 from pkgupdate.upstream.commits import Commit
 
@@ -142,12 +142,12 @@ SCHEMA = "spec.versions[name=v1].schema.openAPIV3Schema.properties.spec.properti
     ],
 )
 def test_field_paths_are_shortened(path: str, place: str) -> None:
-    assert short_place(decision(path, 1, 2)) == place
+    assert short_field_name(decision(path, 1, 2)) == place
 
 
 def test_alerts_are_named_and_their_groups_are_not() -> None:
     rule = decision("spec.groups[0].rules[1].expr", 1, 2)._replace(names=("group", "SlowWeb"))
-    assert short_place(rule) == "rules SlowWeb expr"
+    assert short_field_name(rule) == "rules SlowWeb expr"
 
 
 TEXT = "a: 1\nb: 2\nc: 3\n"
@@ -496,7 +496,7 @@ def test_lost_edit_is_visible_wherever_upstream_changed_the_value(
         kind=Kind.COLLISION, local=from_plain(local.replace("NEW", "MINE"))
     )
     report = collided(300)
-    for items in ((Item.of(long),), (Item.of(long), *report.items)):
+    for items in ((Item.from_decision(long),), (Item.from_decision(long), *report.items)):
         text = form(report._replace(items=items))
         assert "NEW" in text and "MINE" in text
         if form is render_text:
@@ -519,7 +519,7 @@ def test_long_line_shows_each_changed_part_on_all_sides() -> None:
     upstream, local = ([*words[:n], "--new=1", *words[n + 1 :]] for n in (3, 37))
     long = decision("data.OPTIONS", *map(" ".join, (words, upstream)), "ConfigMap/c")
     long = long._replace(kind=Kind.COLLISION, rule=Rule.TEXT, local=" ".join(local))
-    text = render_text(Report("merge", items=(Item.of(long),)), width=400)
+    text = render_text(Report("merge", items=(Item.from_decision(long),)), width=400)
     for side, early, late in (
         ("original", words[3], words[37]),
         ("> upstream", "--new=1", words[37]),
@@ -731,7 +731,7 @@ def test_value_changed_in_several_steps_is_reported_once() -> None:
     found = [decision("spec.a", *step) for step in steps]
     found += [decision("spec.b", 1, 2), decision("spec.b", 2, 1), decision("spec.c", 1, 2)]
     report = make_report("update", found, [])
-    told = render_text(report._replace(items=over_steps(report.items)))
+    told = render_text(report._replace(items=net_effect_of_steps(report.items)))
     assert re.findall(r"~ .*", told) == ["~ a 1 → 4", "~ c 1 → 2"]
 
 

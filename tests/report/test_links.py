@@ -2,7 +2,7 @@
 
 import pytest
 
-from pkgupdate.report.markdown import commit_page, comparison_page
+from pkgupdate.report.markdown import commit_url, comparison_url
 
 COMMITS = [
     ("https://github.com/org/repo", "https://github.com/org/repo/commit/abc"),
@@ -26,7 +26,7 @@ COMMITS = [
 
 @pytest.mark.parametrize(("repo", "page"), COMMITS)
 def test_commit_url_is_built_for_known_hosts(repo: str, page: str) -> None:
-    assert commit_page(repo, "abc") == page
+    assert commit_url(repo, "abc") == page
 
 
 @pytest.mark.parametrize(
@@ -40,4 +40,4 @@ def test_commit_url_is_built_for_known_hosts(repo: str, page: str) -> None:
     ],
 )
 def test_comparison_url_is_built_for_known_hosts(repo: str, page: str) -> None:
-    assert comparison_page(repo, "a", "b") == page
+    assert comparison_url(repo, "a", "b") == page

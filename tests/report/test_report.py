@@ -77,7 +77,7 @@ def report(*decisions: Decision, **more: object) -> Report:
 
 
 def block(made: Decision, page: Page) -> Iterator[Text]:
-    item = Item.of(made)
+    item = Item.from_decision(made)
     return collision_block([item], page, Names([item]))
 
 
@@ -133,7 +133,7 @@ COMMANDS = [
 def test_commands_are_never_wrapped(line: str) -> None:
     command = "pkgupdate protect Service/web 'spec.ports[port=443,protocol=TCP] a; b, c' x"
     for width in range(1, 130):
-        shown = Page(width).fitted(line.format(command))
+        shown = Page(width).wrap_colored_text(line.format(command))
         assert command in shown
         assert " ".join(shown.split()) == " ".join(line.format(command).split())
 
@@ -281,7 +281,7 @@ MESSAGES = [
     ("made", "expected"), MESSAGES, ids=lambda v: v if isinstance(v, str) else ""
 )
 def test_message_begins_with_the_location(made: Decision, expected: str) -> None:
-    assert Item.of(made).message == expected
+    assert Item.from_decision(made).message == expected
 
 
 def test_text_shows_collisions_as_blocks_with_the_winner_marked() -> None:

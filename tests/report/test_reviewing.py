@@ -12,7 +12,7 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.report import detail
 from pkgupdate.report.display import cut_around_difference
 from pkgupdate.report.markdown import render_markdown
-from pkgupdate.report.report import PackageLine, make_report, package_line, summary
+from pkgupdate.report.report import PackageLine, make_report, package_line, summary_line
 from pkgupdate.report.text import render_text
 from tests.package.support import merge, resource
 from tests.report.test_applied import decision, filler, one_line, updated
@@ -142,7 +142,7 @@ def test_counts_need_no_search_for_secrets(monkeypatch: pytest.MonkeyPatch) -> N
     full = make_report("update", merged.decisions, merged.changes)
     monkeypatch.delattr(secrets, "hide_secrets")
     brief = make_report("update", merged.decisions, merged.changes, only_counts=True)
-    assert summary(brief) == summary(full) == "1 file changed: 2 applied."
+    assert summary_line(brief) == summary_line(full) == "1 file changed: 2 applied."
     assert brief.items == ()
 
 
@@ -170,6 +170,6 @@ def test_expanding_resources_takes_linear_work(monkeypatch: pytest.MonkeyPatch) 
         detail.expand_to_fields([*merged.decisions, *others], merged.changes)
         return len(calls)
 
-    calls, place_of = [], detail._place_of
-    monkeypatch.setattr(detail, "_place_of", lambda d: calls.append(d) or place_of(d))
+    calls, place_of = [], detail._location_key
+    monkeypatch.setattr(detail, "_location_key", lambda d: calls.append(d) or place_of(d))
     assert 0 < work(30) <= 10 * work(3)

@@ -81,7 +81,7 @@ def test_ten_times_the_input_takes_at_most_twelve_times_the_calls(calls, version
 def test_file_with_only_merge_comments_is_not_merged_by_line(monkeypatch):
     line_merges = []
     monkeypatch.setattr(
-        "pkgupdate.package.assemble.layout.with_comments_by_lines", lambda *a: line_merges.append(a)
+        "pkgupdate.package.assemble.layout.merge_comments_by_line", lambda *a: line_merges.append(a)
     )
     original, upstream, local = with_crd_fields(3)
     result = merge(original, upstream, local)
@@ -93,7 +93,7 @@ def test_file_with_only_merge_comments_is_not_merged_by_line(monkeypatch):
 def test_new_separator_below_the_header_needs_no_line_merge(monkeypatch, old, new):
     line_merges = []
     monkeypatch.setattr(
-        "pkgupdate.package.assemble.layout.with_comments_by_lines", lambda *a: line_merges.append(a)
+        "pkgupdate.package.assemble.layout.merge_comments_by_line", lambda *a: line_merges.append(a)
     )
     original, upstream, local = (
         {"crd.yaml": f"# Licence\n{separator}{side['crd.yaml']}"}
@@ -119,8 +119,8 @@ def test_routine_changes_are_described_only_if_listed(monkeypatch, other_changes
         return {"c.yaml": resource("c", f"data:\n{data}  dashboard: |\n{dashboard}")}
 
     described = []
-    change_of = applied.change_of
-    monkeypatch.setattr(applied, "change_of", lambda i: described.append(i) or change_of(i))
+    change_of = applied.summarize_change
+    monkeypatch.setattr(applied, "summarize_change", lambda i: described.append(i) or change_of(i))
     result = merge(config_map("a"), config_map("b"), config_map("a"))
     text = render_text(make_report("merge", result.decisions, result.changes))
     assert ("+300 -300 lines" in text) is is_listed
@@ -137,7 +137,7 @@ def test_wrapping_is_linear_in_the_number_of_styled_words(calls):
 
 def test_assignments_without_a_credential_name_are_not_searched(calls):
     def search(count):
-        return credentials.credentials_in('up{job="web"} == 1\n' * count)
+        return credentials.find_credentials('up{job="web"} == 1\n' * count)
 
     assert search(1) == []
     assert calls(lambda: search(100)) == calls(lambda: search(1))

@@ -45,7 +45,7 @@ def test_applied_change_is_shown_next_to_its_line() -> None:
     sides = Sides[Tree](original, upstream, local)
     versions = {"original": original, "upstream": upstream}
     review = Review(local, versions, lambda choices: merge(sides, choices))
-    content = review.content(review.sections[0])
+    content = review.section_content(review.sections[0])
     rows = [
         row for part in content.stretches for row in content.build_rows(part.rows) if row.is_changed
     ]
@@ -77,7 +77,7 @@ def test_text_hunks_are_decided_in_place(file: str) -> None:
 
     def noted() -> dict[str, str]:
         """The line that stands where a decision is noted."""
-        content = review.content(review.sections[0])
+        content = review.section_content(review.sections[0])
         rows = [
             row for part in content.stretches for row in content.build_rows(part.rows) if row.notes
         ]
@@ -87,19 +87,19 @@ def test_text_hunks_are_decided_in_place(file: str) -> None:
     review.answer_decision(first, "edit", "mine\nand more\n")
     review.answer_decision(second, "local")
     assert noted() == {name: "and more", name.replace("2", "4"): "here2"}
-    written = review.file(review.sections[0]) or ""
+    written = review.merged_file_text(review.sections[0]) or ""
     assert written.split()[-5:] == ["mine", "and", "more", "two", "here2"]
     review.answer_decision(second, "protect")
     assert [(target.resource, target.path) for target in review.protected_targets] == [
         (first.resource or file, text)
     ]
-    assert (review.unanswered_count, review.file(review.sections[0])) == (
+    assert (review.unanswered_count, review.merged_file_text(review.sections[0])) == (
         0,
         sides.local.read(file).decode(),
     )
     assert review.is_protected(review.sections[0].items[0].decision)
     review.undo()
-    assert (review.file(review.sections[0]), review.protected_targets) == (written, ())
+    assert (review.merged_file_text(review.sections[0]), review.protected_targets) == (written, ())
 
 
 def test_answer_survives_the_merge_of_the_remaining_files() -> None:
@@ -120,16 +120,16 @@ def test_answer_survives_the_merge_of_the_remaining_files() -> None:
         review.answer_decision(item.decision, "local", for_kind=True)
     review.answer_decision(item.decision, "local")
     assert review.unanswered_count == 0
-    assert "value: '3'" in (review.file(section) or "")
+    assert "value: '3'" in (review.merged_file_text(section) or "")
 
     review.replace_partial_merge(merge(whole, {}), versions)
     assert [s.file for s in review.sections] == [FIRST, "c1.yaml"]
     assert review.unanswered_count == 1
-    assert "value: '3'" in (review.file(review.sections[0]) or "")
+    assert "value: '3'" in (review.merged_file_text(review.sections[0]) or "")
 
     review.undo()
     assert (review.unanswered_count, review.can_undo) == (2, False)
-    assert "value: '2'" in (review.file(review.sections[0]) or "")
+    assert "value: '2'" in (review.merged_file_text(review.sections[0]) or "")
 
 
 def test_an_answer_for_most_of_a_large_update_merges_once() -> None:
@@ -164,7 +164,7 @@ def test_the_resources_in_a_list_are_shown_one_by_one() -> None:
     review = Review(sides.local, versions, lambda choices: merge(sides, choices))
     assert [section.name for section in review.sections] == ["ConfigMap y/a", "ConfigMap x/a"]
     for section in review.sections:
-        content = review.content(section)
+        content = review.section_content(section)
         rows = [
             row for part in content.stretches for row in content.build_rows(part.rows) if row.notes
         ]
@@ -178,7 +178,7 @@ def test_long_unchanged_sections_are_collapsed() -> None:
     )
     versions = {"original": sides.original, "upstream": sides.upstream}
     review = Review(sides.local, versions, lambda choices: merge(sides, choices))
-    content = review.content(review.sections[0])
+    content = review.section_content(review.sections[0])
     shown, folded = content.stretches
     assert (len(shown.rows), folded.title) == (4, "4997 unchanged lines")
     first, rest = content.expand_rows(folded.rows)

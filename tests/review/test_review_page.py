@@ -431,7 +431,7 @@ def test_lines_edited_after_an_update_are_shown_with_their_current_text(
     (shop / "notes.txt").write_text(text.replace("same\nhere", "same\nlater"))
     held = (shop / "notes.yaml").read_text()
     (shop / "notes.yaml").write_text(held.replace("same\\nthere", "same\\nlater"))
-    standing = LastUpdate(shop, UpdateOptions()).standing
+    standing = LastUpdate(shop, UpdateOptions()).current_answers
     assert standing == {
         ("notes.txt", "", "[5]", "file"): FreeValue("later\n"),
         ("notes.yaml", "", "data.notes[5]", "lines"): FreeValue("later\n"),

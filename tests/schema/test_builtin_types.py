@@ -234,7 +234,7 @@ def test_only_exact_versions_count_as_built_in() -> None:
 def test_every_type_of_the_table_can_be_read() -> None:
     types = builtin_types()
     for type_id in types._types:
-        for field in types._struct(type_id).fields.values():
+        for field in types._struct_fields(type_id).fields.values():
             assert field.is_known
             assert field.shape != "list" or field.items().is_known
 

@@ -134,7 +134,7 @@ class Probe:
 
 
 def field_names(schema: Schema) -> list[str]:
-    return [*(schema._children or schema._open()).fields]
+    return [*(schema._children or schema._load_children()).fields]
 
 
 def kubectl_patch(folder: Path, resource: Any, patch: Any) -> subprocess.CompletedProcess[str]:

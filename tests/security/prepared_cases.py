@@ -22,7 +22,7 @@ from pkgupdate.report.report import report_plan
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import POLICY_FILE, parse_policy
 from pkgupdate.upstream.cache import Cache, cache_name
-from pkgupdate.upstream.failures import classify_failure, unknown_failure
+from pkgupdate.upstream.failures import classify_failure, unknown_failure_error
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.remote import parse_remote
 from tests.security.hostile_answer import damaged
@@ -65,7 +65,7 @@ class Cached:
     def commit(self, files: Node, tag: str) -> str:
         """Have a version of the package."""
         commit = self.objects.commit({"pkg": files})
-        self._cache.set_ready(commit, whole=True)
+        self._cache.mark_fetched(commit, whole=True)
         self._refs |= {f"refs/tags/{tag}": commit, "refs/heads/main": commit}
         return commit
 
@@ -76,7 +76,7 @@ class Cached:
         if rng and packed.exists():
             listing += packed.read_bytes().replace(b" ", b"\t")
             packed.unlink()
-        self._cache.keep_listing(damaged(rng, listing) if rng and rng.random() < 0.3 else listing)
+        self._cache.save_ref_list(damaged(rng, listing) if rng and rng.random() < 0.3 else listing)
 
 
 def prepared_fetch(rng: Random, root: Path) -> None:
@@ -93,7 +93,7 @@ def prepared_fetch(rng: Random, root: Path) -> None:
     plan_of({"Kptfile": (KPTFILE + FOLLOWS).encode()}, up, ref, rng)
     said = GitFailure("fetch", 128, damaged(rng, rng.choice(SAID).encode()).decode("latin-1"))
     remote = parse_remote("https://user:pearl@example.org/up")
-    check_text(render_error(classify_failure(said, remote) or unknown_failure(said, remote)))
+    check_text(render_error(classify_failure(said, remote) or unknown_failure_error(said, remote)))
 
 
 def prepared_plan(rng: Random, root: Path) -> None:
@@ -134,7 +134,7 @@ def plan_of(files: dict[str, bytes], up: Cached, ref: str, rng: Random) -> Plan 
     try:
         text = files.get(POLICY_FILE, b"").decode("utf-8", "replace")
         config = load_config(None, flags, policies=[parse_policy(text)] if text else [])
-        options = UpdateOptions.of(config, ref)
+        options = UpdateOptions.from_config(config, ref)
         plan = plan_tree(MemoryTree(states), options)
         form = rng.choice(FORMS)
         check_text(format_report(report_plan("update", plan), form, options.policy))

@@ -20,13 +20,13 @@ from pkgupdate.limits import LIMITS
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.package_merge import PackageMerge, merge_trees
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.paths import covers, parse_pattern
+from pkgupdate.paths import covers_path, parse_pattern
 from pkgupdate.printable import redact
-from pkgupdate.report.display import line_changes
-from pkgupdate.report.message import message
+from pkgupdate.report.display import format_line_counts
+from pkgupdate.report.message import decision_message
 
 Texts = tuple[str | bytes, str | bytes, str | bytes]
 
@@ -36,7 +36,7 @@ def merged(texts: Texts, name: str = "a.yaml") -> PackageMerge:
     trees = [MemoryTree({name: t if isinstance(t, bytes) else t.encode()}) for t in texts]
     result = merge_trees(Sides(*trees), policy=Policy())
     for decision in result.decisions:
-        assert message(decision, "upstream").isprintable()
+        assert decision_message(decision, "upstream").isprintable()
     return result
 
 
@@ -227,12 +227,12 @@ def test_merging_large_documents_terminates(name: str) -> None:
 @pytest.mark.parametrize(
     "work",
     [
-        lambda: covers(parse_pattern(".".join(["**.a"] * 15) + ".c"), ("a",) * 60),
+        lambda: covers_path(parse_pattern(".".join(["**.a"] * 15) + ".c"), ("a",) * 60),
         lambda: Target("*a" * 40 + "b").names("a" * 5_000, "a" * 5_000),
         lambda: redact("a." * 100_000 + "://" * 1_000),
         lambda: redact("a:b@" * 100_000),
-        lambda: line_changes(lines(20_000, 1), lines(20_000, 2)),
-        lambda: identity_of_part(Stream("- apiVersion: v1\n" * 20_000).parts[0]),
+        lambda: format_line_counts(lines(20_000, 1), lines(20_000, 2)),
+        lambda: document_identity(Stream("- apiVersion: v1\n" * 20_000).parts[0]),
         lambda: merge_trees(
             Sides(
                 MemoryTree({}),
@@ -271,7 +271,7 @@ def test_alias_bomb_uses_little_memory() -> None:
 
 
 def test_non_finite_numbers_give_valid_json() -> None:
-    from pkgupdate.report.as_json import decision_data
+    from pkgupdate.report.as_json import decision_json
     from pkgupdate.report.report import make_report
 
     texts = [f"apiVersion: v1\nkind: A\nmetadata: {{name: n}}\na: {x}\n" for x in
@@ -280,4 +280,4 @@ def test_non_finite_numbers_give_valid_json() -> None:
     report = make_report("update", decisions, ())
     assert report.items
     for item in report.items:
-        json.loads(json.dumps(decision_data(item), allow_nan=False))
+        json.loads(json.dumps(decision_json(item), allow_nan=False))

@@ -68,16 +68,16 @@ def dest(up: RawRepo, work: Path, run: Run) -> Path:
 def test_masking_hides_secrets_in_every_file_format(name: str) -> None:
     before, after = (secret_files(PEARLS[side])[name] for side in ("original", "local"))
     mask = Mask()
-    assert not leaks(mask.text(before))
-    assert mask.text(before) == mask.text(before) != mask.text(after)
+    assert not leaks(mask.mask_text(before))
+    assert mask.mask_text(before) == mask.mask_text(before) != mask.mask_text(after)
     assert holds_secret(before) or name.startswith(("addresses", "named"))
 
 
 @pytest.mark.parametrize("empty", ["[]", "{}", "[[], {}]"])
 def test_masking_keeps_empty_collections_next_to_a_secret(empty: str) -> None:
     text = f"kind: ConfigMap\nx: {empty}\ny: '{{kind: Secret, data: {{a: pearl}}}}'\n"
-    assert Mask().text(text).startswith(f"kind: ConfigMap\nx: {empty}\ny: ")
-    assert not leaks(Mask().text(text))
+    assert Mask().mask_text(text).startswith(f"kind: ConfigMap\nx: {empty}\ny: ")
+    assert not leaks(Mask().mask_text(text))
 
 
 @pytest.mark.slow
@@ -86,9 +86,9 @@ def test_masking_handles_expensive_inputs() -> None:
     deep = '{"kind": "Secret", "data": "pearl"}'
     for _ in range(4):
         deep = "[" * 100 + json.dumps(deep) + "]" * 100
-    assert not leaks(Mask().text(deep))
+    assert not leaks(Mask().mask_text(deep))
     many = json.dumps([{"kind": "Secret", "data": {"a": f"pearl{i}"}} for i in range(5_000)])
-    assert not leaks(Mask().text(many))
+    assert not leaks(Mask().mask_text(many))
     for piece in (
         "kind:",
         "kind:{{",
@@ -108,7 +108,7 @@ def test_masking_handles_expensive_inputs() -> None:
         "-----BEGIN PRIVATE KEY-----  ",
     ):
         text = f"Secret kind: {piece * 50_000} @ ["
-        assert escape_controls(Mask().text(text))
+        assert escape_controls(Mask().mask_text(text))
 
 
 def test_update_options_show_no_secrets(dest: Path, run: Run) -> None:

@@ -17,7 +17,7 @@ from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy_rules import Asked, ConditionFailed
 from pkgupdate.merge.sides import Sides
 from pkgupdate.settings import conditions
-from pkgupdate.settings.conditions import rule_of
+from pkgupdate.settings.conditions import compile_policy_rule
 from tests.support.example import git
 from tests.support.program import Run
 from tests.support.terminal import at_a_terminal
@@ -54,7 +54,7 @@ ASKED = Asked(
     ],
 )
 def test_condition_can_read_the_change_and_its_resource(condition: str) -> None:
-    assert rule_of(condition, Then.LOCAL, "r").holds(ASKED)
+    assert compile_policy_rule(condition, Then.LOCAL, "r").holds(ASKED)
 
 
 @pytest.mark.parametrize(
@@ -71,7 +71,7 @@ def test_condition_can_read_the_change_and_its_resource(condition: str) -> None:
 )
 def test_invalid_condition_is_rejected_with_a_hint(condition: str, why: str, hint: str) -> None:
     with pytest.raises(PolicyError) as error:
-        rule_of(condition, Then.LOCAL, "r")
+        compile_policy_rule(condition, Then.LOCAL, "r")
     assert error.value.code == "bad-condition"
     assert why in error.value.why and error.value.hint.startswith(hint)
 
@@ -91,7 +91,7 @@ ENDLESS = "".join(f"[1,2,3,4,5,6,7,8,9].all({name}, " for name in "abcdefgh") + 
 def test_condition_error_hides_values(condition: str, why: str) -> None:
     """Also one that would take for ever; and no value stands in the reason."""
     with pytest.raises(ConditionFailed) as failure:
-        rule_of(condition, Then.LOCAL, "r").holds(ASKED)
+        compile_policy_rule(condition, Then.LOCAL, "r").holds(ASKED)
     assert str(failure.value) == why
 
 
@@ -99,7 +99,7 @@ def test_missing_cel_library_is_an_error(monkeypatch: pytest.MonkeyPatch) -> Non
     monkeypatch.setitem(sys.modules, "cel_expr_python", None)
     conditions._cel_environment.cache_clear()
     with pytest.raises(PolicyError, match="a library that is not installed"):
-        rule_of("true", Then.LOCAL, "r")
+        compile_policy_rule("true", Then.LOCAL, "r")
 
 
 def decided(run: Run, *options: str) -> tuple[int, dict[str, Any]]:

@@ -42,7 +42,7 @@ def write_policy(folder: Path, body: str) -> None:
 )
 def test_kpt_compat_saves_the_strategy(flags: dict[str, bool], is_saved: bool) -> None:
     config = load_config(None, flags, environment={"PKGUPDATE_CONFIG": os.devnull})
-    assert UpdateOptions.of(config).save_strategy is is_saved
+    assert UpdateOptions.from_config(config).save_strategy is is_saved
 
 
 def test_flag_overrides_environment_policy_and_user_config(tmp_path: Path) -> None:

@@ -78,7 +78,7 @@ def test_capabilities_are_those_of_the_kubernetes_version(fork, charts):
 def test_delete_hook_leaves_an_existing_package(fork, charts, monkeypatch, is_edited):
     charts.publish("1.0.0", config_map(a=1) + HOOK.replace("EVENT", "pre-delete"))
     with monkeypatch.context() as earlier_release:
-        for name in ("is_teardown", "is_never_deployed"):
+        for name in ("is_teardown_hook", "is_never_deployed"):
             earlier_release.setattr(f"pkgupdate.sources.helm.{name}", lambda _: False)
         get(fork, charts)
     if is_edited:

@@ -103,8 +103,8 @@ def test_update_works_in_a_shallow_clone_with_crlf(generated, pipe, tmp_path):
 def test_stored_base_matches_the_recorded_format(generated):
     recorded = Path(__file__).parents[2] / "testdata/stored-base-1"
     written, old = parse_base(generated.read(BASE)), parse_base((recorded / BASE).read_text())
-    files = Masker(written.salt).restore(written.files, DiskTree(generated.local / "p"))
-    with_old_salt = written._replace(salt=old.salt, files=Masker(old.salt).mask(files))
+    files = Masker(written.salt).restore_secrets(written.files, DiskTree(generated.local / "p"))
+    with_old_salt = written._replace(salt=old.salt, files=Masker(old.salt).mask_secrets(files))
     # Format 2 keeps the layout. Its number stops releases that cannot restore its digests.
     expected = (recorded / BASE).read_bytes().replace(b"-base 1\n", b"-base 2\n", 1)
     assert with_old_salt.dump() == expected

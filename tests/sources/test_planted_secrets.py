@@ -8,7 +8,7 @@ import textwrap
 import pytest
 import yaml
 
-from pkgupdate.credentials import credentials_in
+from pkgupdate.credentials import find_credentials
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.secrets import Mask
 from pkgupdate.sources.masking import Masker, find_placeholders
@@ -93,12 +93,12 @@ def test_masking_hides_and_restores_every_secret(seed):
     files, secrets = planted(seed, 1)
     if seed % 2:
         files = {path: text.replace("\n", "\r\n") for path, text in files.items()}
-    masked = Masker("salt").mask(states(files))
+    masked = Masker("salt").mask_secrets(states(files))
     for path, text in files.items():
-        assert not leaks(Mask().text(text), secrets), path
+        assert not leaks(Mask().mask_text(text), secrets), path
         assert not leaks(masked[path].content.decode(), secrets), path
     assert b"[db]" in masked["blocks.yaml"].content  # config files keep their other lines
-    restored = Masker("salt").restore(masked, MemoryTree(states(files)))
+    restored = Masker("salt").restore_secrets(masked, MemoryTree(states(files)))
     assert not find_placeholders(restored)
     assert restored == states(files)
 
@@ -169,12 +169,12 @@ def test_masked_config_file_merges_by_key(fork, tmp_path):
     ],
 )
 def test_references_and_prose_stay_readable(text):
-    assert Mask().text(text) == text
+    assert Mask().mask_text(text) == text
 
 
 def test_positions_survive_letters_whose_lowercase_is_longer():
     text = "İ" * 40 + "\ntoken=abc\n"
-    assert [text[start:end] for start, end, _ in credentials_in(text)] == ["abc"]
+    assert [text[start:end] for start, end, _ in find_credentials(text)] == ["abc"]
 
 
 def test_env_file_is_unedited_after_line_ending_conversion(fork, tmp_path):
@@ -220,16 +220,16 @@ WRAPPERS = {
 def test_markdown_templates_and_crds_lose_only_their_secret_lines(path, newline):
     for text in UNPARSED_CREDENTIALS + UNPARSED_SECRETS * (path != "crd.yaml"):
         files = states({path: WRAPPERS[path](text).replace("\n", newline)})
-        masked = Masker("salt").mask(files)
+        masked = Masker("salt").mask_secrets(files)
         assert b"Z9" not in masked[path].content, text
         assert b"size: 1" in masked[path].content, text
-        assert Masker("salt").restore(masked, MemoryTree(files)) == files
+        assert Masker("salt").restore_secrets(masked, MemoryTree(files)) == files
 
 
 def test_crd_schema_of_a_password_is_not_masked():
     schema = "password:\n  type: string\ndata:\n  description: 'Needs kind: Secret.'\n"
     files = states({"crd.yaml": CRD + schema})
-    assert Masker("salt").mask(files) == files
+    assert Masker("salt").mask_secrets(files) == files
 
 
 def test_template_with_masked_lines_merges_both_sides(fork, tmp_path):

@@ -6,7 +6,7 @@ import os
 import subprocess
 from pathlib import Path
 
-from pkgupdate.planning.plan import Plan, apply_plan, exclusive, plan_update
+from pkgupdate.planning.plan import Plan, apply_plan, lock_and_recover, plan_update
 from pkgupdate.planning.update_options import UpdateOptions
 
 GIT_ENVIRONMENT = {
@@ -90,7 +90,7 @@ def config_map(name: str, **data: str) -> str:
 
 def update_package(root: Path, options: UpdateOptions | None = None) -> Plan:
     """Recover any interrupted update, then plan and apply an update, as the commands do."""
-    with exclusive(root) as notes:
+    with lock_and_recover(root) as notes:
         plan = plan_update(root, options)
         plan.notes[:0] = notes
         apply_plan(plan)

@@ -190,7 +190,7 @@ def test_git_suffix_is_kept_where_both_names_exist(tmp_path: Path) -> None:
     ],
 )
 def test_public_address_omits_credentials(text: str, public: str) -> None:
-    assert parse_remote(text).public == public
+    assert parse_remote(text).public_url == public
 
 
 @pytest.mark.parametrize(

@@ -372,7 +372,7 @@ def test_offline_refs_come_from_the_last_fetch(two: tuple[Repo, str, str]) -> No
 def test_the_history_of_many_commits_is_one_fetch(two: tuple[Repo, str, str]) -> None:
     up, old, new = two
     with Upstream(up.url) as upstream:
-        upstream.ensure_history([old, new])
+        upstream.cache_history([old, new])
         assert upstream.git.started.count("fetch") == 1
         upstream.history(old, new, "/pkg")
         assert upstream.git.started.count("fetch") == 1

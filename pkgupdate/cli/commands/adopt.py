@@ -88,11 +88,11 @@ def adopt(
         whole_folder=whole_folder,
     )
     if form is AdoptFormat.JSON:
-        console.result(json.dumps(_report_json(found, dry_run), indent=2) + "\n")
+        console.print_result(json.dumps(_report_json(found, dry_run), indent=2) + "\n")
     elif console.is_quiet():
-        console.result(f"{found.base}\n")
+        console.print_result(f"{found.base}\n")
     else:
-        console.result("\n".join(_report_lines(found, dry_run)) + "\n")
+        console.print_result("\n".join(_report_lines(found, dry_run)) + "\n")
 
 
 def _report_lines(found: Adoption, dry_run: bool) -> Iterator[str]:

@@ -23,7 +23,7 @@ from pkgupdate.cli.output import print_outcome
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanArgument
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.warnings import under_policy, warning_refusal
+from pkgupdate.merge.warnings import apply_warning_rules, fatal_warning_error
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.plan import apply_stored_plan
 from pkgupdate.operations.plan_file import read_plans
@@ -66,7 +66,7 @@ def apply(
     for folder, report in ((each.folder, each.report) for each in stored):
         config = load_settings(context, folder)  # the plan may change the settings
         policy = config.policy()
-        error = warning_refusal(under_policy(report.warnings, policy))
+        error = fatal_warning_error(apply_warning_rules(report.warnings, policy))
         if not (dry_run or error):
             try:
                 made = apply_stored_plan(

@@ -15,7 +15,7 @@ from pkgupdate.cli.options import build_update_options, load_settings
 from pkgupdate.history.bisect import Bisection, Trial, bisect_package
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.printable import clean, printable
+from pkgupdate.printable import printable, sanitize_lines
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.upstream.commits import Commit
 
@@ -70,7 +70,7 @@ def bisect(
             repositories,
             lambda t: console.print_note(_format_trial(t)),
         )
-    console.result(_render_json(found) if form is BisectFormat.JSON else _render_text(found))
+    console.print_result(_render_json(found) if form is BisectFormat.JSON else _render_text(found))
 
 
 def _format_trial(trial: Trial) -> str:
@@ -112,7 +112,7 @@ def _render_json(found: Bisection) -> str:
 def _commit_json(commit: Commit) -> dict[str, str]:
     return {
         "commit": commit.commit,
-        "subject": clean(commit.subject),
-        "author": clean(commit.author),
+        "subject": sanitize_lines(commit.subject),
+        "author": sanitize_lines(commit.author),
         "date": commit.date,
     }

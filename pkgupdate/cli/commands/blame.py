@@ -62,7 +62,7 @@ def blame(
     if not target and form is BlameFormat.TEXT and not deep:
         files = blame_files(package, settings)
         text = console.wrap_for_terminal(render_file_blame(files, style=console.style))
-        console.result(text, paged=True)
+        console.print_result(text, paged=True)
         return
     from pkgupdate.planning.checkout import Checkout
     from pkgupdate.planning.packages import convert_read_errors
@@ -86,6 +86,6 @@ def blame(
 
     question = (__version__, str(package), target, deep, form.value, console.style("x", "title"))
     with convert_read_errors(package):
-        text = cached_output(package, question, Checkout(package).uncommitted, render_output)
+        text = cached_output(package, question, Checkout(package).uncommitted_files, render_output)
     text = console.wrap_for_terminal(text) if form is BlameFormat.TEXT else text
-    console.result(text, paged=form is not BlameFormat.JSON)
+    console.print_result(text, paged=form is not BlameFormat.JSON)

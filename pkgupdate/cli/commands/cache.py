@@ -37,7 +37,7 @@ def info(cache_dir: CacheDir = None) -> None:
         days = int(time.time() - entry.used) // _DAY
         used = f"{count(days, 'day')} ago" if days else "today"
         lines.append(f"  {_format_size(entry.size):>10}  {used:>12}  {entry.path.name}")
-    console.result("\n".join(lines) + "\n")
+    console.print_result("\n".join(lines) + "\n")
 
 
 def prune(
@@ -66,7 +66,7 @@ def _remove_cached_repositories(cache_dir: Path | None, unused_for: float) -> No
         else:
             console.print_note(f"note: {entry.path.name} is in use and was kept")
     number = count(len(removed), "repository", "repositories")
-    console.result(f"removed {number}, {_format_size(sum(removed))}\n")
+    console.print_result(f"removed {number}, {_format_size(sum(removed))}\n")
 
 
 def _cache_root(cache_dir: Path | None) -> Path:

@@ -48,7 +48,7 @@ def check(
     from pkgupdate.git.checks import check_packages, find_packages, package_warnings
     from pkgupdate.git.process import Git
     from pkgupdate.git.repair import repair_package
-    from pkgupdate.merge.warnings import MergeWarning, warning_refusal
+    from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
     from pkgupdate.report.display import count
     from pkgupdate.repository import find_repository
     from pkgupdate.settings.config import load_config
@@ -79,7 +79,9 @@ def check(
         CheckFormat.GITHUB: findings.render_github,
         CheckFormat.SARIF: findings.render_sarif,
     }[form]
-    show = console.data if form is CheckFormat.GITHUB else console.result  # workflow commands
+    show = (
+        console.print_data if form is CheckFormat.GITHUB else console.print_result
+    )  # workflow commands
     show(write(found, warnings))
     if not roots:
         console.print_note("no package found: there is no Kptfile")
@@ -87,6 +89,6 @@ def check(
     if Git(roots[0]).run("rev-parse", "--is-shallow-repository").text == "true":
         console.print_note("this clone is shallow, so earlier merges were not checked")
     console.print_note(f"checked {count(len(roots), 'package')}")
-    if not found and (error := warning_refusal(warnings)):
+    if not found and (error := fatal_warning_error(warnings)):
         raise error
     return 1 if found else 0

@@ -25,7 +25,7 @@ from pkgupdate.operations.choose import amend_last_update, list_collisions, sugg
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.last_update import LastUpdate
-from pkgupdate.planning.plan import exclusive
+from pkgupdate.planning.plan import lock_and_recover
 from pkgupdate.report.report import make_report
 from pkgupdate.review.answers import draft_of_result
 
@@ -50,7 +50,7 @@ def choose(
     protected: dict[DecisionKey, Target] = {}
     flags = given_flags(context)
     is_asked = flags.get("on_conflict") in ("ask", "fail") or not flags
-    with exclusive(root):
+    with lock_and_recover(root):
         last = LastUpdate(
             root, build_update_options(load_settings(context, root, None if is_asked else {}))
         )
@@ -67,7 +67,7 @@ def choose(
                 is_done=True,
             )
         else:
-            answers = last.answers_of(load_settings(context, root).policy())
+            answers = last.answers_from_policy(load_settings(context, root).policy())
             plan = last.plan(answers)
         if not answers:
             console.print_note(

@@ -45,7 +45,7 @@ def show(
     """Show each setting and where its value comes from."""
     from pkgupdate.paths import format_path
     from pkgupdate.report.as_json import API_VERSION
-    from pkgupdate.settings.config import user_file
+    from pkgupdate.settings.config import user_settings_path
     from pkgupdate.settings.policy_file import policy_path
     from pkgupdate.settings.table import SETTINGS
 
@@ -71,7 +71,7 @@ def show(
             "settings": {key: {"value": row.value, "source": row.source} for key, row in rows},
             **places,
         }
-        console.result(json.dumps(data, indent=2) + "\n")
+        console.print_result(json.dumps(data, indent=2) + "\n")
         return
     cells = [(key, _format_value(row.value), row.source) for key, row in rows]
     cells += [
@@ -82,9 +82,12 @@ def show(
     width = max(len(value) for _, value, _ in cells)
     lines = [f"{key:<{_KEY}} {value:<{width}} {source}" for key, value, source in cells]
     files = [file.path for file in config.policies] or [policy_path(package)]
-    for name, path in (*(("policy file", file) for file in files), ("user config", user_file())):
+    for name, path in (
+        *(("policy file", file) for file in files),
+        ("user config", user_settings_path()),
+    ):
         lines.append(f"{name:<{_KEY}} {path}" + ("" if path.exists() else " (not found)"))
-    console.result(console.wrap_for_terminal("\n".join(lines) + "\n"))
+    console.print_result(console.wrap_for_terminal("\n".join(lines) + "\n"))
 
 
 def validate(
@@ -100,9 +103,11 @@ def validate(
 ) -> int:
     """Validate policy files, and report protections that match nothing."""
     from pkgupdate.operations.named_places import unmatched_protection_notes
-    from pkgupdate.settings.policy_file import policy_files_at, read_policy
+    from pkgupdate.settings.policy_file import applicable_policy_files, read_policy
 
-    files = dict.fromkeys(file for path in paths or [Path()] for file in policy_files_at(path))
+    files = dict.fromkeys(
+        file for path in paths or [Path()] for file in applicable_policy_files(path)
+    )
     code = 0
     for file in files:
         try:
@@ -111,7 +116,7 @@ def validate(
             code = error.exit_code
             console.print_message(render_error(error))
             continue
-        console.result(f"{file}: valid\n")
+        console.print_result(f"{file}: valid\n")
         for hint in unmatched_protection_notes(policy) if policy else ():
             console.print_note(f"note: {file}: {hint}")
     if not files:
@@ -134,7 +139,7 @@ def schema(
     }
     if kind not in known:
         raise UsageError("usage", f"there is no kind {kind}", hint=", ".join(sorted(known)))
-    console.data(known[kind].read_text("utf-8"))
+    console.print_data(known[kind].read_text("utf-8"))
 
 
 def _format_value(value: object) -> str:

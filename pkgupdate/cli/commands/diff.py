@@ -156,13 +156,15 @@ def diff(  # noqa: C901
     if pages:
         from pkgupdate.review.page import render_pages
 
-        console.data(render_pages(pages, "" if len(pages) == 1 else f"{len(pages)} packages"))
+        console.print_data(render_pages(pages, "" if len(pages) == 1 else f"{len(pages)} packages"))
     elif not tool and wanted is DiffFormat.TEXT and console.is_quiet():
-        console.result(_summary_line(list(found.values())))
+        console.print_result(_summary_line(list(found.values())))
     elif not tool:
         (first, *_) = found.values()
         alone = first.text if isinstance(first, FormattedDiff) and not targets.are_many else None
-        console.result(_join_package_diffs(found, wanted) if alone is None else alone, paged=True)
+        console.print_result(
+            _join_package_diffs(found, wanted) if alone is None else alone, paged=True
+        )
     failed = {name: one for name, one in found.items() if isinstance(one, PkgUpdateError)}
     print_errors(failed.items())
     differs = any(one.differs for one in found.values() if isinstance(one, FormattedDiff))
@@ -214,11 +216,11 @@ def _join_package_diffs(
 ) -> str:
     """Combine the output for several packages, adding a table to text and Markdown."""
     from pkgupdate.report.display import align_columns
-    from pkgupdate.report.markdown import escape, inline_code, table
-    from pkgupdate.report.several import heading, list_data
+    from pkgupdate.report.markdown import escape, inline_code, table_lines
+    from pkgupdate.report.several import packages_heading, report_list_json
 
     if form is DiffFormat.JSON:
-        return list_data(
+        return report_list_json(
             [
                 (name, None, one)
                 if isinstance(one, PkgUpdateError)
@@ -235,13 +237,13 @@ def _join_package_diffs(
     ]
     if form is DiffFormat.MARKDOWN:
         cells = ((inline_code(name), escape(size)) for name, size in rows)
-        overview = "\n".join(table(("package", "differences"), cells)) + "\n"
+        overview = "\n".join(table_lines(("package", "differences"), cells)) + "\n"
         return "\n".join([overview, *(one.text for one in compared.values() if one.differs)])
     head, *lines = align_columns(
         [("PACKAGE", "DIFFERENCES"), *((printable(name), size) for name, size in rows)]
     )
     parts = [
-        f"{console.style(heading([name]), 'title')}\n\n{one.text}"
+        f"{console.style(packages_heading([name]), 'title')}\n\n{one.text}"
         for name, one in compared.items()
         if one.differs
     ]
@@ -294,14 +296,14 @@ def _compare_and_format(
 ) -> FormattedDiff:
     """Compare the versions and format the result."""
     from pkgupdate.inspect.differences import file_changes
-    from pkgupdate.package.comparison import differences
+    from pkgupdate.package.comparison import diff_trees
 
     if form in _BY_PATH:
         from pkgupdate.inspect.differences import attach_commit_origins
 
         trees = versions.trees
         changes = {
-            pair: differences(trees[pair[0]], trees[pair[1]]) for pair in kind.compared_side_pairs
+            pair: diff_trees(trees[pair[0]], trees[pair[1]]) for pair in kind.compared_side_pairs
         }
         for pair, differing in changes.items():
             if pair == ("original", "local") and not stat:
@@ -324,12 +326,12 @@ def _compare_and_format(
         text = render_patches(found.patches, show_secrets=show_secrets)
         return FormattedDiff(text, bool(found.patches or found.others))
     from pkgupdate.inspect.text_trees import trees_for_text_diff
-    from pkgupdate.report.unified import REFUSED, color_diff, is_refused, render_diff
-    from pkgupdate.repository import place_in_repository
+    from pkgupdate.report.unified import REFUSED, color_diff, has_masked_hunks, render_diff
+    from pkgupdate.repository import path_in_repository
 
     texts = trees_for_text_diff(versions.trees)
-    place = place_in_repository(versions.package.root)
+    place = path_in_repository(versions.package.root)
     text = render_diff(file_changes(texts[before], texts[after]), place)
-    if is_refused(text):
+    if has_masked_hunks(text):
         console.print_note(REFUSED)
     return FormattedDiff(color_diff(text, console.style), bool(text))

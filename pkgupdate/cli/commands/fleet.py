@@ -22,7 +22,7 @@ from pkgupdate.fleet.discover import add_to_inventory
 from pkgupdate.fleet.engine import Engine, open_engine
 from pkgupdate.fleet.inventory import Member, read_fleet
 from pkgupdate.fleet.orders import Detail
-from pkgupdate.fleet.outcome import PackageOutcome, exit_code, outcome_json, place_of
+from pkgupdate.fleet.outcome import PackageOutcome, exit_code, outcome_json, outcome_sort_key
 from pkgupdate.fleet.overview import (
     format_location,
     package_label,
@@ -107,7 +107,7 @@ def discover(
     number = count(sum(len(survey.forks) for survey in surveys), "package")
     read = sum(survey.error is None for survey in surveys)
     repositories = count(read, "repository", "repositories")
-    console.result(f"{number} in {repositories}, written to {fleet}\n")
+    console.print_result(f"{number} in {repositories}, written to {fleet}\n")
     short = short_names(member.name for member in members)
     failed = [(survey.member.name, survey.error) for survey in surveys]
     failed += [
@@ -129,12 +129,12 @@ def status(
     with _open_fleet_run(context, fleet, engine, workers) as run:
         standing = fleet_status(run.surveys, run.packages, run.repositories)
     if form is TableFormat.JSON:
-        console.result(json.dumps(status_json(standing), indent=2) + "\n")
+        console.print_result(json.dumps(status_json(standing), indent=2) + "\n")
     elif console.is_quiet():
-        console.result(f"{status_summary(standing)}\n")
+        console.print_result(f"{status_summary(standing)}\n")
     else:
         text = render_fleet_status(standing, console.table_width(), verbose=console.is_verbose())
-        console.result(console.wrap_for_terminal(text), paged=True)
+        console.print_result(console.wrap_for_terminal(text), paged=True)
     return _print_errors(standing.errors)
 
 
@@ -200,22 +200,22 @@ def report(
     with _open_fleet_run(context, fleet, engine, workers) as run:
         rollout = run.create_rollout(Detail.TEXT, again=True)
         found = [*rollout.outcomes.values(), *rollout.run(run.engine, dry_run=True)]
-        outcomes = sorted(found, key=place_of)
+        outcomes = sorted(found, key=outcome_sort_key)
         pages = {} if form is PageFormat.MARKDOWN else rollout.package_pages(run.engine)
         standing = fleet_status(run.surveys, run.packages, run.repositories)
     failed = run.failures(outcomes)
     page = fleet_page(standing, outcomes, failed, run.short_repository_names, pages)
     if form:
         if form is PageFormat.HTML:
-            console.data(fleet_html(page))
+            console.print_data(fleet_html(page))
         else:
-            console.result(fleet_markdown(page))
+            console.print_result(fleet_markdown(page))
         return run.print_errors(outcomes)
     for ending, text in ((".md", fleet_markdown(page)), (".html", fleet_html(page))):
         file = output.with_name(output.name + ending)
         write_file(file, FileState.whole(FileKind.FILE, text.encode()))
     written = "" if console.is_quiet() else f"written to {output}.md and {output}.html\n"
-    console.result(f"{summary_line(outcomes)}\n{written}")
+    console.print_result(f"{summary_line(outcomes)}\n{written}")
     return run.print_errors(outcomes)
 
 
@@ -253,20 +253,20 @@ def _roll_out(
         except KeyboardInterrupt:  # still report the finished work
             left = len(known) + rollout.update_count - len(outcomes)
             interrupted = f"{count(left, 'update')} not started; run the command again to resume"
-    outcomes.sort(key=place_of)
+    outcomes.sort(key=outcome_sort_key)
     if form is TableFormat.JSON:
         data = {
             "apiVersion": API_VERSION,
             "kind": "FleetReport",
             "packages": [outcome_json(outcome) for outcome in outcomes],
         }
-        console.result(json.dumps(data, indent=2) + "\n")
+        console.print_result(json.dumps(data, indent=2) + "\n")
     elif console.is_quiet():
-        console.result(f"{summary_line(outcomes)}\n")
+        console.print_result(f"{summary_line(outcomes)}\n")
     else:
         width, verbose = console.table_width(), console.is_verbose()
         text = render_outcomes(outcomes, run.short_repository_names, width, verbose=verbose)
-        console.result(console.wrap_for_terminal(text), paged=not interrupted)
+        console.print_result(console.wrap_for_terminal(text), paged=not interrupted)
     for note in rollout.notes.values():
         console.print_note(f"note: {note}")
     if interrupted:

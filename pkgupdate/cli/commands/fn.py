@@ -31,7 +31,7 @@ def fn(
     if topic is HelpTopic.DOC:
         from pkgupdate.krm.function_config import reference_text
 
-        console.result(reference_text())
+        console.print_result(reference_text())
         return 0
     from pkgupdate.krm.function import run_function
     from pkgupdate.limits import read_limited
@@ -39,7 +39,7 @@ def fn(
 
     load_config()  # for the limits that the user has set
     outcome = run_function(read_limited(sys.stdin.buffer, "stdin"))
-    console.data(outcome.text)
+    console.print_data(outcome.text)
     for message in outcome.stderr_lines:
         console.print_note(message)
     return 1 if outcome.has_failed else 0

@@ -74,7 +74,7 @@ def _config_scope(local: bool, globally: bool) -> Scope:
 
 def _print_status(status: Status, form: SetupFormat) -> None:
     if form is SetupFormat.JSON:
-        console.result(json.dumps(_status_json(status), indent=2) + "\n")
+        console.print_result(json.dumps(_status_json(status), indent=2) + "\n")
         return
     from pkgupdate.git.setup import program_in_driver_command
 
@@ -89,7 +89,7 @@ def _print_status(status: Status, form: SetupFormat) -> None:
         state = "installed" if hook.installed else "not installed"
         chained = ", chained with the existing hook" if hook.chained else ""
         lines.append(f"hook        {hook.name}: {state}{chained}")
-    console.result("\n".join(lines) + "\n")
+    console.print_result("\n".join(lines) + "\n")
     for text in status.notes:
         console.print_note(f"note: {text}")
 

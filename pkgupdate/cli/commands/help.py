@@ -11,7 +11,7 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.errors import UsageError
-from pkgupdate.lines import bare_lines
+from pkgupdate.lines import plain_lines
 from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
@@ -64,13 +64,13 @@ def explain(
     """
     from rich.console import Console, Group
 
-    from pkgupdate.settings.table import near_match
+    from pkgupdate.settings.table import did_you_mean
 
     sections = _read_help_sections()
     name = _slugify(name).removeprefix("error").strip("[]:")
     name = _FORMER_NAMES.get(name, name)
     if name not in sections:
-        hint = near_match(name, tuple(sections)) or "use the NAME from error[NAME], or `glossary`"
+        hint = did_you_mean(name, tuple(sections)) or "use the NAME from error[NAME], or `glossary`"
         raise UsageError("usage", f"no term, error, warning or rule is named {name!r}", hint=hint)
     has_color = console.has_color(sys.stdout)
     page = Console(
@@ -81,8 +81,10 @@ def explain(
     )
     with page.capture() as capture:
         page.print(Group(*_render_section(sections[name])))
-    lines = (line.rstrip() for line in bare_lines(capture.get()))
-    console.result(f"{console.style(name, 'title')}\n\n" + "\n".join(lines) + "\n", paged=True)
+    lines = (line.rstrip() for line in plain_lines(capture.get()))
+    console.print_result(
+        f"{console.style(name, 'title')}\n\n" + "\n".join(lines) + "\n", paged=True
+    )
 
 
 def _read_help_sections() -> dict[str, str]:

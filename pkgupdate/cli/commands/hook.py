@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.merge.warnings import warning_refusal
+from pkgupdate.merge.warnings import fatal_warning_error
 
 if TYPE_CHECKING:
     from pkgupdate.git.findings import PackageProblem
@@ -42,12 +42,12 @@ def run(
     for note in dict.fromkeys(outcome.notes):
         console.print_note(note)
     if outcome.warnings:
-        console.result(render_text([], outcome.warnings))
+        console.print_result(render_text([], outcome.warnings))
     if outcome.findings:
-        console.result(render_text(outcome.findings))
+        console.print_result(render_text(outcome.findings))
         console.print_note(f"{hook.value}: {hint_to_finish_merge(outcome.findings)}")
         raise typer.Exit(1)
-    if error := warning_refusal(outcome.warnings):
+    if error := fatal_warning_error(outcome.warnings):
         error.hint = "fix the cause, ignore the check in the policy, or commit with --no-verify"
         raise error
     if (outcome.updated or outcome.fixed) and hook is not Hook.PRE_COMMIT:

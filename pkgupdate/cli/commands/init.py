@@ -33,8 +33,10 @@ def init(
     words = [word.strip() for text in keywords or () for word in text.split(",") if word.strip()]
     written = create_package(folder, description=description, keywords=words, site=site)
     if console.is_quiet():
-        console.result(f"{printable(str(folder))}: wrote {count(sum(written.values()), 'file')}\n")
+        console.print_result(
+            f"{printable(str(folder))}: wrote {count(sum(written.values()), 'file')}\n"
+        )
         return
     for file, is_new in written.items():
         verb = "wrote" if is_new else "kept "
-        console.result(f"{verb} {printable(str(folder / file))}\n")
+        console.print_result(f"{verb} {printable(str(folder / file))}\n")

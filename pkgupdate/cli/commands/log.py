@@ -47,13 +47,13 @@ def log(
     warn_if_interrupted(root)
     found = package_log(root, ref, build_update_options(load_settings(context, root), ref))
     if form is LogFormat.JSON:
-        console.result(render_log_json(found))
+        console.print_result(render_log_json(found))
     elif form is LogFormat.MARKDOWN:
-        console.result(render_log_markdown(found))
+        console.print_result(render_log_markdown(found))
     else:
         text = render_log(found, oneline=oneline, style=console.style)
         if console.is_quiet():
             text = text.partition("\n")[0] + "\n"
-        console.result(text, paged=True)
+        console.print_result(text, paged=True)
     for warning in found.warnings:
         console.print_message(f"warning: {warning}")

@@ -24,7 +24,7 @@ from pkgupdate.patch.maker import PatchMaker
 from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.display import count
-from pkgupdate.report.markdown import escape, inline_code, table
+from pkgupdate.report.markdown import escape, inline_code, table_lines
 from pkgupdate.report.message import path_text
 from pkgupdate.schema import SchemaSet
 from pkgupdate.secrets import hide_secrets
@@ -89,11 +89,11 @@ def match(
         *(ignore_path(path) for path in ignore or ()),
     )
     if form is MatchFormat.JSON:
-        console.result(json.dumps(_report_json(found, show_secrets), indent=2) + "\n")
+        console.print_result(json.dumps(_report_json(found, show_secrets), indent=2) + "\n")
     elif form is MatchFormat.MARKDOWN:
-        console.result(_render_markdown(found, show_secrets))
+        console.print_result(_render_markdown(found, show_secrets))
     else:
-        console.result(_render_text(found, show_secrets))
+        console.print_result(_render_text(found, show_secrets))
     differs = any(m.state is not drift.State.IN_SYNC for m in found)
     return 1 if exit_code and differs else 0
 
@@ -159,7 +159,7 @@ def _render_markdown(found: list[Match], show_secrets: bool) -> str:
         for m in drifted
         for line in [_format_change(m, change, show_secrets) for change in m.changes] or [""]
     ]
-    return "\n".join([head, "", *table(("resource", "state", "what"), rows)]) + "\n"
+    return "\n".join([head, "", *table_lines(("resource", "state", "what"), rows)]) + "\n"
 
 
 def _format_change(m: Match, change: FieldChange, show_secrets: bool) -> str:

@@ -12,7 +12,7 @@ from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load_set
 from pkgupdate.cli.output import format_report, print_report, report_exit_code
 from pkgupdate.cli.terminal import merge_with_answers
 from pkgupdate.merge.decisions import Choices
-from pkgupdate.merge.warnings import warning_refusal
+from pkgupdate.merge.warnings import fatal_warning_error
 from pkgupdate.operations.three_sides import ThreeSides
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
@@ -74,7 +74,7 @@ def merge(
         return keep_local_policy(merged, sides.trees.local, has_policy=bool(config.policies))
 
     merged = merge_with_answers(config, None, run_merge)
-    refused = refusal_error(config, merged.decisions) or warning_refusal(merged.warnings)
+    refused = refusal_error(config, merged.decisions) or fatal_warning_error(merged.warnings)
     report = make_report(
         "merge",
         merged.decisions,
@@ -90,7 +90,7 @@ def merge(
     elif form is Format.JSON:
         print_report(report, form, output=sides.result_text(merged))
     else:
-        console.data(sides.result_text(merged))
+        console.print_data(sides.result_text(merged))
         console.print_note(format_report(report, form, config.policy()).rstrip("\n"))
     if refused:
         raise refused

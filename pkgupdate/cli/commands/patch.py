@@ -10,13 +10,13 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.resource_files import list_resources, read_text, readable_files
-from pkgupdate.document.encoding import encode_for
+from pkgupdate.document.encoding import encode_for_file
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import Location, PatchError, UsageError
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.tree import DiskTree, FileKind, FileState, state_in
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, read_file_state
 from pkgupdate.patch import json_merge, json_patch, strategic
 from pkgupdate.patch.json_values import Map, to_json
 from pkgupdate.patch.local import to_yaml
@@ -71,9 +71,9 @@ def create(
         sides.append(_read_single_document(current))
     patch = _create_patch(sides, patch_type, SchemaSet(), overwrite=overwrite)
     if form is PatchFormat.JSON:
-        console.data(to_json(patch) + "\n")
+        console.print_data(to_json(patch) + "\n")
     else:
-        console.data(to_yaml([patch]))
+        console.print_data(to_yaml([patch]))
 
 
 def apply(
@@ -117,7 +117,7 @@ def apply(
         patch_type=patch_type.value if patch_type else None,
     )
     if output == "-":
-        console.data(texts.get(str(file), files[str(file)]) or "")
+        console.print_data(texts.get(str(file), files[str(file)]) or "")
         return
     if not dry_run:
         _write_patched_files(file, texts)
@@ -180,7 +180,9 @@ def _write_patched_files(file: Path, texts: dict[str, str | None]) -> None:
     def patched_state(name: str, kind: FileKind) -> FileState | None:
         text = texts[name]
         return (
-            FileState.whole(kind, encode_for(file / name if file.is_dir() else Path(name), text))
+            FileState.whole(
+                kind, encode_for_file(file / name if file.is_dir() else Path(name), text)
+            )
             if text is not None
             else None
         )
@@ -192,7 +194,7 @@ def _write_patched_files(file: Path, texts: dict[str, str | None]) -> None:
     tree = DiskTree(file)
     changes = []
     for name in texts:
-        before = state_in(tree, name)
+        before = read_file_state(tree, name)
         kind = before.kind if before else FileKind.FILE
         changes.append(FileChange(name, before, patched_state(name, kind)))
     apply_changes(file, changes)

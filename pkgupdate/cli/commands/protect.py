@@ -58,7 +58,7 @@ def protect(
     warn_if_interrupted(package)
     if show:
         lines = list_protections(package)
-        console.result("".join(f"{line}\n" for line in lines))
+        console.print_result("".join(f"{line}\n" for line in lines))
         if not lines:
             console.print_note("nothing is protected")
     elif words:

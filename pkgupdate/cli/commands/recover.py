@@ -34,7 +34,7 @@ def recover(package: Package = Path()) -> None:
     outcome = recover(package)
     if outcome is None:
         check_package(package)
-    console.result(f"{_display_name(package)}: {words[outcome]}\n")
+    console.print_result(f"{_display_name(package)}: {words[outcome]}\n")
 
 
 def _display_name(package: Path) -> str:
@@ -63,7 +63,7 @@ def undo(
     def print_restored(package: Path, paths: Sequence[str]) -> None:
         done = f"restored {count(len(paths), 'file')}" if paths else "already restored"
         names = "".join(f"  {printable(path)}\n" for path in paths if console.is_verbose())
-        console.result(f"{_display_name(package)}: {done}\n{names}")
+        console.print_result(f"{_display_name(package)}: {done}\n{names}")
 
     named = search_folders(packages or (), everywhere=False)
     for package in [package for folder in named for package in updated_packages(folder)]:

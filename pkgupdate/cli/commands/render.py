@@ -15,7 +15,7 @@ from pkgupdate.journal.journal import apply_changes
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.package.tree import DiskTree
-from pkgupdate.planning.plan import exclusive
+from pkgupdate.planning.plan import lock_and_recover
 from pkgupdate.report.report import make_report
 
 
@@ -40,7 +40,7 @@ def render(
     root = enclosing_package(package)
     config = load_settings(context, root)
     settings = RenderSettings.from_config(config, best_effort=best_effort)
-    with exclusive(root) as notes:
+    with lock_and_recover(root) as notes:
         done = run_pipelines(DiskTree(root), settings)
         if not dry_run:
             apply_changes(root, done.changes)

@@ -20,9 +20,9 @@ from pkgupdate.cli.terminal import merge_with_answers
 from pkgupdate.history.replay import Replay, replay_commits
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.merge.decisions import Choices
-from pkgupdate.merge.warnings import warning_refusal
+from pkgupdate.merge.warnings import fatal_warning_error
 from pkgupdate.operations.next_steps import next_steps
-from pkgupdate.planning.plan import exclusive
+from pkgupdate.planning.plan import lock_and_recover
 from pkgupdate.planning.update import refusal_error
 from pkgupdate.report.report import make_report
 
@@ -59,9 +59,9 @@ def replay(
         options = build_update_options(config, None, choices)
         return replay_commits(commits, onto, options, self_merge=self_merge)
 
-    with exclusive(onto) as notes:
+    with lock_and_recover(onto) as notes:
         done = merge_with_answers(config, None, replay_with_choices)
-        if refused := refusal_error(config, done.decisions) or warning_refusal(done.warnings):
+        if refused := refusal_error(config, done.decisions) or fatal_warning_error(done.warnings):
             raise refused
         if not dry_run:
             apply_changes(onto, done.changes)

@@ -50,7 +50,7 @@ def resolve(
             state = "not valid YAML, not staged"
         if any(decision.key not in answers for decision in file.collisions()):
             state = "left open"
-        console.result(f"{printable(file.path)}: {state}\n")
+        console.print_result(f"{printable(file.path)}: {state}\n")
     is_open = bool(unresolved_files(directory))
     if is_open:
         console.print_note("next: pkgupdate resolve")
@@ -59,5 +59,5 @@ def resolve(
     if not is_open and (command := continue_command(git)):
         findings = run_hook(may_update=False, directory=directory).findings
         if findings:
-            console.result(render_text(findings))
+            console.print_result(render_text(findings))
         console.print_note(hint_to_finish_merge(findings) if findings else f"next: {command}")

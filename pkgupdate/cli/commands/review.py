@@ -67,7 +67,7 @@ def review(
         message = review_last_update(
             build_update_options(ui.load_config(root)), root, show, shows_secrets=show_secrets
         )
-        console.result(f"{message or 'Nothing was chosen.'}\n")
+        console.print_result(f"{message or 'Nothing was chosen.'}\n")
     elif report := review_update(ui, root, ref, output, stored, show, shows_secrets=show_secrets):
         print_report(report, Format.TEXT)
     else:

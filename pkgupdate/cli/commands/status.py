@@ -69,7 +69,7 @@ def status(
         width = console.table_width()
         text = render_status(found, style=console.style, verbose=console.is_verbose(), width=width)
         text = console.wrap_for_terminal(text)
-    console.result(text)
+    console.print_result(text)
     return _exit_code(
         found, wanted=exit_code and any(s.is_behind or s.has_local_changes for s in found)
     )
@@ -97,7 +97,7 @@ def outdated(
     text = _render_json_or_markdown(found, form)
     if text is None:
         text = console.wrap_for_terminal(render_outdated(statuses, style=console.style))
-    console.result(text)
+    console.print_result(text)
     if form is StatusFormat.TEXT and (behind := [s for s in found if s.is_behind]):
         console.print_note(f"next: {_suggest_update_command(behind)}")
     return _exit_code(found, wanted=exit_code and any(s.is_behind for s in found))

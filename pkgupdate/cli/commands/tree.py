@@ -39,6 +39,6 @@ def tree(
     warn_if_interrupted(package)
     found = resource_tree(package)
     if form is TreeFormat.JSON:
-        console.result(render_tree_json(found))
+        console.print_result(render_tree_json(found))
     else:
-        console.result(render_tree(found, style=console.style))
+        console.print_result(render_tree(found, style=console.style))

@@ -82,7 +82,7 @@ def update(
         targets = walk.targets_with_stopped_walk(targets)
     if abort:
         for text in walk.abort_walks(targets):
-            console.result(text)
+            console.print_result(text)
         return 0
     ui = Terminal(context, form, original=original, accept_upstream=accept_upstream, moved=moved)
     updates = PackageUpdates(

@@ -1,7 +1,7 @@
 """Lossless parsing of properties, env, INI and TOML files. The parsers load on demand."""
 
 
-def format_of(name: object) -> str:
+def config_format_by_name(name: object) -> str:
     """Return the format that a file name or ConfigMap key implies, or an empty string."""
     base = name.rpartition("/")[2].lower() if isinstance(name, str) else ""
     _, dot, suffix = base.rpartition(".")

@@ -12,7 +12,7 @@ from typing import Final
 
 from pkgupdate.document.config_files.statements import Name, Statement
 from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
-from pkgupdate.lines import newline_of
+from pkgupdate.lines import detect_newline
 from pkgupdate.regex import regex
 
 _END: Final = r"(?P<suffix>\r?\n)"
@@ -67,7 +67,7 @@ class ConfigFile:
             path: s.value for path, s in self.named.items() if s.value is not MISSING
         }
 
-    def lines_at(self) -> dict[Name, range]:
+    def line_ranges(self) -> dict[Name, range]:
         """Return the 0-based lines of each assignment and header."""
         found, start = {}, 0
         for statements in self.sections.values():
@@ -79,7 +79,7 @@ class ConfigFile:
 def parse_config(text: str, format: str) -> ConfigFile | None:
     """Parse a text; return None if it is invalid, repeats a key or does not round-trip."""
     text = text.removeprefix("\ufeff")
-    text += newline_of(text) if text and not text.endswith("\n") else ""
+    text += detect_newline(text) if text and not text.endswith("\n") else ""
     with suppress(ValueError):
         if format == "toml":
             from pkgupdate.document.config_files.toml import read_toml

@@ -19,10 +19,10 @@ from pkgupdate.document.nodes import (
     Node,
     Sequence,
     is_block,
-    walk,
+    walk_nodes,
 )
 from pkgupdate.document.values import Value
-from pkgupdate.document.write.changeset import ChangeSet, node_of, source_of
+from pkgupdate.document.write.changeset import ChangeSet, source_document, source_node
 from pkgupdate.document.write.edits import Content
 
 Place: TypeAlias = tuple[Collection, int]
@@ -50,18 +50,20 @@ class Anchors:
         self.added: dict[int, tuple[Place, str]] = {}
         self._is_removed = is_removed
         self._is_covered = is_covered
-        self._has_new_order = any(c.reordered for c in changes.by_collection.values())
-        self._contents = {id(content): (content, at) for content, at in changes.landings()}
+        self._has_new_order = any(c.is_reordered for c in changes.by_collection.values())
+        self._contents = {
+            id(content): (content, at) for content, at in changes.new_content_offsets()
+        }
 
     def insertion_offset(self, content: Content) -> int:
         """Return the offset at which new content is inserted."""
         return self._contents[id(content)][1] if id(content) in self._contents else 0
 
-    def put(self, content: Content, position: int) -> None:
+    def register_content_offset(self, content: Content, position: int) -> None:
         """Register the offset of content that is not part of an edit."""
         self._contents[id(content)] = content, position
 
-    def target(self, alias: Alias, source: Document, position: int) -> Node | None:
+    def resolve_alias(self, alias: Alias, source: Document, position: int) -> Node | None:
         """Return the node in this document that an incoming alias resolves to, if any."""
         if self._is_anchor_copied(alias.target, position):
             return None
@@ -69,7 +71,7 @@ class Anchors:
         if source is self.document:
             return node if node is alias.target else None
         if node and (
-            node.data == alias.data or is_same_place(self.document, node, source, alias.target)
+            node.data == alias.data or have_same_path(self.document, node, source, alias.target)
         ):
             return node
         path = _path_to_node(source, alias.target)
@@ -86,20 +88,20 @@ class Anchors:
     def _node_for_anchor_name(self, name: str, position: int) -> Node | None:
         """Return the node that an anchor name refers to at a position."""
         known = [node for node in self._remaining_anchors.get(name, ()) if node.start < position]
-        return known[-1] if known and not self.has_moved(known[-1]) else None
+        return known[-1] if known and not self.is_anchor_moved(known[-1]) else None
 
-    def name(self, alias: Alias, source: Document, position: int) -> str:
+    def alias_name(self, alias: Alias, source: Document, position: int) -> str:
         """Return the name of a kept alias, whose anchor may be named differently here."""
-        node = self.target(alias, source, position)
+        node = self.resolve_alias(alias, source, position)
         return (node and node.anchor) or alias.name
 
-    def keep(self, node: Node, source: Document, position: int) -> bool:
+    def can_copy_node(self, node: Node, source: Document, position: int) -> bool:
         """Return whether a node can be copied with all its anchors and aliases."""
         return all(
             self.keeps_alias(inner, source, position)
             if isinstance(inner, Alias)
             else not inner.anchor or self.keeps_anchor(inner)
-            for inner in walk(node)
+            for inner in walk_nodes(node)
         )
 
     def keeps_anchor(self, node: Node) -> bool:
@@ -110,7 +112,7 @@ class Anchors:
         """Return whether an alias is kept, adding an anchor for it if necessary."""
         if self._is_anchor_copied(alias.target, position):
             return True
-        node = self.target(alias, source, position)
+        node = self.resolve_alias(alias, source, position)
         if node is not None and not node.anchor:
             place = self._find_unanchored_value(alias, source, position)
             assert place
@@ -126,9 +128,9 @@ class Anchors:
         return {
             id(node): position
             for content, position in self._contents.values()
-            if (source := source_of(content)) and source is not self.document
-            if (root := node_of(content))
-            for node in walk(root)
+            if (source := source_document(content)) and source is not self.document
+            if (root := source_node(content))
+            for node in walk_nodes(root)
             if node.anchor
             and (
                 self._alias_successors.get(node.anchor) is node
@@ -136,7 +138,7 @@ class Anchors:
             )
         }
 
-    def has_successor(self, node: Node) -> bool:
+    def has_replacement_anchor(self, node: Node) -> bool:
         """Return whether an equal incoming value takes over a removed node's anchor."""
         return node.anchor in self._alias_successors and self._is_removed(node)
 
@@ -149,20 +151,20 @@ class Anchors:
         return {
             node.anchor: node
             for content, position in self._contents.values()
-            if not self._has_new_order and source_of(content) is not self.document
-            if (root := node_of(content))
-            for node in walk(root)
+            if not self._has_new_order and source_document(content) is not self.document
+            if (root := source_node(content))
+            for node in walk_nodes(root)
             if node.anchor and self._can_inherit_aliases(node, position)
         }
 
     def _can_inherit_aliases(self, node: Node, position: int) -> bool:
         """Return whether a value is inserted above all aliases of an equal removed value."""
-        known = self.document.anchored.get(node.anchor, ())
+        known = self.document.nodes_by_anchor.get(node.anchor, ())
         return (
             len(known) == 1
             and self._is_removed(known[0])
             and known[0].data == node.data
-            and not any(isinstance(inner, Alias) for inner in walk(node))
+            and not any(isinstance(inner, Alias) for inner in walk_nodes(node))
             and all(
                 alias.start > position or self._is_alias_replaced(alias)
                 for alias in self.document.tree.aliases
@@ -181,9 +183,9 @@ class Anchors:
             for alias in self.document.tree.aliases
         ):
             return False
-        is_repeated = any(len(d.anchored.get(name, ())) > 1 for d in (self.document, source))
+        is_repeated = any(len(d.nodes_by_anchor.get(name, ())) > 1 for d in (self.document, source))
         return is_repeated or all(
-            map(self._can_release_anchor, self.document.anchored.get(name, ()))
+            map(self._can_release_anchor, self.document.nodes_by_anchor.get(name, ()))
         )
 
     def _can_release_anchor(self, node: Node) -> bool:
@@ -205,15 +207,19 @@ class Anchors:
             is_new_one and not self._is_removed(alias.target)
         )
 
-    def has_moved(self, node: Node) -> bool:
+    def is_anchor_moved(self, node: Node) -> bool:
         """Return whether a node's anchor moves elsewhere and no remaining alias needs it."""
         return node.anchor in self._new_anchor_names and self._can_release_anchor(node)
 
     @cached_property
     def _new_anchor_names(self) -> frozenset[str]:
         """The names of all anchors in new content."""
-        arriving = (root for content, _ in self._contents.values() if (root := node_of(content)))
-        return frozenset(node.anchor for root in arriving for node in walk(root) if node.anchor)
+        arriving = (
+            root for content, _ in self._contents.values() if (root := source_node(content))
+        )
+        return frozenset(
+            node.anchor for root in arriving for node in walk_nodes(root) if node.anchor
+        )
 
     def _is_alias_replaced(self, alias: Alias) -> bool:
         place = self._node_locations.get(id(alias))
@@ -222,19 +228,21 @@ class Anchors:
     @cached_property
     def _new_aliases(self) -> dict[int, str]:
         """The names of incoming aliases, by offset."""
-        arriving = ((node_of(content), position) for content, position in self._contents.values())
+        arriving = (
+            (source_node(content), position) for content, position in self._contents.values()
+        )
         return {position: node.name for node, position in arriving if isinstance(node, Alias)}
 
     @cached_property
     def _node_locations(self) -> dict[int, Place]:
-        return places_of(self.document.root)
+        return entries_by_node_id(self.document.root)
 
     @cached_property
     def _remaining_anchors(self) -> dict[str, list[Node]]:
         """The anchored nodes that stay, by name."""
         return {
             name: [node for node in nodes if not self._is_removed(node)]
-            for name, nodes in self.document.anchored.items()
+            for name, nodes in self.document.nodes_by_anchor.items()
         }
 
     @cached_property
@@ -256,7 +264,7 @@ class Anchors:
         if node.start >= position:
             return None
         can_have_one = node.end > node.start and not node.anchor and not isinstance(node, Alias)
-        if is_block(node) and not self.document.geometry.on_own_line(node, 0):
+        if is_block(node) and not self.document.geometry.is_on_own_line(node, 0):
             return None
         return place if can_have_one else None
 
@@ -287,7 +295,7 @@ class Anchors:
         return place if is_sure else None
 
 
-def places_of(root: Node | None) -> dict[int, Place]:
+def entries_by_node_id(root: Node | None) -> dict[int, Place]:
     """Map the id of each value node to its entry."""
     places: dict[int, Place] = {}
     pending = [] if root is None else [root]
@@ -300,7 +308,7 @@ def places_of(root: Node | None) -> dict[int, Place]:
     return places
 
 
-def is_same_place(one: Document, node: Node, other: Document, other_node: Node) -> bool:
+def have_same_path(one: Document, node: Node, other: Document, other_node: Node) -> bool:
     """Return whether two anchored nodes have the same path in their documents.
 
     List items are compared by name. Unnamed items are compared by position, but only in lists of
@@ -318,7 +326,7 @@ def is_same_anchor(one: Document, node: Node, other: Document, other_node: Node)
 
     An anchor counts as moved if the other document has its value under a different anchor.
     """
-    if not is_same_place(one, node, other, other_node):
+    if not have_same_path(one, node, other, other_node):
         return False
     return (
         node.data == other_node.data

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.write.changeset import group_edits
-from pkgupdate.document.write.edits import Edit, SetDocumentComment, resolve_on_copy
+from pkgupdate.document.write.edits import Edit, SetDocumentComment, resolve_edits_on_copy
 from pkgupdate.document.write.intent import Intent
 from pkgupdate.document.write.json_style import convert_edits_to_json
 from pkgupdate.document.write.splice import try_splice
@@ -23,7 +23,7 @@ def apply_edits(document: Document, edits: Iterable[Edit]) -> str:
     Raises DocumentError `edit-failed`, with file and line, if no writer gives a text that reads
     back as intended and keeps every comment outside of the edits.
     """
-    document, edits = resolve_on_copy(document, edits)
+    document, edits = resolve_edits_on_copy(document, edits)
     document_comments = [edit for edit in edits if isinstance(edit, SetDocumentComment)]
     text = _apply_body_edits(
         document, [edit for edit in edits if not isinstance(edit, SetDocumentComment)]
@@ -35,11 +35,11 @@ def apply_edits(document: Document, edits: Iterable[Edit]) -> str:
     return BOM + text if document.bom else text
 
 
-def reads_as_edited(document: Document, edits: Iterable[Edit], text: str) -> bool:
+def verifies_against_edits(document: Document, edits: Iterable[Edit], text: str) -> bool:
     """Return whether `text` (without BOM) has the data and comments that `edits` intend."""
-    document, edits = resolve_on_copy(document, edits)
+    document, edits = resolve_edits_on_copy(document, edits)
     changes = group_edits(convert_edits_to_json(document, edits))
-    return Expectation(document, changes, Intent(document, changes)).holds(text)
+    return Expectation(document, changes, Intent(document, changes)).is_met_by_text(text)
 
 
 def _apply_body_edits(document: Document, edits: list[Edit]) -> str:
@@ -50,7 +50,7 @@ def _apply_body_edits(document: Document, edits: list[Edit]) -> str:
     changes = group_edits(edits)
     intent = Intent(document, changes)
     expectation = Expectation(document, changes, intent)
-    if not document.has_odd_breaks:
+    if not document.has_unusual_line_breaks:
         text = try_splice(document, changes, intent, expectation)
         if text is not None:
             return text

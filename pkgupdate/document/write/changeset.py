@@ -47,17 +47,17 @@ class Changes:
     comments: dict[tuple[int, CommentPlace], tuple[str, ...]] = field(default_factory=dict)
 
     @property
-    def live(self) -> list[int]:
+    def surviving_indexes(self) -> list[int]:
         """The surviving entries in source order."""
         return [i for i in range(len(self.collection.entries)) if i not in self.deletes]
 
     @property
-    def reordered(self) -> bool:
+    def is_reordered(self) -> bool:
         """Whether the surviving entries change order."""
-        return self.order is not None and self._final_order() != self.live
+        return self.order is not None and self._final_order() != self.surviving_indexes
 
     def _final_order(self) -> list[int]:
-        live = self.live
+        live = self.surviving_indexes
         if not self.order:
             return live
         alive = set(live)
@@ -65,13 +65,13 @@ class Changes:
         unnamed = alive.difference(order)
         return order + [i for i in live if i in unnamed]
 
-    def groups(self) -> list[tuple[int, list[InsertEntry]]]:
+    def insertions_by_predecessor(self) -> list[tuple[int, list[InsertEntry]]]:
         """Return the surviving entries in their new order, each with the new entries that follow
         it.
 
         The first group has index -1: what comes before all surviving entries.
         """
-        live = self.live
+        live = self.surviving_indexes
         followers: dict[int, list[InsertEntry]] = {}
         for insert in sorted(self.inserts, key=lambda insert: insert.after):
             position = bisect_right(live, insert.after)
@@ -79,10 +79,10 @@ class Changes:
             followers.setdefault(anchor, []).append(insert)
         return [(i, followers.get(i, [])) for i in (-1, *self._final_order())]
 
-    def slots(self) -> list[Slot]:
+    def final_entries(self) -> list[Slot]:
         """Return all entries after the edits."""
         slots: list[Slot] = []
-        for index, inserts in self.groups():
+        for index, inserts in self.insertions_by_predecessor():
             if index >= 0:
                 slots.append(index)
             slots += inserts
@@ -96,7 +96,7 @@ class ChangeSet:
     by_collection: dict[int, Changes] = field(default_factory=dict)
     root: Content | None = None
 
-    def landings(self) -> Iterator[tuple[Content, int]]:
+    def new_content_offsets(self) -> Iterator[tuple[Content, int]]:
         """Yield all new content with its insertion offset."""
         if self.root is not None:
             yield self.root, 0
@@ -108,11 +108,11 @@ class ChangeSet:
                 before = collection.entries[insert.after].value.end if insert.after >= 0 else None
                 yield insert.content, collection.start if before is None else before
 
-    def of(self, node: Node) -> Changes | None:
+    def find_changes(self, node: Node) -> Changes | None:
         """Return the changes of a collection, None if it has none of its own."""
         return self.by_collection.get(id(node))
 
-    def changes_for(self, collection: Collection) -> Changes:
+    def get_or_add_changes(self, collection: Collection) -> Changes:
         """Return the changes of a collection, to add to."""
         return self.by_collection.setdefault(id(collection), Changes(collection))
 
@@ -129,7 +129,7 @@ def group_edits(edits: Iterable[Edit]) -> ChangeSet:  # noqa: C901
         if isinstance(edit, SetRoot):
             result.root = edit.content
             continue
-        changes = result.changes_for(edit.collection)
+        changes = result.get_or_add_changes(edit.collection)
         match edit:
             case SetValue():
                 changes.sets[edit.index] = edit.content
@@ -155,12 +155,12 @@ def group_edits(edits: Iterable[Edit]) -> ChangeSet:  # noqa: C901
     return result
 
 
-def source_of(content: Content) -> Document | None:
+def source_document(content: Content) -> Document | None:
     """Return the document that new content is taken from, None for bare data."""
     return None if isinstance(content, FromData) else content.document
 
 
-def node_of(content: Content) -> Node | None:
+def source_node(content: Content) -> Node | None:
     """Return the node that new content stands for, None for bare data and a document without a
     root.
     """

@@ -6,9 +6,9 @@ from typing import Final
 
 from pkgupdate.document.entry_comments import (
     CommentPlace,
-    closing_span,
-    flow_span,
-    opening_span,
+    closing_comment_span,
+    flow_comment_span,
+    opening_comment_span,
 )
 from pkgupdate.document.geometry import Geometry, SpliceError, is_block_scalar
 from pkgupdate.document.nodes import Collection, Mapping, Node, Sequence, is_block
@@ -19,7 +19,7 @@ _DEEPER: Final = 2
 """The indentation of a comment alone in brackets, seen from the closing one."""
 
 
-def with_gap(comment: str, gap: str = " ") -> str:
+def pad_line_comment(comment: str, gap: str = " ") -> str:
     """Prefix a line comment with `gap` unless it has its own leading whitespace."""
     return comment if comment[:1].isspace() else gap + comment
 
@@ -39,12 +39,14 @@ class CommentEditor:
         self.collection = collection
         self.depth = depth
 
-    def set(self, index: int, place: CommentPlace, lines: tuple[str, ...]) -> None:
+    def set_comment(self, index: int, place: CommentPlace, lines: tuple[str, ...]) -> None:
         """Write the comment `lines` (none: remove it) of entry `index`."""
         if place in ("opening", "closing"):
             value = self.collection.entries[index].value
             assert isinstance(value, Mapping | Sequence)
-            CommentEditor(self.geometry, self.splices, value, self.depth).set_inside(place, lines)
+            CommentEditor(self.geometry, self.splices, value, self.depth).set_bracket_comment(
+                place, lines
+            )
         elif self.collection.flow:
             self._set_in_flow(index, place, lines)
         elif place == "head":
@@ -54,35 +56,35 @@ class CommentEditor:
         else:
             self._set_foot_comment(index, lines)
 
-    def set_inside(self, place: CommentPlace, lines: tuple[str, ...]) -> None:
+    def set_bracket_comment(self, place: CommentPlace, lines: tuple[str, ...]) -> None:
         """Write the comment lines after the opening or above the closing bracket."""
         collection = self.collection
         if place == "opening":
-            self._set_end_of_line_comment(opening_span(self.geometry, collection), lines)
+            self._set_end_of_line_comment(opening_comment_span(self.geometry, collection), lines)
         else:
-            span = closing_span(self.geometry, collection)
+            span = closing_comment_span(self.geometry, collection)
             if collection.entries:
-                last = self.geometry.start(collection, len(collection.entries) - 1)
-                column = self._indent_at(last)
+                last = self.geometry.entry_start(collection, len(collection.entries) - 1)
+                column = self._indent_at_offset(last)
             else:
-                column = self._indent_at(collection.end - 1) + _DEEPER
+                column = self._indent_at_offset(collection.end - 1) + _DEEPER
             self._set_comment_lines(span, lines, column)
 
     def _add_splice(self, start: int, end: int, text: str, leads: bool = False) -> None:
-        self.splices.put(start, end, text, depth=self.depth, leads=leads)
+        self.splices.replace_range(start, end, text, depth=self.depth, leads=leads)
 
     def _join_lines(self, lines: tuple[str, ...], column: int) -> str:
         return "".join(line + self.geometry.newline for line in indented(list(lines), column))
 
     def _set_in_flow(self, index: int, place: CommentPlace, lines: tuple[str, ...]) -> None:
-        span = flow_span(self.geometry, self.collection, index, place)
+        span = flow_comment_span(self.geometry, self.collection, index, place)
         if place == "line":
             self._set_end_of_line_comment(span, lines)
         else:
-            column = self._indent_at(self.geometry.start(self.collection, index))
+            column = self._indent_at_offset(self.geometry.entry_start(self.collection, index))
             self._set_comment_lines(span, lines, column)
 
-    def _indent_at(self, position: int) -> int:
+    def _indent_at_offset(self, position: int) -> int:
         """Return how far the line of a position is indented."""
         before = self.geometry.text[self.geometry.line_start(position) : position]
         return len(before) - len(before.lstrip())
@@ -103,17 +105,17 @@ class CommentEditor:
         start, end = span
         text = lines[0] if lines else ""
         if text[:1].isspace() or (start < end and not text):
-            start -= len(self.geometry.gap_before(start))
-        elif start == end and not self.geometry.gap_before(start):
-            text = with_gap(text) if text else ""
+            start -= len(self.geometry.spaces_before(start))
+        elif start == end and not self.geometry.spaces_before(start):
+            text = pad_line_comment(text) if text else ""
         self._add_splice(start, end, text)
 
     def _set_head_comment(self, index: int, lines: tuple[str, ...]) -> None:
         geometry = self.geometry
-        start = geometry.start(self.collection, index)
+        start = geometry.entry_start(self.collection, index)
         line = geometry.line_start(start)
-        if geometry.on_own_line(self.collection, index):
-            head = geometry.head(self.collection, index)
+        if geometry.is_on_own_line(self.collection, index):
+            head = geometry.head_comment_start(self.collection, index)
             self._add_splice(
                 head, line, self._join_lines(lines, geometry.column(start)), leads=True
             )
@@ -129,30 +131,30 @@ class CommentEditor:
             self._set_end_of_line_comment(span, lines)
         elif lines:
             value = collection.entries[index].value
-            if is_block(value) and not geometry.on_own_line(value, 0):
-                start = geometry.start(collection, index)  # `- name: x` has no place for it
+            if is_block(value) and not geometry.is_on_own_line(value, 0):
+                start = geometry.entry_start(collection, index)  # `- name: x` has no place for it
                 line = geometry.line_start(start)
-                column = geometry.column(start) if geometry.on_own_line(collection, index) else 0
+                column = geometry.column(start) if geometry.is_on_own_line(collection, index) else 0
                 self._add_splice(
                     line, line, self._join_lines((lines[0].lstrip(),), column), leads=True
                 )
                 return
-            position = geometry.comment_anchor(collection, index)
+            position = geometry.line_comment_offset(collection, index)
             rest = geometry.text[position : geometry.line_end(position)].rstrip("\r\n")
             start, end = (position + len(text) for text in (rest.rstrip(), rest))
-            self._add_splice(start, end, with_gap(lines[0]))
+            self._add_splice(start, end, pad_line_comment(lines[0]))
 
     def _set_foot_comment(self, index: int, lines: tuple[str, ...]) -> None:
         geometry, collection = self.geometry, self.collection
         start = geometry.content_end(collection, index)
         end = geometry.entry_end(collection, index)
         value = collection.entries[index].value
-        column = geometry.column(geometry.start(collection, index))
+        column = geometry.column(geometry.entry_start(collection, index))
         foot = column + 2
         if is_block_scalar(value):
             foot = column + 1
         elif is_block(value):
-            foot = max(column + 1, geometry.column(geometry.start(value, 0)))
+            foot = max(column + 1, geometry.column(geometry.entry_start(value, 0)))
             last: Node = value
             while isinstance(last, Mapping | Sequence) and last.entries:
                 last = last.entries[-1].value

@@ -11,13 +11,13 @@ import re
 from collections.abc import Iterable
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.entry_comments import closing_span, opening_span
+from pkgupdate.document.entry_comments import closing_comment_span, opening_comment_span
 from pkgupdate.document.geometry import Geometry, SpliceError
 from pkgupdate.document.nodes import Mapping, Node, Sequence, is_block
 from pkgupdate.document.stream import has_directives
 from pkgupdate.document.write.comment_edits import CommentEditor
 from pkgupdate.document.write.edits import DocumentCommentPlace, SetDocumentComment
-from pkgupdate.document.write.splices import Splices, edit_failed
+from pkgupdate.document.write.splices import Splices, edit_failed_error
 from pkgupdate.document.write.verify import same_value
 from pkgupdate.regex import regex
 
@@ -42,9 +42,11 @@ def can_hold_comment(document: Document, place: DocumentCommentPlace) -> bool:
 def _bracket_comment_span(
     document: Document, place: DocumentCommentPlace
 ) -> tuple[int, int] | None:
-    if document.root is None or document.has_odd_breaks:
+    if document.root is None or document.has_unusual_line_breaks:
         return None
-    return (opening_span if place == "opening" else closing_span)(document.geometry, document.root)
+    return (opening_comment_span if place == "opening" else closing_comment_span)(
+        document.geometry, document.root
+    )
 
 
 def is_separated_by_blank_line(document: Document, place: DocumentCommentPlace) -> bool:
@@ -84,7 +86,7 @@ def set_document_comments(
         if not text.endswith("\n"):
             new = new.removesuffix(document.newline)
         if not same_value(Document(new).data, document.data):
-            raise edit_failed(document, 0)
+            raise edit_failed_error(document, 0)
         text = new
     return text
 
@@ -94,7 +96,9 @@ def _set_comment(document: Document, edit: SetDocumentComment) -> str:
     if edit.place in ("opening", "closing"):
         assert isinstance(document.root, Mapping | Sequence)
         splices = Splices(geometry.text)
-        CommentEditor(geometry, splices, document.root, 0).set_inside(edit.place, edit.lines)
+        CommentEditor(geometry, splices, document.root, 0).set_bracket_comment(
+            edit.place, edit.lines
+        )
         return splices.apply()
     text, newline = geometry.text, geometry.newline
     start, end = _comment_area(document, edit.place)
@@ -116,7 +120,7 @@ def _set_comment(document: Document, edit: SetDocumentComment) -> str:
 
 def _comment_area(document: Document, place: DocumentCommentPlace) -> tuple[int, int]:
     """Return the range of comment and blank lines that may hold the comment."""
-    if document.root is None or document.has_odd_breaks:
+    if document.root is None or document.has_unusual_line_breaks:
         return 0, 0
     try:
         return (_footer_range if place == "end" else _header_area)(document.geometry, document.root)
@@ -129,7 +133,7 @@ def _footer_range(geometry: Geometry, root: Node) -> tuple[int, int]:
         start = geometry.entry_end(root, len(root.entries) - 1)
     else:
         start = geometry.line_end(root.end)
-    return start, max(start, geometry.end_marker())
+    return start, max(start, geometry.content_end_offset())
 
 
 def _header_area(geometry: Geometry, root: Node) -> tuple[int, int]:

@@ -157,7 +157,7 @@ Edit: TypeAlias = (
 )
 
 
-def resolve_on_copy(document: Document, edits: Iterable[Edit]) -> tuple[Document, list[Edit]]:
+def resolve_edits_on_copy(document: Document, edits: Iterable[Edit]) -> tuple[Document, list[Edit]]:
     """Return the document that the edits apply to, and the edits without `OnCopy`."""
     edits = list(edits)
     copies = (edit.document for edit in edits if isinstance(edit, OnCopy))

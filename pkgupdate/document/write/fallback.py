@@ -12,7 +12,7 @@ from typing import Any
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Collection, Mapping, Node, Sequence
-from pkgupdate.document.stream import has_marker
+from pkgupdate.document.stream import has_start_marker
 from pkgupdate.document.style import DEFAULT
 from pkgupdate.document.values import AS_WRITTEN, Typed, Value, resolve_plain
 from pkgupdate.document.write.changeset import ChangeSet, group_edits
@@ -28,7 +28,7 @@ from pkgupdate.document.write.edits import (
 )
 from pkgupdate.document.write.intent import Intent
 from pkgupdate.document.write.splice import try_splice
-from pkgupdate.document.write.splices import edit_failed
+from pkgupdate.document.write.splices import edit_failed_error
 from pkgupdate.document.write.verify import Expectation
 
 
@@ -39,17 +39,17 @@ def write_with_fallback(
 
     Raises DocumentError `edit-failed`.
     """
-    if not document.has_odd_breaks:
+    if not document.has_unusual_line_breaks:
         text = _rewrite_from_data(document, edits, intent, expectation)
         if text is None:
             text = _rewrite_enclosing_collection(document, intent, expectation)
         if text is not None:
             return text
     if not any(isinstance(edit, SetComment | SetRoot) for edit in edits):
-        text = round_trip(intent)
-        if text is not None and expectation.holds(text):
+        text = dump_with_ruamel(intent)
+        if text is not None and expectation.is_met_by_text(text):
             return text
-    raise edit_failed(document, _first_edit_offset(edits))
+    raise edit_failed_error(document, _first_edit_offset(edits))
 
 
 def _rewrite_from_data(
@@ -86,7 +86,7 @@ def _rewrite_enclosing_collection(
 ) -> str | None:
     """Rewrite the smallest collection that contains all edits, or else one of its ancestors."""
     for collection in _enclosing_collections(intent):
-        content = FromData(intent.of(collection))
+        content = FromData(intent.node_value(collection))
         place = intent.parents.get(id(collection))
         edit: Edit = SetValue(*place, content) if place else SetRoot(content)
         changes: ChangeSet = group_edits([edit])
@@ -122,7 +122,7 @@ def _first_edit_offset(edits: list[Edit]) -> int:
     return 0
 
 
-def round_trip(intent: Intent) -> str | None:
+def dump_with_ruamel(intent: Intent) -> str | None:
     """Return the document with all changes, as ruamel.yaml writes it; None if it cannot."""
     document = intent.document
     from ruamel.yaml import YAML
@@ -131,10 +131,10 @@ def round_trip(intent: Intent) -> str | None:
     yaml.preserve_quotes = True
     yaml.width = 1 << 20
     yaml.allow_duplicate_keys = True
-    style = document.style.or_else(DEFAULT)
+    style = document.style.with_fallback(DEFAULT)
     offset = style.list_in_map or 0
     yaml.indent(mapping=style.map_in_map, sequence=offset + 2, offset=offset)
-    yaml.explicit_start = has_marker(document.text)
+    yaml.explicit_start = has_start_marker(document.text)
     buffer = io.StringIO()
     try:
         tree = yaml.load(document.text.replace("\r\n", "\n"))
@@ -156,13 +156,13 @@ def _apply_to_ruamel_tree(node: Node | None, tree: Any, intent: Intent) -> None:
     keys = list(tree.keys()) if isinstance(node, Mapping) else list(range(len(node.entries)))
     for entry, key in zip(node.entries, keys, strict=True):
         _apply_to_ruamel_tree(entry.value, tree[key], intent)
-    own = intent.changes.of(node)
+    own = intent.changes.find_changes(node)
     if own is None:
         return
     old = {index: tree[key] for index, key in enumerate(keys)}
     for index, content in own.sets.items():
-        old[index] = _quote_if_needed(intent.content(content))
-    if not own.reordered:
+        old[index] = _quote_if_needed(intent.content_value(content))
+    if not own.is_reordered:
         for index in own.sets:
             tree[keys[index]] = old[index]
         for index in sorted(own.deletes, reverse=True):
@@ -170,12 +170,12 @@ def _apply_to_ruamel_tree(node: Node | None, tree: Any, intent: Intent) -> None:
     else:
         for key in reversed(keys):
             del tree[key]
-    for position, slot in enumerate(own.slots()):
+    for position, slot in enumerate(own.final_entries()):
         new = isinstance(slot, InsertEntry)
-        if not new and not own.reordered:
+        if not new and not own.is_reordered:
             continue
         value = (
-            _quote_if_needed(intent.content(slot.content))
+            _quote_if_needed(intent.content_value(slot.content))
             if isinstance(slot, InsertEntry)
             else old[slot]
         )

@@ -5,15 +5,19 @@ from __future__ import annotations
 import re
 from functools import cached_property
 
-from pkgupdate.document.entry_comments import closing_span, flow_span, opening_span
+from pkgupdate.document.entry_comments import (
+    closing_comment_span,
+    flow_comment_span,
+    opening_comment_span,
+)
 from pkgupdate.document.geometry import Geometry, SpliceError
 from pkgupdate.document.nodes import Mapping, Sequence
 from pkgupdate.document.write.changeset import Changes
-from pkgupdate.document.write.comment_edits import CommentEditor, with_gap
+from pkgupdate.document.write.comment_edits import CommentEditor, pad_line_comment
 from pkgupdate.document.write.edits import FromEntry, InsertEntry
 from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
-from pkgupdate.document.write.json_style import colon_in, is_json
-from pkgupdate.document.write.render import flow_text, indent_by_level, spread_lines
+from pkgupdate.document.write.json_style import is_json, key_separator
+from pkgupdate.document.write.render import flow_text, indent_by_level, multiline_flow_lines
 from pkgupdate.document.write.splices import Piece, Span, Splices
 from pkgupdate.regex import regex
 
@@ -48,10 +52,10 @@ class FlowEditor:
         """
         comment_editor = CommentEditor(self.geometry, self.splices, self.collection, self.depth + 1)
         for (index, place), lines in self.changes.comments.items():
-            comment_editor.set(index, place, lines)
-        structural = self.changes.inserts or self.changes.deletes or self.changes.reordered
+            comment_editor.set_comment(index, place, lines)
+        structural = self.changes.inserts or self.changes.deletes or self.changes.is_reordered
         for index, content in self.changes.sets.items():
-            new = self.builder.value(content, self.collection, index)
+            new = self.builder.build_value(content, self.collection, index)
             self._set_entry_text(
                 index, self._render_value(new, self._line_indent(self._entry_start(index)))
             )
@@ -62,11 +66,15 @@ class FlowEditor:
         )  # `[a: 1]` holds a map
         if single_pair:
             self._add_splice(self._entry_start(0), self._entry_start(0), "{")
-        if not self.changes.live and not self.changes.inserts and self._has_brackets_on_own_lines():
+        if (
+            not self.changes.surviving_indexes
+            and not self.changes.inserts
+            and self._has_brackets_on_own_lines()
+        ):
             self._delete_all_entries(keeps_comments)
-        elif not self.changes.live:
+        elif not self.changes.surviving_indexes:
             self._replace_all_entries(single_pair)
-        elif self.changes.reordered:
+        elif self.changes.is_reordered:
             self._rewrite_all_entries()
         else:
             self._delete_entries()
@@ -76,19 +84,19 @@ class FlowEditor:
 
     def _opening_bracket_offset(self) -> int:
         """Return the offset of the opening bracket."""
-        position = self.geometry.after_properties(self.collection)
+        position = self.geometry.offset_after_properties(self.collection)
         while self.geometry.text[position].isspace():
             position += 1
         return position
 
     def _add_splice(self, start: int, end: int, *pieces: Piece, extra: int = 0) -> None:
-        self.splices.put(start, end, *pieces, depth=self.depth + extra)
+        self.splices.replace_range(start, end, *pieces, depth=self.depth + extra)
 
     def _entry_start(self, index: int) -> int:
-        return self.geometry.start(self.collection, index)
+        return self.geometry.entry_start(self.collection, index)
 
     def _entry_end(self, index: int) -> int:
-        return self.geometry.flow_end(self.collection, index)
+        return self.geometry.flow_entry_end(self.collection, index)
 
     def _set_entry_text(self, index: int, text: str) -> None:
         entry = self.collection.entries[index]
@@ -108,7 +116,7 @@ class FlowEditor:
 
     def _render_entry(self, insert: InsertEntry, line_indent: str) -> str:
         """Return a new entry on a line that begins with this indent."""
-        new = self.builder.entry(insert.content, insert.key, self.collection)
+        new = self.builder.build_entry(insert.content, insert.key, self.collection)
         value = self._render_value(new, line_indent)
         if not isinstance(self.collection, Mapping):
             return value
@@ -125,7 +133,7 @@ class FlowEditor:
             lines = [flow_text(new.data, json_style=True, gap="") if is_rendered else new.flow]
         elif is_collection and not new.is_own_text and not new.spread and self._is_multiline():
             json_style = is_json(self.builder.target, self.collection)
-            lines = spread_lines(new.data, json_style, 2)
+            lines = multiline_flow_lines(new.data, json_style, 2)
         if not lines[0]:
             raise SpliceError("content without a form for flow collections")
         if is_collection and len(lines) > 1:
@@ -136,16 +144,16 @@ class FlowEditor:
 
     @cached_property
     def _key_separator(self) -> str:
-        return colon_in(self.builder.target, self.collection)
+        return key_separator(self.builder.target, self.collection)
 
     def _indent_step(self) -> str:
         """Return the indent step of this collection or an ancestor; empty if unknown."""
         collection, parents = self.collection, self.builder.intent.parents
         while collection.flow:
             for index in range(len(collection.entries)):
-                if self.geometry.on_own_line(collection, index):
+                if self.geometry.is_on_own_line(collection, index):
                     outer = self._line_indent(collection.start)
-                    inner = self._line_indent(self.geometry.start(collection, index))
+                    inner = self._line_indent(self.geometry.entry_start(collection, index))
                     return inner.removeprefix(outer)
             if id(collection) not in parents:
                 break
@@ -158,7 +166,7 @@ class FlowEditor:
         inner = [v for v in values if isinstance(v, Mapping | Sequence) and v.entries]
         if inner:
             return any("\n" in self.geometry.text[v.start : v.end] for v in inner)
-        return bool(values) and self.geometry.on_own_line(self.collection, 0)
+        return bool(values) and self.geometry.is_on_own_line(self.collection, 0)
 
     def _line_indent(self, position: int) -> str:
         """Return the spaces before the text of the line of a position."""
@@ -194,20 +202,22 @@ class FlowEditor:
                 models.append((insert.content.document.geometry, insert.content.collection))
         for geometry, model in models:
             if len(model.entries) > 1:
-                between = geometry.text[geometry.flow_end(model, 0) : geometry.start(model, 1)]
+                between = geometry.text[
+                    geometry.flow_entry_end(model, 0) : geometry.entry_start(model, 1)
+                ]
                 return between if re.fullmatch(r" *, *", between) else ", "
         return ", "
 
     def _has_brackets_on_own_lines(self) -> bool:
         """Return whether neither bracket shares a line with an entry."""
-        ends = (opening_span, closing_span)
+        ends = (opening_comment_span, closing_comment_span)
         return all(span(self.geometry, self.collection) is not None for span in ends)
 
     def _delete_all_entries(self, keeps_comments: bool) -> None:
         """Delete all entries with their comments."""
         geometry = self.geometry
-        opening = opening_span(geometry, self.collection)
-        closing = closing_span(geometry, self.collection)
+        opening = opening_comment_span(geometry, self.collection)
+        closing = closing_comment_span(geometry, self.collection)
         assert opening and closing
         below = geometry.line_end(opening[1])
         self._add_splice(below, closing[0])
@@ -244,7 +254,7 @@ class FlowEditor:
         geometry, indent = self.geometry, self._entry_indent()
         separator = self._entry_separator()
         gap = separator if "\n" in separator else "," + geometry.newline + indent
-        head = flow_span(geometry, self.collection, 0, "head")
+        head = flow_comment_span(geometry, self.collection, 0, "head")
         assert head
         end = self._entry_end(-1)
         rest = _REST_OF_LINE.match(geometry.text, end)
@@ -258,7 +268,7 @@ class FlowEditor:
         self._add_splice(head[0], end, text)
 
     def _insert_entries(self) -> None:
-        live = self.changes.live
+        live = self.changes.surviving_indexes
         for anchor, inserts in self._insertions_by_index():
             if anchor < 0:
                 self._insert_before(inserts, live[0])
@@ -283,7 +293,7 @@ class FlowEditor:
             + _separator_with_comment(gap, self._line_comment(insert, gap))
             for insert, gap in zip(inserts, gaps, strict=True)
         )
-        head = flow_span(self.geometry, self.collection, index, "head")
+        head = flow_comment_span(self.geometry, self.collection, index, "head")
         if head and all("\n" in gap for gap in gaps):
             start = head[0]
             text = line_indent + text[: text.rindex("\n") + 1]
@@ -297,7 +307,7 @@ class FlowEditor:
         if is_json(self.builder.target, self.collection):
             return ""
         geometry = content.document.geometry
-        span = flow_span(geometry, content.collection, content.index, "head")
+        span = flow_comment_span(geometry, content.collection, content.index, "head")
         lines = geometry.lines(*span) if span else []
         return "".join(line.lstrip() + gap[gap.index("\n") - gap.count("\r") :] for line in lines)
 
@@ -308,7 +318,7 @@ class FlowEditor:
             return ""
         geometry, place = content.document.geometry, (content.collection, content.index)
         if content.collection.flow:
-            start, end = flow_span(geometry, *place, "line") or (0, 0)
+            start, end = flow_comment_span(geometry, *place, "line") or (0, 0)
         else:
             start, end = geometry.line_comment(*place) or (0, 0)
         if start == end or is_json(self.builder.target, self.collection):
@@ -327,7 +337,7 @@ class FlowEditor:
         if rest is None or is_cut or text[1:].lstrip(" \t\r")[:1] != "\n":
             self._add_splice(end, end, text)
         elif rest[1]:
-            is_last = index == self.changes.live[-1]
+            is_last = index == self.changes.surviving_indexes[-1]
             ends_bare = is_last and not _COMMA.match(self.geometry.text, self._entry_end(-1))
             self._add_splice(rest.end(), rest.end(), text[1:] + "," * (not ends_bare) + note)
         else:
@@ -346,7 +356,7 @@ class FlowEditor:
         ):
             source, geometry = content.collection, content.document.geometry
             if source.flow and "\n" in geometry.text[source.start : source.end]:
-                if not geometry.on_own_line(source, content.index):
+                if not geometry.is_on_own_line(source, content.index):
                     return ", "
                 return "," + self.geometry.newline + self._entry_indent()
         return self._entry_separator()
@@ -354,18 +364,18 @@ class FlowEditor:
     def _entry_indent(self) -> str:
         """Return the spaces before the entries that have a line of their own."""
         places = range(len(self.collection.entries))
-        alone = (i for i in places if self.geometry.on_own_line(self.collection, i))
+        alone = (i for i in places if self.geometry.is_on_own_line(self.collection, i))
         index = next(alone, None)
         if index is None:
             return " " * self.geometry.column(self._entry_start(0))
         return self._line_indent(self._entry_start(index))
 
     def _delete_entries(self) -> None:
-        last = self.changes.live[-1]
+        last = self.changes.surviving_indexes[-1]
         geometry, text = self.geometry, self.geometry.text
         for index in sorted(self.changes.deletes):
             if self._is_alone_on_line(index):
-                head = flow_span(geometry, self.collection, index, "head")
+                head = flow_comment_span(geometry, self.collection, index, "head")
                 assert head
                 self._add_splice(head[0], geometry.line_end(self._entry_end(index)))
             elif (
@@ -397,11 +407,15 @@ class FlowEditor:
     def _is_alone_on_line(self, index: int) -> bool:
         """Return whether the entry is alone on its line, apart from a comment."""
         is_alone = _REST_OF_LINE.match(self.geometry.text, self._entry_end(index)) is not None
-        return is_alone and self.geometry.on_own_line(self.collection, index)
+        return is_alone and self.geometry.is_on_own_line(self.collection, index)
 
     def _insertions_by_index(self) -> list[tuple[int, list[InsertEntry]]]:
         """Group new entries by the index that they follow (-1 for the start)."""
-        return [(anchor, inserts) for anchor, inserts in self.changes.groups() if inserts]
+        return [
+            (anchor, inserts)
+            for anchor, inserts in self.changes.insertions_by_predecessor()
+            if inserts
+        ]
 
     def _rewrite_all_entries(self) -> None:
         count = len(self.collection.entries)
@@ -413,7 +427,7 @@ class FlowEditor:
             for i in range(count - 1)
         ]
         pieces: list[Piece] = []
-        for number, slot in enumerate(self.changes.slots()):
+        for number, slot in enumerate(self.changes.final_entries()):
             if number:
                 pieces.append(gaps[number - 1] if number <= len(gaps) else self._entry_separator())
             if isinstance(slot, InsertEntry):
@@ -426,10 +440,10 @@ class FlowEditor:
         """Put the entries, which have a line each, in their new order, with their comments."""
         geometry, text, indent = self.geometry, self.geometry.text, self._entry_indent()
         ends_bare = _COMMA.match(text, self._entry_end(-1)) is None
-        slots = list(self.changes.slots())
+        slots = list(self.changes.final_entries())
         spans = []
         for index in range(len(self.collection.entries)):
-            head = flow_span(geometry, self.collection, index, "head")
+            head = flow_comment_span(geometry, self.collection, index, "head")
             rest = _REST_OF_LINE.match(text, self._entry_end(index))
             assert head and rest
             spans.append((head[0], self._entry_end(index), rest.end()))
@@ -447,7 +461,7 @@ class FlowEditor:
                 new = self.changes.comments.get((slot, "line"))
                 if new is not None:
                     gap = note[: len(note) - len(note.lstrip())]
-                    note = with_gap(new[0], gap or " ") if new else ""
+                    note = pad_line_comment(new[0], gap or " ") if new else ""
                 pieces += [Span(start, end), comma + note]
             if number < len(slots) - 1:
                 pieces.append(geometry.newline)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 
-from pkgupdate.document.document import Document, closing_indicator, last_block_scalar
+from pkgupdate.document.document import Document, edit_before_final_newline, last_block_scalar
 from pkgupdate.document.geometry import SpliceError, is_block_scalar
 from pkgupdate.document.nodes import (
     Alias,
@@ -23,7 +23,7 @@ from pkgupdate.document.nodes import (
 )
 from pkgupdate.document.style import DEFAULT, Style, dash_width
 from pkgupdate.document.values import Typed, Value
-from pkgupdate.document.write.changeset import node_of, source_of
+from pkgupdate.document.write.changeset import source_document, source_node
 from pkgupdate.document.write.edits import Content, FromData, FromEntry, FromRoot, InsertEntry
 from pkgupdate.document.write.intent import Intent
 from pkgupdate.document.write.json_style import is_json
@@ -38,7 +38,7 @@ from pkgupdate.document.write.render import (
     reads_as_json,
     scalar_text,
 )
-from pkgupdate.document.write.texts import Written, changed_text
+from pkgupdate.document.write.texts import Written, format_in_old_style
 from pkgupdate.regex import regex
 
 _ENDS_PLAIN_IN_FLOW = regex(r"[,\[\]{}]|:\Z|^\Z")
@@ -93,7 +93,7 @@ class FragmentBuilder:
         self.style = self.target.style
         self.by_value = by_value
 
-    def style_in(self, collection: Collection) -> Style:
+    def style_in_collection(self, collection: Collection) -> Style:
         """Return the local style, with the dash width of this very list."""
         if isinstance(collection, Sequence) and not collection.flow:
             width = dash_width(self.target.geometry, collection)
@@ -101,15 +101,15 @@ class FragmentBuilder:
                 return self.style._replace(after_dash=width)
         return self.style
 
-    def style_for(self, content: Content, style: Style | None = None) -> Style:
+    def style_for_content(self, content: Content, style: Style | None = None) -> Style:
         """Return the local style, with unknown indents taken from the content's source."""
-        source = source_of(content)
+        source = source_document(content)
         style = style or self.style
-        return (style.or_else(source.style) if source else style).or_else(DEFAULT)
+        return (style.with_fallback(source.style) if source else style).with_fallback(DEFAULT)
 
-    def entry(self, content: Content, key: Value | None, collection: Collection) -> Fragment:
+    def build_entry(self, content: Content, key: Value | None, collection: Collection) -> Fragment:
         """Return a new entry of `collection`."""
-        style = self.style_in(collection)
+        style = self.style_in_collection(collection)
         json_style = is_json(self.target, collection)
         fragment = self._render_with_style(content, key, style, json_style)
         if isinstance(content, FromData) or id(content) in self.by_value:
@@ -124,9 +124,9 @@ class FragmentBuilder:
         fragment.entry = self._assemble_entry(fragment, key, style)
         return fragment
 
-    def value(self, content: Content, collection: Collection, index: int) -> Fragment:
+    def build_value(self, content: Content, collection: Collection, index: int) -> Fragment:
         """Return a new value for entry `index` of `collection`."""
-        style, json_style = self.style_in(collection), is_json(self.target, collection)
+        style, json_style = self.style_in_collection(collection), is_json(self.target, collection)
         fragment = self._render_with_style(content, None, style, json_style)
         if isinstance(content, FromEntry) and _lacks_final_newline(
             content.document, _content_node(content)
@@ -138,7 +138,7 @@ class FragmentBuilder:
             self._use_value_text(fragment, content, collection, style, json_style)
         return _require_text(fragment)
 
-    def whole(self, inserts: list[InsertEntry]) -> Content | None:
+    def whole_source_collection(self, inserts: list[InsertEntry]) -> Content | None:
         """Return the source collection if the inserts are exactly its entries, in order."""
         contents = [insert.content for insert in inserts]
         first = contents[0]
@@ -149,10 +149,10 @@ class FragmentBuilder:
                 return None
             if content.index != index:
                 return None
-        place = first.document.parents.get(id(first.collection))
+        place = first.document.collection_parents.get(id(first.collection))
         return FromEntry(first.document, *place) if place else FromRoot(first.document)
 
-    def root(self, content: Content) -> Fragment:
+    def build_root(self, content: Content) -> Fragment:
         """Return a new root node."""
         fragment = self._render_with_style(content, None, self.style, False)
         if not isinstance(content, FromData) and id(content) not in self.by_value:
@@ -162,9 +162,9 @@ class FragmentBuilder:
     def _render_with_style(
         self, content: Content, key: Value | None, style: Style, json_style: bool
     ) -> Fragment:
-        fragment = Fragment(self.intent.content(content))
+        fragment = Fragment(self.intent.content_value(content))
         try:
-            self._render(fragment, key, self.style_for(content, style), json_style)
+            self._render(fragment, key, self.style_for_content(content, style), json_style)
         except SpliceError:  # a tagged collection, say, has no form but its own text
             if isinstance(content, FromData):
                 raise
@@ -192,7 +192,7 @@ class FragmentBuilder:
         """Use the style of the scalar or flow collection that is replaced."""
         old, data = collection.entries[index].value, content.data
         if isinstance(old, Scalar) and not isinstance(data, dict | list):
-            theirs = node_of(content.like) if content.like else None
+            theirs = source_node(content.like) if content.like else None
             was_text = isinstance(old.data, str)
             quote = _quote_character(old if was_text else theirs)
             fragment.inline = inline_lines(data, quote)
@@ -205,7 +205,7 @@ class FragmentBuilder:
             if isinstance(data, Typed) and old.tag == data.tag and is_block_scalar(old):
                 data = data.value  # the tag stays where it is
             if isinstance(data, str) and "\n" in data + self.target.text[old.start : old.end]:
-                written = Written.at(self.target, collection, index)
+                written = Written.from_entry(self.target, collection, index)
                 self._keep_multiline_style(fragment, data, content.like, written)
         elif isinstance(old, Mapping | Sequence) and old.flow and old.entries and fragment.lines:
             fragment.lines, fragment.inline = [], [fragment.flow]
@@ -216,8 +216,8 @@ class FragmentBuilder:
         """Format a multi-line string like the string that it replaces."""
         other = None
         if isinstance(like, FromEntry) and isinstance(_content_node(like), Scalar):
-            other = Written.at(like.document, like.collection, like.index)
-        lines = changed_text(text, old, other)
+            other = Written.from_entry(like.document, like.collection, like.index)
+        lines = format_in_old_style(text, old, other)
         if lines:
             fragment.inline, fragment.is_placed = lines, True
             if len(lines) == 1:
@@ -232,7 +232,7 @@ class FragmentBuilder:
         json_style: bool,
     ) -> None:
         """Replace the rendered forms of the value by the source's own text, where that fits."""
-        source = source_of(content)
+        source = source_document(content)
         assert source is not None
         try:
             relocation = self._make_relocation(content, source, style)
@@ -240,11 +240,11 @@ class FragmentBuilder:
                 return
             node = _content_node(content)
             is_block_alias = isinstance(node, Alias) and is_block(node.target)
-            if is_block_alias and not relocation.keeps(node):
+            if is_block_alias and not relocation.can_copy_node(node):
                 return
             if isinstance(content, FromEntry) and not content.collection.flow:
                 column = source.geometry.column(
-                    source.geometry.start(content.collection, content.index)
+                    source.geometry.entry_start(content.collection, content.index)
                 )
             else:
                 line = source.geometry.lines(source.geometry.line_start(node.start), node.start)
@@ -254,7 +254,7 @@ class FragmentBuilder:
                 index = content.index if isinstance(content, FromEntry) else 0
                 fragment.lines, indent = relocation.value_lines(outer, index, node)
                 fragment.inline = []
-                fragment.properties = relocation.properties(node)
+                fragment.properties = relocation.tag_and_anchor(node)
                 own = relocation.style or Style()
                 fragment.indent = own.indent(collection, node, indent) if collection else 0
                 while isinstance(collection, Sequence) and not fragment.lines[0]:
@@ -263,7 +263,7 @@ class FragmentBuilder:
             if node.end <= node.start:
                 fragment.inline = [""]
             elif not _is_bare_pair(source, node):
-                inline = relocation.inline(node, column)
+                inline = relocation.inline_lines(node, column)
                 if isinstance(node, Collection) and not (
                     json_style and not reads_as_json("\n".join(inline))
                 ):
@@ -290,16 +290,18 @@ class FragmentBuilder:
                     fragment, None if key is None else key.data, style
                 )
                 return
-            fragment.entry, fragment.heads = relocation.entry(collection, index)
+            fragment.entry, fragment.heads = relocation.entry_lines(collection, index)
             if (
                 isinstance(node := _content_node(content), Alias)
                 and is_block(node.target)
-                and not relocation.keeps(node)
-                and not source.comments(collection, index).line
+                and not relocation.can_copy_node(node)
+                and not source.entry_comments(collection, index).line
             ):
                 entry = self._assemble_entry(fragment, None if key is None else key.data, style)
                 fragment.entry[fragment.heads :] = entry
-            fragment.blanks_before, fragment.blanks_after = relocation.blanks(collection, index)
+            fragment.blanks_before, fragment.blanks_after = relocation.blank_lines_around(
+                collection, index
+            )
         except SpliceError:
             return
         if key is not None and fragment.flow_key[:1] != '"':
@@ -311,7 +313,9 @@ class FragmentBuilder:
         text, anchors = content.document.text, self.intent.anchors
         if isinstance(key, Alias):
             place = content.document, anchors.insertion_offset(content)
-            return f"*{anchors.name(key, *place)} " if anchors.keeps_alias(key, *place) else ""
+            return (
+                f"*{anchors.alias_name(key, *place)} " if anchors.keeps_alias(key, *place) else ""
+            )
         if not isinstance(key, Scalar) or key.anchor or "\n" in text[key.start : key.end]:
             return ""
         if not key.style and re.search(r"[,\[\]{}]", key.text):
@@ -321,7 +325,7 @@ class FragmentBuilder:
     def _make_relocation(
         self, content: Content, source: Document, style: Style
     ) -> Relocation | None:
-        if source.has_odd_breaks:
+        if source.has_unusual_line_breaks:
             return None
         # Files may mix indents. If both have the same style, keep the source's indentation.
         indents = zip(style, source.style, strict=True)
@@ -363,7 +367,7 @@ def _has_key(content: FromEntry, key: Value | None) -> bool:
 
 def _content_node(content: Content) -> Node:
     """Return the node that new content stands for."""
-    node = node_of(content)
+    node = source_node(content)
     if node is None:
         raise SpliceError("the source has no root")
     return node
@@ -373,7 +377,7 @@ def _is_bare_pair(source: Document, node: Node) -> bool:
     """Return whether the node is a map without braces, as in ``[a: 1]``."""
     if not isinstance(node, Mapping) or not node.flow:
         return False
-    return source.text[source.geometry.after_properties(node) :].lstrip()[:1] != "{"
+    return source.text[source.geometry.offset_after_properties(node) :].lstrip()[:1] != "{"
 
 
 def _quote_character(node: Node | None) -> str:
@@ -386,4 +390,4 @@ def _is_plain(node: Node) -> bool:
 
 def _lacks_final_newline(source: Document, node: Node) -> bool:
     """Return whether the node is a block scalar that ends the source without a newline."""
-    return closing_indicator(source) is not None and node is last_block_scalar(source)
+    return edit_before_final_newline(source) is not None and node is last_block_scalar(source)

@@ -23,25 +23,25 @@ from pkgupdate.document.nodes import (
     key_data,
     map_data,
     tagged_value,
-    walk,
+    walk_nodes,
 )
 from pkgupdate.document.values import NULL, Value
 from pkgupdate.document.write.anchors import Anchors
-from pkgupdate.document.write.changeset import ChangeSet, group_edits, node_of
+from pkgupdate.document.write.changeset import ChangeSet, group_edits, source_node
 from pkgupdate.document.write.edits import (
     Content,
     Edit,
     FromData,
     FromEntry,
     InsertEntry,
-    resolve_on_copy,
+    resolve_edits_on_copy,
 )
 
 
 def apply_to_data(document: Document, edits: Iterable[Edit]) -> Value:
     """Return the canonical value that the edits of this document intend."""
-    document, edits = resolve_on_copy(document, edits)
-    return Intent(document, group_edits(edits)).data()
+    document, edits = resolve_edits_on_copy(document, edits)
+    return Intent(document, group_edits(edits)).document_value()
 
 
 class Intent:
@@ -50,9 +50,9 @@ class Intent:
     def __init__(self, document: Document, changes: ChangeSet) -> None:
         self.document = document
         self.changes = changes
-        self.parents = document.parents if changes.by_collection else {}
+        self.parents = document.collection_parents if changes.by_collection else {}
         self.touched = self._affected_collections()
-        self.anchors = Anchors(document, changes, self.is_removed, self.is_covered_entry)
+        self.anchors = Anchors(document, changes, self.is_anchor_removed, self.is_entry_overwritten)
         self._aliases: dict[int, Value] = {}
         self._replaced = {
             id(c.collection.entries[i].value): content
@@ -73,15 +73,15 @@ class Intent:
                 node = self.parents[id(node)][0]
         return touched
 
-    def data(self) -> Value:
+    def document_value(self) -> Value:
         """Return the value of the whole document."""
         if self.changes.root is not None:
-            return self.content(self.changes.root)
+            return self.content_value(self.changes.root)
         if self.document.root is None:
             return NULL
-        return self.of(self.document.root)
+        return self.node_value(self.document.root)
 
-    def of(self, node: Node) -> Value:
+    def node_value(self, node: Node) -> Value:
         """Return the value of one node of the tree after the edits."""
         if isinstance(node, Scalar):
             return node.data
@@ -89,33 +89,37 @@ class Intent:
             return self._alias_value(node)
         if id(node) not in self.touched and not self.document.tree.aliases:
             return node.data
-        changes = self.changes.of(node)
-        slots = changes.slots() if changes else range(len(node.entries))
+        changes = self.changes.find_changes(node)
+        slots = changes.final_entries() if changes else range(len(node.entries))
         sets = changes.sets if changes else {}
         keys = changes.keys if changes else {}
         if isinstance(node, Sequence):
             items = [
-                self.content(slot.content)
+                self.content_value(slot.content)
                 if isinstance(slot, InsertEntry)
-                else self.content(sets[slot])
+                else self.content_value(sets[slot])
                 if slot in sets
-                else self.of(node.entries[slot].value)
+                else self.node_value(node.entries[slot].value)
                 for slot in slots
             ]
             return tagged_value(node.tag, items)
         pairs = []
         for slot in slots:
             if isinstance(slot, InsertEntry):
-                pairs.append((self._new_key(slot), self.content(slot.content)))
+                pairs.append((self._new_key(slot), self.content_value(slot.content)))
             else:
                 entry = node.entries[slot]
-                value = self.content(sets[slot]) if slot in sets else self.of(entry.value)
+                value = (
+                    self.content_value(sets[slot]) if slot in sets else self.node_value(entry.value)
+                )
                 pairs.append((keys[slot] if slot in keys else self._entry_key(entry), value))
         return tagged_value(node.tag, map_data(pairs))
 
     def _entry_key(self, entry: Entry) -> Value:
         return (
-            canonical_key(self.of(entry.key)) if isinstance(entry.key, Alias) else key_data(entry)
+            canonical_key(self.node_value(entry.key))
+            if isinstance(entry.key, Alias)
+            else key_data(entry)
         )
 
     def _new_key(self, insert: InsertEntry) -> Value:
@@ -131,11 +135,11 @@ class Intent:
                 return canonical_key(self.incoming_value(entry.key, content.document, landing, {}))
         return key
 
-    def content(self, content: Content) -> Value:
+    def content_value(self, content: Content) -> Value:
         """Return the value that new content has in this document."""
         if isinstance(content, FromData):
             return content.data
-        node = node_of(content)
+        node = source_node(content)
         if node is None:
             return NULL
         if not content.document.tree.aliases:
@@ -161,7 +165,7 @@ class Intent:
         self, node: Alias | Collection, source: Document, position: int, known: dict[int, Value]
     ) -> Value:
         if isinstance(node, Alias):
-            target = self.anchors.target(node, source, position)
+            target = self.anchors.resolve_alias(node, source, position)
             if target is None and not self.anchors.keeps_alias(node, source, position):
                 target = self.anchors.node_at_alias_target(node, source, position)
                 target = (
@@ -187,7 +191,7 @@ class Intent:
         """Return whether a node may refer to an anchor that encloses or follows `position`."""
         return node.start >= position and any(
             inner.target.end >= position + (id(inner.target) not in self.touched)
-            for inner in walk(node)
+            for inner in walk_nodes(node)
             if isinstance(inner, Alias)
         )
 
@@ -200,19 +204,19 @@ class Intent:
     def anchor_value(self, target: Node) -> Value:
         """Return the value of an anchored node's aliases after the edits."""
         if id(target) in self._replaced:
-            return self.content(self._replaced[id(target)])
-        if self.is_removed(target):
+            return self.content_value(self._replaced[id(target)])
+        if self.is_anchor_removed(target):
             return target.data
-        return self.of(target)
+        return self.node_value(target)
 
-    def is_covered_entry(self, collection: Collection, index: int) -> bool:
+    def is_entry_overwritten(self, collection: Collection, index: int) -> bool:
         """Return whether this entry or an ancestor is deleted or replaced."""
-        changes = self.changes.of(collection)
+        changes = self.changes.find_changes(collection)
         if changes and (index in changes.deletes or index in changes.sets):
             return True
-        return self.is_covered(collection)
+        return self.is_overwritten(collection)
 
-    def is_removed(self, node: Node) -> bool:
+    def is_anchor_removed(self, node: Node) -> bool:
         """Return whether an anchored node is inside a deleted or replaced entry."""
         return id(node) in self._removed_anchors
 
@@ -223,7 +227,7 @@ class Intent:
         return {
             id(node)
             for entry, whole in self._deleted_or_replaced_entries()
-            for node in anchored_below(entry, whole)
+            for node in anchored_nodes(entry, whole)
         }
 
     def _deleted_or_replaced_entries(self) -> list[tuple[Entry, bool]]:
@@ -235,18 +239,18 @@ class Intent:
             lost += [(entries[i], False) for i in changes.sets]
         return lost
 
-    def is_covered(self, collection: Collection) -> bool:
+    def is_overwritten(self, collection: Collection) -> bool:
         """Return whether the collection is inside a deleted or replaced entry."""
         node = collection
         while id(node) in self.parents:
             node, index = self.parents[id(node)]
-            changes = self.changes.of(node)
+            changes = self.changes.find_changes(node)
             if changes and (index in changes.deletes or index in changes.sets):
                 return True
         return False
 
 
-def anchored_below(entry: Entry, whole: bool) -> list[Node]:
+def anchored_nodes(entry: Entry, whole: bool) -> list[Node]:
     """Return the nodes with an anchor in an entry; without `whole`, the value node itself does not
     count.
     """

@@ -63,7 +63,7 @@ def check_pieces(path: str, text: str, pieces: Iterable[str]) -> None:
         raise write_check_error(path, "it would differ from the chosen lines and their context")
 
 
-def documents_after(
+def expected_documents(
     documents: Sequence[str],
     changed: Mapping[int, str | None],
     added: Iterable[tuple[int, str]],

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.document.nodes import Collection, Entry, Mapping, Node, Scalar, Sequence
 from pkgupdate.document.values import AS_WRITTEN, Typed, Value, key_text
-from pkgupdate.document.write.changeset import node_of
+from pkgupdate.document.write.changeset import source_node
 from pkgupdate.document.write.edits import Content, Edit, FromData, InsertEntry, SetValue
 from pkgupdate.errors import DocumentError, Location
 from pkgupdate.regex import regex
@@ -33,7 +33,7 @@ def is_json(document: Document, collection: Collection) -> bool:
     return known[id(collection)]
 
 
-def colon_in(document: Document, collection: Collection) -> str:
+def key_separator(document: Document, collection: Collection) -> str:
     """Return the key separator used in a collection, including its spacing."""
     place: tuple[Collection, int] | None = (collection, 0)
     while place and is_json(document, collection):
@@ -41,7 +41,7 @@ def colon_in(document: Document, collection: Collection) -> str:
             assert entry.key
             gap = document.text[entry.key.end : entry.value.start]
             return gap if _COLON.match(gap) else ": "
-        place = document.parents.get(id(place[0]))
+        place = document.collection_parents.get(id(place[0]))
     return ": "
 
 
@@ -49,8 +49,8 @@ def _is_json(document: Document, collection: Collection) -> bool:
     quote = _key_quote(collection)
     if quote is not None:
         return quote == '"'
-    if id(collection) in document.parents:
-        return is_json(document, document.parents[id(collection)][0])
+    if id(collection) in document.collection_parents:
+        return is_json(document, document.collection_parents[id(collection)][0])
     texts = [e.value for e in collection.entries if isinstance(e.value.data, str)]
     if not texts:
         return document.name.endswith(".json")
@@ -68,8 +68,8 @@ def convert_edits_to_json(document: Document, edits: Iterable[Edit]) -> Iterator
             and edit.collection.flow
             and is_json(document, edit.collection)
         ):
-            where = Location(document.name, document.line_of(edit.collection.start))
-            edit = replace(edit, content=_content_in_json(edit.content, where))
+            where = Location(document.name, document.line_number(edit.collection.start))
+            edit = replace(edit, content=_content_as_json(edit.content, where))
             if isinstance(edit, InsertEntry) and isinstance(edit.key, Typed):
                 edit = replace(edit, key=_to_json_key(edit.key))
         yield edit
@@ -105,8 +105,8 @@ def _to_json_key(key: Value) -> Value:
     return key_text(key) if isinstance(key, Typed) and key.tag != "merge" else key
 
 
-def _content_in_json(content: Content, where: Location) -> Content:
-    node = node_of(content)
+def _content_as_json(content: Content, where: Location) -> Content:
+    node = source_node(content)
     data = content.data if isinstance(content, FromData) else node.data if node else None
     if data is None or (new := to_json_value(data, where)) == data:
         return content

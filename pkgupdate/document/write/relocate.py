@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 
-from pkgupdate.document.document import Document, closing_indicator
+from pkgupdate.document.document import Document, edit_before_final_newline
 from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.nodes import Collection, Node, Scalar, Sequence, is_block
 from pkgupdate.document.style import Style
@@ -32,34 +32,34 @@ class Relocation:
         self.style = style
         self.intent = intent
         self.position = position
-        self.closing = closing_indicator(source)
+        self.closing = edit_before_final_newline(source)
 
-    def keeps(self, node: Node) -> bool:
+    def can_copy_node(self, node: Node) -> bool:
         """Return whether a node can be copied with all its anchors and aliases."""
-        return self.intent.anchors.keep(node, self.source, self.position)
+        return self.intent.anchors.can_copy_node(node, self.source, self.position)
 
-    def entry(self, collection: Collection, index: int) -> tuple[list[str], int]:
+    def entry_lines(self, collection: Collection, index: int) -> tuple[list[str], int]:
         """Return the lines of a block entry with its head comments, and how many of those there
         are.
         """
         geometry = self.geometry
-        start = geometry.start(collection, index)
+        start = geometry.entry_start(collection, index)
         head: list[str] = []
-        if geometry.on_own_line(collection, index):
+        if geometry.is_on_own_line(collection, index):
             head = geometry.lines(
-                geometry.owned_head(collection, index), geometry.line_start(start)
+                geometry.own_head_comment_start(collection, index), geometry.line_start(start)
             )
         above = self._comment_lines(head, geometry.column(start))
         return above + self._entry_body_lines(collection, index), len(above)
 
-    def blanks(self, collection: Collection, index: int) -> tuple[int, int]:
+    def blank_lines_around(self, collection: Collection, index: int) -> tuple[int, int]:
         """Return how many blank lines precede and follow the entry, between it and its
         neighbours.
         """
         geometry = self.geometry
         before = after = 0
         if index > 0:
-            head = geometry.head(collection, index)
+            head = geometry.head_comment_start(collection, index)
             lowest = geometry.entry_end(collection, index - 1)
             before = len(geometry.lines(geometry.blank_lines_start(head, lowest), head))
         if index + 1 < len(collection.entries):
@@ -76,26 +76,28 @@ class Relocation:
         The comments below it belong to the entry, and are not among the lines.
         """
         geometry = self.geometry
-        column = geometry.column(geometry.start(node, 0))
+        column = geometry.column(geometry.entry_start(node, 0))
         if collection is None:
-            return self.collection(node), 0
-        indent = column - geometry.column(geometry.start(collection, index))
-        return self._lines_above_first_entry(collection, index, node) + self.collection(
+            return self.collection_lines(node), 0
+        indent = column - geometry.column(geometry.entry_start(collection, index))
+        return self._lines_above_first_entry(collection, index, node) + self.collection_lines(
             node
         ), indent
 
-    def collection(self, node: Collection) -> list[str]:
+    def collection_lines(self, node: Collection) -> list[str]:
         """Return a block collection at column 0, without the comments above its first entry."""
         geometry = self.geometry
-        column = geometry.column(geometry.start(node, 0))
+        column = geometry.column(geometry.entry_start(node, 0))
         if (text := self._verbatim_lines(node)) is not None:
             first, *rest = text
             return [first, *dedented(rest, column)]
         lines = self._entry_body_lines(node, 0)
         for index in range(1, len(node.entries)):
-            gap = geometry.lines(geometry.entry_end(node, index - 1), geometry.head(node, index))
+            gap = geometry.lines(
+                geometry.entry_end(node, index - 1), geometry.head_comment_start(node, index)
+            )
             lines += self._comment_lines(gap, column)
-            lines += self.entry(node, index)[0]
+            lines += self.entry_lines(node, index)[0]
         return lines
 
     def _verbatim_lines(self, node: Collection) -> list[str] | None:
@@ -103,7 +105,7 @@ class Relocation:
         tree = self.source.tree
         if self.style is not None or tree.anchored or tree.aliases or self.closing:
             return None
-        start = self.geometry.start(node, 0)
+        start = self.geometry.entry_start(node, 0)
         end = self.geometry.entry_end(node, len(node.entries) - 1)
         comments = self.source.all_comments
         after = bisect_left(comments, (start, ""))
@@ -111,11 +113,11 @@ class Relocation:
             return None
         return self.geometry.lines(start, end)
 
-    def inline(self, node: Node, column: int) -> list[str]:
+    def inline_lines(self, node: Node, column: int) -> list[str]:
         """Return a scalar, alias or flow collection; the lines after the first lose `column`
         columns.
         """
-        if self.keeps(node):
+        if self.can_copy_node(node):
             first, *rest = self._source_text(node.start, node.end).split("\n")
             return self._reindent_value(node, column, [first, *dedented(rest, column)])
         return self._inline_text(node, node.end, column)
@@ -135,7 +137,7 @@ class Relocation:
             (
                 alias.start,
                 alias.end,
-                f"*{self.intent.anchors.name(alias, self.source, self.position)}",
+                f"*{self.intent.anchors.alias_name(alias, self.source, self.position)}",
             )
             for alias in aliases[first:last]
         ]
@@ -152,12 +154,14 @@ class Relocation:
 
     def _inline_text(self, node: Node, end: int, column: int) -> list[str]:
         """Return the text of a node up to `end`, without anchors that cannot stay."""
-        if self.keeps(node):
+        if self.can_copy_node(node):
             first, *rest = self._source_lines(node.start, end)
             return self._reindent_value(node, column, [first, *dedented(rest, column)])
         if isinstance(node, Scalar):
-            first, *rest = self.geometry.lines(self.geometry.after_properties(node), end) or [""]
-            return [f"{self.properties(node)} {first.strip()}".strip(), *dedented(rest, column)]
+            first, *rest = self.geometry.lines(
+                self.geometry.offset_after_properties(node), end
+            ) or [""]
+            return [f"{self.tag_and_anchor(node)} {first.strip()}".strip(), *dedented(rest, column)]
         value = self.intent.incoming_value(node, self.source, self.position, {})
         return [flow_text(value) + self.geometry.text[node.end : end].rstrip()]
 
@@ -178,9 +182,9 @@ class Relocation:
         move = indented if new > old else dedented
         return [lines[0], *move(lines[1:], abs(new - old))]
 
-    def properties(self, node: Node) -> str:
+    def tag_and_anchor(self, node: Node) -> str:
         """Return the tag of a block collection, and its anchor where that can stay."""
-        text = self.geometry.text[node.start : self.geometry.after_properties(node)]
+        text = self.geometry.text[node.start : self.geometry.offset_after_properties(node)]
         if node.anchor and not self.intent.anchors.keeps_anchor(node):
             text = " ".join(word for word in text.split() if not word.startswith("&"))
         if "\n" in text:
@@ -191,9 +195,9 @@ class Relocation:
         """Return the lines of a block entry, without head comments."""
         geometry = self.geometry
         key = collection.entries[index].key
-        if key is not None and not self.keeps(key):
+        if key is not None and not self.can_copy_node(key):
             raise SpliceError("an alias or anchor in a key")
-        start = geometry.start(collection, index)
+        start = geometry.entry_start(collection, index)
         column = geometry.column(start)
         lead = geometry.indicator_or_key_end(collection, index)
         first, *rest = self._source_lines(start, lead)
@@ -213,10 +217,10 @@ class Relocation:
         self, collection: Collection, index: int, lead: int, value: Collection
     ) -> list[str]:
         geometry = self.geometry
-        start = geometry.start(collection, index)
-        first = geometry.start(value, 0)
-        inner = self.collection(value)
-        if not geometry.on_own_line(value, 0):
+        start = geometry.entry_start(collection, index)
+        first = geometry.entry_start(value, 0)
+        inner = self.collection_lines(value)
+        if not geometry.is_on_own_line(value, 0):
             gap = geometry.text[lead:first]
             if gap.strip():
                 raise SpliceError("properties before a compact collection")
@@ -226,10 +230,10 @@ class Relocation:
             return [" " * (width - 1) + inner[0], *indented(inner[1:], width)]
         rest = geometry.text[lead : geometry.line_end(lead)].rstrip("\r\n")
         if value.anchor or value.tag:
-            end = geometry.after_properties(value)
+            end = geometry.offset_after_properties(value)
             if end > geometry.line_end(lead):
                 raise SpliceError("properties on a line of their own")
-            rest = f" {self.properties(value)}".rstrip()
+            rest = f" {self.tag_and_anchor(value)}".rstrip()
             rest += geometry.text[end : geometry.line_end(lead)].rstrip("\r\n")
         width = geometry.column(first) - geometry.column(start)
         if self.style:
@@ -248,7 +252,7 @@ class Relocation:
         end = geometry.content_end(collection, index)
         gap = geometry.text[lead : value.start] if value.end > value.start else ""
         if "\n" in gap:
-            if not self.keeps(value):
+            if not self.can_copy_node(value):
                 raise SpliceError("an anchor on a line of its own")
             first, *rest = self._source_lines(lead, end)
             return [first, *dedented(rest, column)]
@@ -267,8 +271,8 @@ class Relocation:
         value.
         """
         geometry = self.geometry
-        first = geometry.start(value, 0)
-        if not geometry.on_own_line(value, 0):
+        first = geometry.entry_start(value, 0)
+        if not geometry.is_on_own_line(value, 0):
             return []
         begin = geometry.line_end(geometry.first_line_end(collection, index))
         return self._comment_lines(

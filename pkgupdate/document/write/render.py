@@ -8,7 +8,7 @@ import re
 from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.style import DEFAULT, Style
 from pkgupdate.document.values import AS_WRITTEN, Typed, Value, key_text, resolve_plain
-from pkgupdate.document.write.texts import double_quoted, is_printable, new_text
+from pkgupdate.document.write.texts import double_quoted, is_printable, literal_block_lines
 from pkgupdate.regex import regex
 
 _UNSAFE = r"\x00-\x1f\x7f-\xa0\ufeff\u2028\u2029"
@@ -107,12 +107,12 @@ def reads_as_json(text: str) -> bool:
     return True
 
 
-def spread_lines(value: Value, json_style: bool, indent: int) -> list[str]:
+def multiline_flow_lines(value: Value, json_style: bool, indent: int) -> list[str]:
     """Return the value as a flow collection with a line for each entry, at column 0."""
     if not isinstance(value, dict | list) or not value:
         return [flow_text(value, json_style)]
     entries = [
-        spread_lines(item, json_style, indent)
+        multiline_flow_lines(item, json_style, indent)
         for item in (value.values() if isinstance(value, dict) else value)
     ]
     if isinstance(value, dict):
@@ -127,7 +127,7 @@ def spread_lines(value: Value, json_style: bool, indent: int) -> list[str]:
 
 def block_lines(value: Value, style: Style = DEFAULT) -> list[str]:
     """Return the lines of a non-empty map or list in block style, at column 0."""
-    style = style.or_else(DEFAULT)
+    style = style.with_fallback(DEFAULT)
     if isinstance(value, dict):
         lines: list[str] = []
         for key, item in value.items():
@@ -139,7 +139,7 @@ def block_lines(value: Value, style: Style = DEFAULT) -> list[str]:
 
 def entry_lines(key: Value | None, value: Value, style: Style = DEFAULT) -> list[str]:
     """Return the lines of one entry (`key` None: a list item) in block style, at column 0."""
-    style = style.or_else(DEFAULT)
+    style = style.with_fallback(DEFAULT)
     lead = "-" if key is None else scalar_text(key) + ":"
     if not isinstance(value, dict | list) or not value:
         first, *rest = inline_lines(value)
@@ -159,7 +159,7 @@ def inline_lines(value: Value, quote: str = "") -> list[str]:
     quote: the wanted quote, kept where it is safe.
     """
     if isinstance(value, str) and "\n" in value and quote != '"':
-        block = new_text(value)
+        block = literal_block_lines(value)
         if block:
             return block
     return [flow_text(value) if isinstance(value, dict | list) else scalar_text(value, quote)]
@@ -181,7 +181,7 @@ class Loose(str):
         line.text, line.width = text, width
         return line
 
-    def moved(self, width: int) -> Loose:
+    def indented_by(self, width: int) -> Loose:
         """Return the line indented by `width` more columns."""
         return Loose(self.width + width, self.text)
 
@@ -190,7 +190,7 @@ def indented(lines: list[str], width: int) -> list[str]:
     """Return the lines moved right; empty ones stay empty."""
     pad = " " * width
     return [
-        line.moved(width) if isinstance(line, Loose) else pad + line if line else line
+        line.indented_by(width) if isinstance(line, Loose) else pad + line if line else line
         for line in lines
     ]
 
@@ -202,7 +202,7 @@ def dedented(lines: list[str], width: int) -> list[str]:
 
 def _dedent_line(line: str, width: int) -> str:
     if isinstance(line, Loose):
-        return line.moved(-width)
+        return line.indented_by(-width)
     if line and not line.strip(" "):
         return Loose(len(line) - width)
     return line[min(width, len(line) - len(line.lstrip(" \t"))) :]

@@ -5,12 +5,12 @@ from __future__ import annotations
 import contextlib
 
 from pkgupdate.document.document import Document, indicator_end, last_block_scalar
-from pkgupdate.document.entry_comments import closing_span, opening_span
+from pkgupdate.document.entry_comments import closing_comment_span, opening_comment_span
 from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.nodes import Alias, Collection, Node, Scalar, Sequence, is_block
 from pkgupdate.document.write.aliases import aliases_to_expand
-from pkgupdate.document.write.block_edits import BlockEditor, empty_text
-from pkgupdate.document.write.changeset import Changes, ChangeSet, node_of
+from pkgupdate.document.write.block_edits import BlockEditor, empty_collection_text
+from pkgupdate.document.write.changeset import Changes, ChangeSet, source_node
 from pkgupdate.document.write.comment_edits import CommentEditor
 from pkgupdate.document.write.edits import Content, FromData
 from pkgupdate.document.write.flow_edits import FlowEditor
@@ -36,10 +36,10 @@ def try_splice(
     by_value: ids of contents that are rendered from data instead of transplanted.
     """
     try:
-        candidates = Splicer(document, changes, intent, by_value).candidates()
+        candidates = Splicer(document, changes, intent, by_value).candidate_texts()
     except SpliceError:
         return None
-    return next((text for text in candidates if expectation.holds(text)), None)
+    return next((text for text in candidates if expectation.is_met_by_text(text)), None)
 
 
 class Splicer:
@@ -57,7 +57,7 @@ class Splicer:
         self.comments = {key: dict(c.comments) for key, c in changes.by_collection.items()}
         """Pending comment edits by collection; each editor removes those that it writes."""
 
-    def candidates(self) -> list[str]:
+    def candidate_texts(self) -> list[str]:
         """Return the new text; without a newline at the end of the source, in several variants.
 
         A last line without newline stays so, unless what ends the text now needs one. A block
@@ -68,7 +68,7 @@ class Splicer:
         else:
             everything = self.changes.by_collection.values()
             for changes in sorted(everything, key=lambda changes: bool(changes.collection.entries)):
-                if not self.intent.is_covered(changes.collection):
+                if not self.intent.is_overwritten(changes.collection):
                     self._edit_collection(changes)
             for alias_place, content, anchor in aliases_to_expand(self.document, self.intent):
                 self._expand_alias(*alias_place, content, anchor)
@@ -81,7 +81,7 @@ class Splicer:
         cut_off = last_block_scalar(self.document)
         if cut_off is not None:
             position = indicator_end(self.document, cut_off)
-            self.splices.put(position, position, "-", depth=_DEEPEST)
+            self.splices.replace_range(position, position, "-", depth=_DEEPEST)
             with contextlib.suppress(SpliceError):  # the scalar itself goes away
                 candidates.append(self.splices.apply())
         newline = self.geometry.newline
@@ -100,7 +100,9 @@ class Splicer:
             key = collection.entries[index].key
             if not isinstance(key, Scalar) or key.anchor or key.tag:
                 raise SpliceError("a key with more than a name")
-            self.splices.put(key.start, key.end, scalar_text(new, key.style), depth=depth + 1)
+            self.splices.replace_range(
+                key.start, key.end, scalar_text(new, key.style), depth=depth + 1
+            )
         if not collection.entries:
             self._fill_empty_collection(changes, depth)
         elif collection.flow:
@@ -112,14 +114,14 @@ class Splicer:
     def _keeps_comments(self, collection: Collection) -> bool:
         """Return whether a flow collection has comments at its brackets after the edits."""
         place = self.intent.parents.get(id(collection))
-        outer = self.changes.of(place[0]) if place else None
+        outer = self.changes.find_changes(place[0]) if place else None
         edited = {
             name: bool(lines)
             for (index, name), lines in (outer.comments.items() if outer else ())
             if place and index == place[1]
         }
-        opening = opening_span(self.geometry, collection) or (0, 0)
-        closing = closing_span(self.geometry, collection) or (0, 0)
+        opening = opening_comment_span(self.geometry, collection) or (0, 0)
+        closing = closing_comment_span(self.geometry, collection) or (0, 0)
         return edited.get("opening", opening[0] < opening[1]) or edited.get(
             "closing", closing[0] < closing[1]
         )
@@ -132,13 +134,15 @@ class Splicer:
         for index, content in changes.sets.items():
             if self._alias_has_value(collection, index, content):
                 continue
-            values.replace(collection, index, self.builder.value(content, collection, index))
+            values.replace_value(
+                collection, index, self.builder.build_value(content, collection, index)
+            )
         comment_editor = CommentEditor(self.geometry, self.splices, collection, depth + 1)
-        beside_dash = editor.beside_dash()
+        beside_dash = editor.entries_moved_to_dash_line()
         for (index, place), lines in comments.items():
             if place != "head" or index not in beside_dash:
-                comment_editor.set(index, place, lines)
-        if not changes.live and not changes.inserts:
+                comment_editor.set_comment(index, place, lines)
+        if not changes.surviving_indexes and not changes.inserts:
             self._delete_all_entries(collection, depth)
         else:
             editor.run()
@@ -146,36 +150,36 @@ class Splicer:
     def _alias_has_value(self, collection: Collection, index: int, content: Content) -> bool:
         """Return whether the entry's alias already resolves to the intended value."""
         alias = collection.entries[index].value
-        if not isinstance(alias, Alias) or self.intent.is_removed(alias.target):
+        if not isinstance(alias, Alias) or self.intent.is_anchor_removed(alias.target):
             return False
-        new = node_of(content)
+        new = source_node(content)
         is_same = new is None or (isinstance(new, Alias) and new.name == alias.name)
-        return is_same and self.intent.of(alias) == self.intent.content(content)
+        return is_same and self.intent.node_value(alias) == self.intent.content_value(content)
 
     def _delete_all_entries(self, collection: Collection, depth: int) -> None:
         """Delete all entries, leaving `{}` or `[]` after the key."""
-        geometry, text = self.geometry, empty_text(collection)
+        geometry, text = self.geometry, empty_collection_text(collection)
         place = self.intent.parents.get(id(collection))
         count = len(collection.entries)
         if place is None:
-            start = geometry.line_start(geometry.start(collection, 0))
-            self.splices.put(start, start, text + geometry.newline, depth=depth)
-        elif geometry.on_own_line(collection, 0):
+            start = geometry.line_start(geometry.entry_start(collection, 0))
+            self.splices.replace_range(start, start, text + geometry.newline, depth=depth)
+        elif geometry.is_on_own_line(collection, 0):
             position = geometry.first_line_end(*place)
-            self.splices.put(position, position, " " + text, depth=depth)
+            self.splices.replace_range(position, position, " " + text, depth=depth)
         else:
-            start = geometry.start(collection, 0)
-            self.splices.put(
+            start = geometry.entry_start(collection, 0)
+            self.splices.replace_range(
                 start, geometry.entry_end(collection, 0), text + geometry.newline, depth=depth
             )
         for index in range(count):
-            if index or place is None or geometry.on_own_line(collection, 0):
-                start = geometry.owned_head(collection, index)
+            if index or place is None or geometry.is_on_own_line(collection, 0):
+                start = geometry.own_head_comment_start(collection, index)
                 end = geometry.entry_end(collection, index)
-                self.splices.put(start, end, depth=depth)
+                self.splices.replace_range(start, end, depth=depth)
                 after = geometry.blank_lines_end(end)
                 if index + 1 < count:
-                    self.splices.put(end, after, depth=depth)
+                    self.splices.replace_range(end, after, depth=depth)
 
     def _fill_empty_collection(self, changes: Changes, depth: int) -> None:
         """Insert entries into an empty collection; `{}` becomes a block below its key."""
@@ -185,12 +189,12 @@ class Splicer:
             return
         beside = self.comments.get(id(place[0]), {}) if place else {}
         inserts = sorted(changes.inserts, key=lambda insert: insert.after)
-        whole = self.builder.whole(inserts)
+        whole = self.builder.whole_source_collection(inserts)
         if all(isinstance(insert.content, FromData) for insert in inserts):
-            whole = FromData(self.intent.of(collection))
+            whole = FromData(self.intent.node_value(collection))
         has_comment = "#" in self.geometry.text[collection.start : collection.end]
         if place and place[0].flow and whole is not None and not has_comment:
-            self.intent.anchors.put(whole, collection.start)
+            self.intent.anchors.register_content_offset(whole, collection.start)
             outer = Changes(place[0], sets={place[1]: whole})
             FlowEditor(self.geometry, self.builder, self.splices, outer, depth - 2).run()
             return
@@ -201,32 +205,32 @@ class Splicer:
             self._set_root(whole)
             return
         if whole is not None and place is not None:
-            self.intent.anchors.put(whole, collection.start)
-            new = self.builder.value(whole, *place)
-            ValueEditor(self.geometry, self.builder, self.splices, depth + 1, beside).replace(
+            self.intent.anchors.register_content_offset(whole, collection.start)
+            new = self.builder.build_value(whole, *place)
+            ValueEditor(self.geometry, self.builder, self.splices, depth + 1, beside).replace_value(
                 *place, new
             )
             return
         lines: list[str] = []
         for insert in inserts:
-            lines += self.builder.entry(insert.content, insert.key, collection).entry
-        style = self.builder.style_for(changes.inserts[0].content)
+            lines += self.builder.build_entry(insert.content, insert.key, collection).entry
+        style = self.builder.style_for_content(changes.inserts[0].content)
         indent = style.list_in_map if isinstance(collection, Sequence) else style.map_in_map
-        new = Fragment(self.intent.of(collection), lines=lines, indent=indent or 0)
+        new = Fragment(self.intent.node_value(collection), lines=lines, indent=indent or 0)
         if place is None:
             self._replace_root(new)
             return
         if collection.tag:
             properties = self.geometry.text[
-                collection.start : self.geometry.after_properties(collection)
+                collection.start : self.geometry.offset_after_properties(collection)
             ]
             words = [word for word in properties.split() if not word.startswith("&")]
             new.properties = " ".join(words)
         editor = ValueEditor(self.geometry, self.builder, self.splices, depth + 1, beside)
-        editor.replace(*place, new)
+        editor.replace_value(*place, new)
 
     def _set_root(self, content: Content) -> None:
-        self._replace_root(self.builder.root(content))
+        self._replace_root(self.builder.build_root(content))
 
     def _replace_root(self, new: Fragment) -> None:
         """Write a new root where the old one is, or at the end of a document without one."""
@@ -236,46 +240,46 @@ class Splicer:
         lines = new.lines or new.inline
         text = "".join(line + geometry.newline for line in lines)
         if root is None:
-            position = geometry.end_marker()
-            self.splices.put(position, position, text)
+            position = geometry.content_end_offset()
+            self.splices.replace_range(position, position, text)
         elif is_block(root):
             if root.anchor or root.tag:
                 raise SpliceError("a root with properties")
-            start = geometry.line_start(geometry.start(root, 0))
-            self.splices.put(start, geometry.entry_end(root, len(root.entries) - 1), text)
+            start = geometry.line_start(geometry.entry_start(root, 0))
+            self.splices.replace_range(start, geometry.entry_end(root, len(root.entries) - 1), text)
         else:
             before = geometry.text[geometry.line_start(root.start) : root.start]
             start = root.start
             if before.strip() and new.lines:
                 text = geometry.newline + text
                 start = geometry.line_start(start) + len(before.rstrip())
-            self.splices.put(start, root.end, text.removesuffix(geometry.newline))
+            self.splices.replace_range(start, root.end, text.removesuffix(geometry.newline))
 
     def _add_anchor(self, collection: Collection, index: int, name: str) -> None:
         """Give a value the anchor that an inserted alias refers to."""
         value, depth = collection.entries[index].value, self._node_depth(collection) + 1
         if is_block(value):
             position = self.geometry.first_line_end(collection, index)
-            self.splices.put(position, position, f" &{name}", depth=depth)
+            self.splices.replace_range(position, position, f" &{name}", depth=depth)
         else:
-            self.splices.put(value.start, value.start, f"&{name} ", depth=depth)
+            self.splices.replace_range(value.start, value.start, f"&{name} ", depth=depth)
 
     def _expand_alias(
         self, collection: Collection, index: int, content: Content, anchor: str
     ) -> None:
         """Expand an alias, optionally anchoring the value as `anchor`."""
-        self.intent.anchors.put(content, collection.entries[index].value.start)
-        new = self.builder.value(content, collection, index)
+        self.intent.anchors.register_content_offset(content, collection.entries[index].value.start)
+        new = self.builder.build_value(content, collection, index)
         mark = f"&{anchor} " if anchor else ""
         depth = self._node_depth(collection) + 1
         if collection.flow:
             value = collection.entries[index].value
-            self.splices.put(value.start, value.end, mark + new.flow, depth=depth)
+            self.splices.replace_range(value.start, value.end, mark + new.flow, depth=depth)
             return
         if new.lines:
             new.properties = f"{mark}{new.properties}".rstrip()
         else:
             new.inline[0] = mark + new.inline[0]
-        ValueEditor(self.geometry, self.builder, self.splices, depth, {}).replace(
+        ValueEditor(self.geometry, self.builder, self.splices, depth, {}).replace_value(
             collection, index, new
         )

@@ -42,7 +42,7 @@ class Splices:
     text: str
     items: list[Splice] = field(default_factory=list)
 
-    def put(
+    def replace_range(
         self, start: int, end: int, *pieces: Piece, depth: int = 0, leads: bool = False
     ) -> None:
         """Replace a range (an empty one: insert)."""
@@ -50,10 +50,10 @@ class Splices:
 
     def apply(self) -> str:
         """Return the new text. Raises SpliceError where ranges overlap."""
-        return _apply(self.text, 0, len(self.text), self.items)
+        return _apply_splices(self.text, 0, len(self.text), self.items)
 
 
-def _apply(text: str, start: int, end: int, splices: list[Splice]) -> str:
+def _apply_splices(text: str, start: int, end: int, splices: list[Splice]) -> str:
     """Return the text from `start` to `end` with all these splices, which lie in it."""
     moves = [s for s in splices if any(isinstance(piece, Span) for piece in s.pieces)]
     if moves:
@@ -63,11 +63,11 @@ def _apply(text: str, start: int, end: int, splices: list[Splice]) -> str:
         moved = "".join(
             piece
             if isinstance(piece, str)
-            else _apply(text, *piece, [s for s in inner if _is_within_span(s, piece)])
+            else _apply_splices(text, *piece, [s for s in inner if _is_within_span(s, piece)])
             for piece in outer.pieces
         )
         flat = Splice(outer.start, outer.end, (moved,), outer.depth, outer.leads)
-        return _apply(text, start, end, [*rest, flat])
+        return _apply_splices(text, start, end, [*rest, flat])
     out: list[str] = []
     position = start
     order = sorted(
@@ -118,14 +118,14 @@ def merge_ranges(ranges: list[tuple[int, int]]) -> list[tuple[int, int]]:
     return merged
 
 
-def edit_failed(document: Document, position: int) -> DocumentError:
+def edit_failed_error(document: Document, position: int) -> DocumentError:
     """Return the error for an edit that no writer can make."""
     return DocumentError(
         "edit-failed",
         "this YAML document cannot be changed without risk to the rest of it",
-        where=Location(document.name, document.line_of(position)),
+        where=Location(document.name, document.line_number(position)),
         why="a line ends in a lone carriage return or another rare line break"
-        if document.has_odd_breaks
+        if document.has_unusual_line_breaks
         else "no way of writing the change reads back as intended and keeps all comments",
         hint="write that part of the file in plain block style, or make the change by hand",
     )

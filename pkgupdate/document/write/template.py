@@ -16,11 +16,23 @@ from pkgupdate.document import nodes
 from pkgupdate.document.alignment import align
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Mapping, Node, Scalar, is_block, key_data
-from pkgupdate.document.stream import Part, Stream, cut_header, has_marker, without_marker
-from pkgupdate.document.template import Hidden, Template, UnsafeTemplate, indent_of, is_trivia
-from pkgupdate.document.template_tags import TAG, tags_in
+from pkgupdate.document.stream import (
+    Part,
+    Stream,
+    has_start_marker,
+    split_header,
+    strip_start_marker,
+)
+from pkgupdate.document.template import (
+    Hidden,
+    Template,
+    UnsafeTemplate,
+    indent_width,
+    is_blank_or_comment,
+)
+from pkgupdate.document.template_tags import TAG, count_tags
 from pkgupdate.document.values import Value
-from pkgupdate.lines import lines_of, newline_of
+from pkgupdate.lines import detect_newline, lines_of
 from pkgupdate.regex import regex
 
 _INDENT: Final = regex(r"indent\b\D{1,9}(\d{1,3})")
@@ -29,7 +41,7 @@ _PLAIN: Final = regex(r"[\w./:@=+-]*")
 _ITEM_KEYS: Final[tuple[Callable[[Value], Hashable], ...]] = (
     repr,
     lambda item: isinstance(item, dict) and "name" in item and repr(item["name"]),
-    lambda item: tuple(tags_in(item)),
+    lambda item: tuple(count_tags(item)),
     lambda item: isinstance(item, str) and "=" in item and item.partition("=")[0],
 )
 """Keys that match list items across the merge, strongest first. False matches nothing."""
@@ -57,7 +69,7 @@ class Restored(NamedTuple):
     uneven: Sequence[int] = ()
 
 
-def restore(
+def rebuild_template(
     template: Template, header: str, kept: Sequence[str | None], added: Sequence[tuple[int, str]]
 ) -> Restored:
     """Rebuild a template from its merged header and documents.
@@ -65,12 +77,12 @@ def restore(
     kept: the new text of each document of the template's YAML; None if it was deleted.
     added: the new documents, each with the index of its predecessor, or -1.
     """
-    before, body = cut_header(template.yaml.removeprefix(BOM))
+    before, body = split_header(template.yaml.removeprefix(BOM))
     rebuilt = _Rebuild(template, before, header.removeprefix(BOM))
     parts = Stream(body, first_line=before.count("\n"), has_header=False).parts
     starts = [rebuilt.add_document(*pair) for pair in zip(parts, kept, strict=True)]
-    positions = rebuilt.positions()
-    rows = _interleave_hidden_lines(rebuilt.unquoted(), template.hidden, positions)
+    positions = rebuilt.hidden_line_positions()
+    rows = _interleave_hidden_lines(rebuilt.lines_with_original_tags(), template.hidden, positions)
     ends = [*starts[1:], len(rebuilt.lines)]
     rows = _insert_new_documents(rows, starts[0], ends, added, rebuilt.newline)
     texts = [t if t.endswith("\n") else t + rebuilt.newline for t, _, _ in rows[:-1]]
@@ -78,7 +90,10 @@ def restore(
     if _lines_after_trim_tags(text) != _lines_after_trim_tags(template.source.removeprefix(BOM)):
         raise UnsafeTemplate
     numbers = [*zip(rows, accumulate((t.count("\n") for t in texts), initial=1), strict=True)]
-    enclosed, uneven = set(rebuilt.enclosed(positions)), set(rebuilt.uneven(positions))
+    enclosed, uneven = (
+        set(rebuilt.new_lines_inside_blocks(positions)),
+        set(rebuilt.unevenly_changed_branches(positions)),
+    )
     return Restored(
         BOM * template.source.startswith(BOM) + text,
         [number for row, number in numbers if not row.hidden and row.line in enclosed],
@@ -92,24 +107,24 @@ class _Rebuild:
     def __init__(self, template: Template, old_header: str, header: str) -> None:
         self._template = template
         self._old = lines_of(template.yaml.removeprefix(BOM))
-        self._tags = tags_in(template.source).keys()
+        self._tags = count_tags(template.source).keys()
         self._pinned = set(template.pinned)
         self._hidden_lines = [hidden.line for hidden in template.hidden]
         self._spans = [_Span(i, i, j, j) for i, j in align(lines_of(old_header), lines_of(header))]
         self._added: list[tuple[int, _Span]] = []
         self._sources: list[tuple[int, int, int, str]] = []
         self.lines: list[str] = lines_of(header)
-        self.newline = newline_of(template.source)
+        self.newline = detect_newline(template.source)
 
     def add_document(self, part: Part, text: str | None) -> int:
         """Append the new text of a document, and return its first line."""
         start, first, lines = len(self.lines), part.first_line, lines_of(part.text)
         has_hidden = self._has_hidden_lines(first - 1, first + len(lines))
-        marker = f"---{self.newline}" * has_marker(part.text)
+        marker = f"---{self.newline}" * has_start_marker(part.text)
         if text is None:  # a condition may rely on the separator
             text = marker * has_hidden
-        elif has_marker(text) != bool(marker):
-            text = marker + without_marker(text)
+        elif has_start_marker(text) != bool(marker):
+            text = marker + strip_start_marker(text)
         self.lines += lines_of(text)
         if marker and text:
             old, new = ([t[:3] for t in side].index("---") for side in (lines, lines_of(text)))
@@ -129,7 +144,7 @@ class _Rebuild:
         return bisect_right(self._hidden_lines, after) < bisect_right(self._hidden_lines, until)
 
     def _line_span(self, old: Node, new: Node) -> _Span:
-        before, after = self._before.line_of, self._after.line_of
+        before, after = self._before.line_number, self._after.line_number
         return _Span(before(old.start), before(old.end), after(new.start), after(new.end))
 
     def _record_entry_position(self, old: Node, new: Node, span: _Span) -> None:
@@ -139,7 +154,7 @@ class _Rebuild:
             self._match_leaf(old, new)
         if isinstance(old, Mapping | nodes.Sequence) and isinstance(new, type(old)):
             self._match_entries(old, new, span)
-        elif tags_in(new.data).keys() & self._tags and type(old) is not type(new):
+        elif count_tags(new.data).keys() & self._tags and type(old) is not type(new):
             raise UnsafeTemplate
 
     def _match_leaf(self, old: Node, new: Node) -> None:
@@ -164,9 +179,9 @@ class _Rebuild:
             before, after = old.entries[i], new.entries[j]
             if before.key and after.key:
                 self._match_leaf(before.key, after.key)
-            start = self._before.geometry.start(old, i)
+            start = self._before.geometry.entry_start(old, i)
             span = self._line_span(before.value, after.value)._replace(
-                start=self._before.line_of(start), new_start=_entry_line(self._after, new, j)
+                start=self._before.line_number(start), new_start=_entry_line(self._after, new, j)
             )
             if (pin := (span.start, self._before.geometry.column(start))) in self._pinned:
                 self._require_unchanged(span)
@@ -174,11 +189,11 @@ class _Rebuild:
             self._record_entry_position(before.value, after.value, span)
         added = sorted(set(range(len(new.entries))).difference(pairs.values()))
         lost = (entry.value.end for i, entry in enumerate(old.entries) if i not in pairs)
-        last = self._before.line_of(max(lost, default=0))
+        last = self._before.line_number(max(lost, default=0))
         if added and not isinstance(old, Mapping) and self._has_hidden_lines(parent.start, last):
             raise UnsafeTemplate  # the new item may be a conditional one that upstream edited
         for j in added:
-            if tags_in(new.entries[j].value.data).keys() & self._tags:
+            if count_tags(new.entries[j].value.data).keys() & self._tags:
                 raise UnsafeTemplate
             self._added.append((_entry_line(self._after, new, j), parent))
 
@@ -186,7 +201,7 @@ class _Rebuild:
         if self._old[span.start : span.end + 1] != self.lines[span.new_start : span.new_end + 1]:
             raise UnsafeTemplate
 
-    def positions(self) -> list[int]:
+    def hidden_line_positions(self) -> list[int]:
         """Return, for each hidden line, the number of merged lines before it."""
         if self._pinned:
             raise UnsafeTemplate  # an entry was deleted, but its alternative was not
@@ -229,9 +244,9 @@ class _Rebuild:
         if span and self._old[above].rstrip().endswith(":"):
             self._require_unchanged(_Span(above, above, span.new_start, span.new_start))
         width = _INDENT.search(hidden.text)
-        column = int(width[1]) if width else indent_of(hidden.text)
-        new = [i for i in range(low, high) if not is_trivia(self.lines[i])]
-        children = [*takewhile(lambda i: indent_of(self.lines[i]) > column, new)]
+        column = int(width[1]) if width else indent_width(hidden.text)
+        new = [i for i in range(low, high) if not is_blank_or_comment(self.lines[i])]
+        children = [*takewhile(lambda i: indent_width(self.lines[i]) > column, new)]
         if children and not column and TAG.match(hidden.text):
             raise UnsafeTemplate  # the indentation of its output is unknown
         return children[-1] + 1 if children else low
@@ -244,16 +259,18 @@ class _Rebuild:
                 yield opener, hidden, slice(start, position)
             opened += [(hidden, position)] * hidden.opens
 
-    def uneven(self, positions: list[int]) -> Iterator[Hidden]:
+    def unevenly_changed_branches(self, positions: list[int]) -> Iterator[Hidden]:
         """Yield each `else` with YAML on both sides, of which the merge changed only one."""
         was_changed: dict[Hidden, bool] = {}
         for opener, closer, lines in self._template_blocks(positions):
-            if before := [*filterfalse(is_trivia, self._old[opener.line : closer.line])]:
-                was_changed[closer] = before != [*filterfalse(is_trivia, self.lines[lines])]
+            if before := [*filterfalse(is_blank_or_comment, self._old[opener.line : closer.line])]:
+                was_changed[closer] = before != [
+                    *filterfalse(is_blank_or_comment, self.lines[lines])
+                ]
                 if was_changed.get(opener, was_changed[closer]) != was_changed[closer]:
                     yield opener
 
-    def enclosed(self, positions: list[int]) -> Iterator[int]:
+    def new_lines_inside_blocks(self, positions: list[int]) -> Iterator[int]:
         """Yield the lines of new entries that lie in a block although their parent does not."""
         blocks = [(lines.start, lines.stop) for *_, lines in self._template_blocks(positions)]
         for line, parent in self._added:
@@ -262,7 +279,7 @@ class _Rebuild:
             ):
                 yield line
 
-    def unquoted(self) -> list[str]:
+    def lines_with_original_tags(self) -> list[str]:
         """Return the merged lines with the expressions as the user wrote them."""
         lines = self.lines.copy()
         for number, start, end, source in sorted(self._sources, reverse=True):
@@ -271,12 +288,12 @@ class _Rebuild:
 
 
 def _entry_line(document: Document, collection: nodes.Collection, index: int) -> int:
-    return document.line_of(document.geometry.start(collection, index))
+    return document.line_number(document.geometry.entry_start(collection, index))
 
 
 def _count_leading_trivia(lines: Sequence[str]) -> int:
     """Count the leading blank lines and comments."""
-    return sum(1 for _ in takewhile(is_trivia, lines))
+    return sum(1 for _ in takewhile(is_blank_or_comment, lines))
 
 
 def _matching_entry_indexes(old: nodes.Collection, new: nodes.Collection) -> dict[int, int]:
@@ -338,10 +355,10 @@ def _insert_new_documents(
     for after, text in added:
         text = text if text.endswith("\n") else text + newline
         if after < 0 and not trims:
-            new[first].append(_Row(f"{without_marker(text)}---{newline}", -1))
+            new[first].append(_Row(f"{strip_start_marker(text)}---{newline}", -1))
         else:
             index = next(outside[end] for end in ends[max(after, 0) :] if end in outside)
-            new[index].append(_Row(f"---{newline}" * (not has_marker(text)) + text, -1))
+            new[index].append(_Row(f"---{newline}" * (not has_start_marker(text)) + text, -1))
     return [r for i, row in enumerate(rows) for r in (*new[i], row)] + new[len(rows)]
 
 
@@ -349,7 +366,7 @@ def _lines_after_trim_tags(text: str) -> list[tuple[int, bool, bool]]:
     """Describe the line after each tag that removes the whitespace which follows it."""
     lines = [*filter(str.strip, lines_of(text)), ""]
     return [
-        (indent_of(below), below.startswith("---"), is_trivia(below))
+        (indent_width(below), below.startswith("---"), is_blank_or_comment(below))
         for line, below in pairwise(lines)
         if line.rstrip().endswith(("-}}", "-%}", "-#}"))
     ]

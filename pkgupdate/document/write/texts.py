@@ -51,27 +51,27 @@ class Written(NamedTuple):
     is_parted: bool = True
 
     @classmethod
-    def at(cls, document: Document, collection: Collection, index: int) -> Written:
+    def from_entry(cls, document: Document, collection: Collection, index: int) -> Written:
         """Return the scalar that is the value of an entry."""
         geometry, node = document.geometry, collection.entries[index].value
         assert isinstance(node, Scalar)
-        source = geometry.text[geometry.after_properties(node) : node.end].lstrip()
+        source = geometry.text[geometry.offset_after_properties(node) : node.end].lstrip()
         lines = source.replace("\r\n", "\n").split("\n")
-        column = geometry.column(geometry.start(collection, index))
+        column = geometry.column(geometry.entry_start(collection, index))
         below = geometry.line_end(node.end)
         is_parted = geometry.blank_lines_end(below) > below
         return cls(node.style, node.text, lines, column, is_parted)
 
-    def folds(self) -> str:
+    def text_with_source_breaks(self) -> str:
         """Return the content with the source's line breaks, or '' if no line is folded."""
-        layout = _Layout.of(self) if self.style not in ("|", '"') else None
+        layout = _Layout.from_scalar(self) if self.style not in ("|", '"') else None
         if layout is None or all(len(lines) == 1 for lines in layout.lines):
             return ""
         pairs = zip(layout.gaps, [*layout.lines, []], strict=True)
         return "\n".join(line for gap, lines in pairs for line in [*map(str.strip, gap), *lines])
 
-    def with_folds(self, content: str) -> str | None:
-        """Return the value for content in the form of `folds`, or None if it is invalid."""
+    def value_from_folded_text(self, content: str) -> str | None:
+        """Reverse `text_with_source_breaks`; None if the content is invalid."""
         indent = " " * (self.column + 2)
         lines = [indent + line if line else "" for line in content.split("\n")]
         if self.style == ">":
@@ -86,9 +86,9 @@ class Written(NamedTuple):
         (text,) = root.data if isinstance(root.data, list) and len(root.data) == 1 else (None,)
         if not isinstance(text, str):
             return None
-        return text.removesuffix("\n") if _is_cut_off(self) else text
+        return text.removesuffix("\n") if _lacks_final_newline(self) else text
 
-    def is_like(self, other: Written) -> bool:
+    def has_same_source_text(self, other: Written) -> bool:
         """Return whether both have the same source text, ignoring their entries' indents."""
         (first, *rest), (other_first, *other_rest) = self.lines, other.lines
         return first == other_first and [line[self.column :] for line in rest] == [
@@ -112,16 +112,16 @@ def double_quoted(text: str) -> str:
     return _MUST_BE_ESCAPED.sub(lambda match: f"\\u{ord(match[0]):04x}", quoted)
 
 
-def new_text(text: str) -> list[str] | None:
+def literal_block_lines(text: str) -> list[str] | None:
     """Return the lines of a text as a literal block scalar at column 0; None where quotes serve
     better.
     """
     if re.search(r"[ \t]$", text, re.MULTILINE):
         return None  # blanks at the end of a line are seen in quotes only, and easily lost
-    return changed_text(text, Written("|", "", ["|"], 0))
+    return format_in_old_style(text, Written("|", "", ["|"], 0))
 
 
-def changed_text(text: str, old: Written, other: Written | None = None) -> list[str] | None:
+def format_in_old_style(text: str, old: Written, other: Written | None = None) -> list[str] | None:
     """Format a string in the style of `old`; return None if that is impossible.
 
     other: a second scalar whose formatting is reused for the lines that it shares.
@@ -135,7 +135,7 @@ def changed_text(text: str, old: Written, other: Written | None = None) -> list[
 
 
 def _parses_to_same_text(text: str, lines: list[str], old: Written) -> bool:
-    end = "" if _is_cut_off(old) and not text.endswith("\n") else "\n"
+    end = "" if _lacks_final_newline(old) and not text.endswith("\n") else "\n"
     try:
         roots = parse_tree(" " * old.column + "- " + "\n".join(lines) + end).roots
     except DocumentError:
@@ -154,7 +154,7 @@ class _Parts(NamedTuple):
     breaks: list[int]
 
     @classmethod
-    def of(cls, text: str, is_block: bool) -> _Parts:
+    def from_text(cls, text: str, is_block: bool) -> _Parts:
         """Take a text apart."""
         before = after = 0
         if is_block:
@@ -193,11 +193,11 @@ class _Layout(NamedTuple):
     indent: int
 
     @classmethod
-    def of(cls, written: Written) -> _Layout:
+    def from_scalar(cls, written: Written) -> _Layout:
         """Read the layout of a scalar that is not in double quotes."""
         style, (first, *rest) = written.style, written.lines
         is_block = style in ("|", ">")
-        texts = _Parts.of(written.text, is_block).texts
+        texts = _Parts.from_text(written.text, is_block).texts
         indent = _content_indent(written, texts)
         if not is_block:
             rest = [" " * indent + first[len(style) :], *rest]
@@ -238,11 +238,11 @@ def _content_indent(written: Written, texts: list[str]) -> int:
 def _lines_in_style(text: str, old: Written, other: Written | None) -> list[str] | None:
     """Return the lines of a text in any style but double quotes."""
     style, is_block = old.style, old.style in ("|", ">")
-    parts, layout = _Parts.of(text, is_block), _Layout.of(old)
+    parts, layout = _Parts.from_text(text, is_block), _Layout.from_scalar(old)
     formatted: dict[str, list[str]] = {}
     gaps: dict[str, list[str]] = {}
     if other and other.style == style:
-        theirs = _Layout.of(other)
+        theirs = _Layout.from_scalar(other)
         formatted = dict(zip(theirs.texts, theirs.lines, strict=True))
         shift = layout.indent - theirs.indent
         gaps = {
@@ -320,13 +320,13 @@ def _block_scalar_header(old: Written, parts: _Parts, width: int) -> str:
     keeps = "+" in before or (breaks > 1 and not old.is_parted)
     if not parts.texts[0] or (breaks > 1 and not keeps) or len(indicator) > 1:
         return ""  # blank lines that follow in the document would become content
-    has_end = breaks or _is_cut_off(old)
+    has_end = breaks or _lacks_final_newline(old)
     chomping = "-" if not has_end else "+" if keeps else ""
     header = old.style + indicator + chomping
     return before if sorted(before) == sorted(header) else header
 
 
-def _is_cut_off(written: Written) -> bool:
+def _lacks_final_newline(written: Written) -> bool:
     """Return whether this is a block scalar that ends its file without a newline."""
     header = _HEADER.match(written.lines[0])
     return bool(header and "-" not in header[0] and written.text[-1:] not in ("", "\n"))

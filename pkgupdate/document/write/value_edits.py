@@ -5,7 +5,7 @@ from __future__ import annotations
 from pkgupdate.document.entry_comments import CommentPlace
 from pkgupdate.document.geometry import Geometry, is_block_scalar
 from pkgupdate.document.nodes import Collection, Mapping, Sequence, is_block
-from pkgupdate.document.write.comment_edits import with_gap
+from pkgupdate.document.write.comment_edits import pad_line_comment
 from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.render import indented
 from pkgupdate.document.write.splices import Splices
@@ -33,7 +33,7 @@ class ValueEditor:
         self.comments = comments
 
     def _add_splice(self, start: int, end: int, text: str) -> None:
-        self.splices.put(start, end, text, depth=self.depth)
+        self.splices.replace_range(start, end, text, depth=self.depth)
 
     def _join_lines(self, lines: list[str]) -> str:
         return "".join(line + self.geometry.newline for line in lines)
@@ -43,13 +43,13 @@ class ValueEditor:
         rest = rest if new.is_placed else indented(rest, column)
         return self.geometry.newline.join([first, *rest])
 
-    def replace(self, collection: Collection, index: int, new: Fragment) -> None:
+    def replace_value(self, collection: Collection, index: int, new: Fragment) -> None:
         """Put `new` in place of the value of entry `index`."""
         geometry = self.geometry
         value = collection.entries[index].value
         lead = geometry.indicator_end_offset(collection, index)
-        column = geometry.column(geometry.start(collection, index))
-        has_moved = bool(value.anchor) and self.builder.intent.anchors.has_moved(value)
+        column = geometry.column(geometry.entry_start(collection, index))
+        has_moved = bool(value.anchor) and self.builder.intent.anchors.is_anchor_moved(value)
         anchor = f"&{value.anchor} " if value.anchor and not has_moved else ""
         keeps_tag = new.is_placed or not value.tag
         if is_block_scalar(value) and keeps_tag and _HEADER.match("".join(new.inline[:1])):
@@ -77,7 +77,7 @@ class ValueEditor:
         """Replace one block scalar with another, keeping the comment on its header."""
         geometry = self.geometry
         value = collection.entries[index].value
-        header = _HEADER.search(geometry.text, geometry.after_properties(value))
+        header = _HEADER.search(geometry.text, geometry.offset_after_properties(value))
         new_header = _HEADER.match(new.inline[0])
         assert header and new_header
         below = geometry.line_end(header.start())
@@ -85,7 +85,7 @@ class ValueEditor:
             self._add_splice(*header.span(), new_header[0])
         lines = new.inline[1:]
         if not new.is_placed:
-            column = geometry.column(geometry.start(collection, index))
+            column = geometry.column(geometry.entry_start(collection, index))
             lines = indented(
                 lines, column + self._extra_indent_for_foot_comments(collection, index, lines)
             )
@@ -96,11 +96,11 @@ class ValueEditor:
     ) -> None:
         """Replace one block collection with another, keeping the key's line."""
         geometry = self.geometry
-        first = geometry.start(value, 0)
+        first = geometry.entry_start(value, 0)
         end = geometry.entry_end(collection, index)
-        if geometry.on_own_line(value, 0):
+        if geometry.is_on_own_line(value, 0):
             start = geometry.line_end(geometry.first_line_end(collection, index))
-            column = geometry.column(geometry.start(collection, index))
+            column = geometry.column(geometry.entry_start(collection, index))
             indent = self._block_value_indent(collection, new)
             lines = indented(new.lines, column + indent)
             self._add_splice(
@@ -108,7 +108,7 @@ class ValueEditor:
             )
             return
         column = geometry.column(first)
-        indent = column - geometry.column(geometry.start(collection, index))
+        indent = column - geometry.column(geometry.entry_start(collection, index))
         lines = indented(new.lines, column) + self._foot_comments(collection, index, indent)
         if new.lines[0].startswith("#"):
             lead = geometry.indicator_end_offset(collection, index)
@@ -123,7 +123,7 @@ class ValueEditor:
         geometry = self.geometry
         value = collection.entries[index].value
         lead = geometry.indicator_end_offset(collection, index)
-        column = geometry.column(geometry.start(collection, index))
+        column = geometry.column(geometry.entry_start(collection, index))
         note = self._line_comment(collection, index)
         end = below = geometry.line_end(max(value.end, lead))
         foot: list[str] = []
@@ -179,7 +179,7 @@ class ValueEditor:
         properties = " ".join(filter(None, (anchor.strip(), _drop_anchor(new.properties, anchor))))
         bare = not note and not properties and not new.lines[0].startswith("#")
         if isinstance(collection, Sequence) and bare:
-            width = max(2, self.builder.style_in(collection).after_dash or 2)
+            width = max(2, self.builder.style_in_collection(collection).after_dash or 2)
             lines = indented(new.lines, width)
             lines = [lines[0][1:], *indented(lines[1:], column)]
             return self._join_lines(lines)
@@ -199,7 +199,7 @@ class ValueEditor:
         geometry = self.geometry
         begin = geometry.content_end(collection, index)
         foot = geometry.lines(begin, geometry.entry_end(collection, index))
-        column = geometry.column(geometry.start(collection, index))
+        column = geometry.column(geometry.entry_start(collection, index))
         widest = max((len(line) - len(line.lstrip()) - column for line in foot if line), default=0)
         own = min((len(line) - len(line.lstrip(" ")) for line in lines if line), default=0)
         return 0 if own > widest else widest - own + 2
@@ -209,7 +209,7 @@ class ValueEditor:
         if isinstance(collection, Mapping):
             is_list = new.lines and isinstance(new.data, list)
             return max(new.indent, 0 if is_list else 1)
-        return max(2, self.builder.style_in(collection).after_dash or 2)
+        return max(2, self.builder.style_in_collection(collection).after_dash or 2)
 
     def _line_comment(self, collection: Collection, index: int) -> str:
         """Return the line comment that the new value keeps or gets, with the gap before it."""
@@ -217,18 +217,18 @@ class ValueEditor:
         span = geometry.line_comment(collection, index)
         gap = old = ""
         if span is not None:
-            gap, old = geometry.gap_before(span[0]), geometry.text[slice(*span)]
+            gap, old = geometry.spaces_before(span[0]), geometry.text[slice(*span)]
         pending = self.comments.pop((index, "line"), None)
         if pending is None:
             return gap + old
-        return with_gap(pending[0], gap or " ") if pending else ""
+        return pad_line_comment(pending[0], gap or " ") if pending else ""
 
     def _foot_comments(self, collection: Collection, index: int, indent: int) -> list[str]:
         """Return the new comments below a value, or else the existing ones."""
         geometry = self.geometry
         begin, end = geometry.content_end(collection, index), geometry.entry_end(collection, index)
         here = tuple(line.strip() for line in geometry.lines(begin, end) if line.strip())
-        column = geometry.column(geometry.start(collection, index)) + max(indent, 1)
+        column = geometry.column(geometry.entry_start(collection, index)) + max(indent, 1)
         return indented(list(self.comments.pop((index, "foot"), here)), column)
 
 

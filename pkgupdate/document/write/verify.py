@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from functools import cached_property
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.entry_comments import comment_span, flow_span
+from pkgupdate.document.entry_comments import comment_span, flow_comment_span
 from pkgupdate.document.geometry import SpliceError, is_block_scalar
 from pkgupdate.document.nodes import is_block
 from pkgupdate.document.values import Value
@@ -29,10 +29,10 @@ class Expectation:
     @cached_property
     def data(self) -> Value:
         """The value, with keys in order."""
-        return self.intent.data()
+        return self.intent.document_value()
 
     @cached_property
-    def comments(self) -> Counter[str]:
+    def expected_comments(self) -> Counter[str]:
         """The comments that have to be there: all that no edit removes, and the new ones."""
         kept: Counter[str] = Counter()
         comments = self.document.all_comments
@@ -44,18 +44,18 @@ class Expectation:
                 if k < 0 or position >= ranges[k][1]:
                     kept[text] += 1
         for changes in self.changes.by_collection.values():
-            if not self.intent.is_covered(changes.collection):
+            if not self.intent.is_overwritten(changes.collection):
                 for lines in changes.comments.values():
                     kept.update(line.strip() for line in lines if line)
         return kept
 
-    def holds(self, text: str) -> bool:
+    def is_met_by_text(self, text: str) -> bool:
         """Return whether `text` (without BOM) meets the expectation."""
         try:
             new = Document(text)
         except DocumentError:
             return False
-        return same_value(new.data, self.data) and self.comments <= Counter(
+        return same_value(new.data, self.data) and self.expected_comments <= Counter(
             comment for _, comment in new.all_comments
         )
 
@@ -76,25 +76,25 @@ class Expectation:
     def _changed_ranges(self, changes: Changes) -> Iterator[tuple[int, int]]:  # noqa: C901
         geometry, collection = self.document.geometry, changes.collection
         for index in changes.deletes:
-            start = geometry.start(collection, index)
+            start = geometry.entry_start(collection, index)
             if collection.flow:
                 last = index + 1 == len(collection.entries)
-                above = flow_span(geometry, collection, index, "head") or (start, start)
+                above = flow_comment_span(geometry, collection, index, "head") or (start, start)
                 yield (
                     above[0],
-                    collection.end if last else geometry.start(collection, index + 1),
+                    collection.end if last else geometry.entry_start(collection, index + 1),
                 )
             else:
-                own = geometry.on_own_line(collection, index)
-                head = geometry.owned_head(collection, index) if own else start
+                own = geometry.is_on_own_line(collection, index)
+                head = geometry.own_head_comment_start(collection, index) if own else start
                 yield head, geometry.entry_end(collection, index)
         for index in changes.sets:
             value = collection.entries[index].value
             if is_block(value):
-                yield geometry.start(value, 0), geometry.entry_end(collection, index)
+                yield geometry.entry_start(value, 0), geometry.entry_end(collection, index)
                 yield (
                     geometry.line_end(geometry.first_line_end(collection, index)),
-                    geometry.start(value, 0),
+                    geometry.entry_start(value, 0),
                 )
             elif not is_block_scalar(value):
                 yield value.start, value.end
@@ -103,9 +103,9 @@ class Expectation:
                 if span := comment_span(geometry, collection, index, place):
                     yield span
             elif place == "head":
-                start = geometry.start(collection, index)
-                if geometry.on_own_line(collection, index):
-                    yield geometry.head(collection, index), geometry.line_start(start)
+                start = geometry.entry_start(collection, index)
+                if geometry.is_on_own_line(collection, index):
+                    yield geometry.head_comment_start(collection, index), geometry.line_start(start)
             elif place == "line":
                 span = geometry.line_comment(collection, index)
                 if span:

@@ -17,7 +17,7 @@ from pkgupdate.document.nodes import (
     Scalar,
     Sequence,
 )
-from pkgupdate.document.stream import cut_header
+from pkgupdate.document.stream import split_header
 from pkgupdate.document.values import Typed
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.merge.sides import Sides
@@ -57,7 +57,7 @@ def became_json(original: str, upstream: str) -> bool:
     """Return whether upstream converted YAML to JSON, which does not count as deleting comments."""
     return (
         upstream.lstrip().startswith(("{", "["))
-        and not cut_header(original)[1].startswith(("{", "["))
+        and not split_header(original)[1].startswith(("{", "["))
         and reads_as_json(upstream)
     )
 

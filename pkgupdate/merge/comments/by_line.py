@@ -15,7 +15,7 @@ from typing import Final
 
 from pkgupdate.document.alignment import align
 from pkgupdate.document.document import BOM
-from pkgupdate.document.stream import Stream, cut_header, without_marker
+from pkgupdate.document.stream import Stream, split_header, strip_start_marker
 from pkgupdate.document.values import Missing, Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.lines import lines_of
@@ -25,17 +25,17 @@ from pkgupdate.merge.comments.gaps import (
     COMMENT_LINE,
     content_lines,
     entry_name,
-    fill_gaps,
+    fill_comment_gaps,
     is_comment,
-    is_content,
+    is_content_line,
     line_counts,
 )
 from pkgupdate.merge.comments.reconcile import BLOCKS
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import freeze
-from pkgupdate.merge.text.diff import edits_between, unplaced_lines
+from pkgupdate.merge.slots import to_hashable
+from pkgupdate.merge.text.diff import ambiguously_placed_lines, diff_line_edits
 from pkgupdate.merge.text.diff3 import Hunk, TextMerge, merge_lines
 from pkgupdate.merge.three_way import Winner
 from pkgupdate.regex import regex
@@ -48,7 +48,7 @@ _YAML: Final = regex(r"(?m)^(?:- |[^\s#:]+:(?:\s|$))")
 """A line that starts a map entry or list item."""
 
 
-def has_comments_to_place(texts: Sides[str], merged: str) -> bool:
+def needs_comment_line_merge(texts: Sides[str], merged: str) -> bool:
     """Return whether a line merge could improve the comments or blank lines of `merged`.
 
     Usually it cannot, which is much cheaper to test than to merge.
@@ -59,7 +59,7 @@ def has_comments_to_place(texts: Sides[str], merged: str) -> bool:
 
 def has_unchanged_comments(*texts: str) -> bool:
     """Return whether all texts have the same comments and blank lines between the same lines."""
-    first, *others = map(_gaps_in_context, texts)
+    first, *others = map(_blank_lines_with_context, texts)
     return all(gaps == first for gaps in others)
 
 
@@ -70,7 +70,7 @@ def has_unexplained_spacing(texts: Sides[str], merged: str) -> bool:
     return not min(usual) <= _count_blank_lines(merged) <= max(usual)
 
 
-def _gaps_in_context(text: str) -> list[str]:
+def _blank_lines_with_context(text: str) -> list[str]:
     text = f"\n{text}\n"
     return [
         text[text.rfind("\n", 0, gap.start()) + 1 : text.find("\n", gap.end())]
@@ -78,7 +78,7 @@ def _gaps_in_context(text: str) -> list[str]:
     ]
 
 
-def with_comments_by_lines(
+def merge_comments_by_line(
     texts: Sides[str],
     merged: str,
     decisions: Sequence[Decision],
@@ -91,10 +91,10 @@ def with_comments_by_lines(
     """
     if not policy.refinements.merges_comments or became_json(texts.original, texts.upstream):
         return None
-    if not has_comments_to_place(texts, merged):
+    if not needs_comment_line_merge(texts, merged):
         return None
-    found = _merged_by_lines(texts, merged, decisions, policy, untouched)
-    found = found or _with_lost_comments(texts, merged, decisions, untouched)
+    found = _best_line_merge(texts, merged, decisions, policy, untouched)
+    found = found or _restore_lost_comments(texts, merged, decisions, untouched)
     text = "".join(found) if found else merged
     if (
         any(map(_constrains_comments, decisions))
@@ -104,10 +104,10 @@ def with_comments_by_lines(
     own = line_counts(texts.local) - line_counts(texts.original)
     if any(line_counts(full)[line] < line_counts(text)[line] for line in own):
         return found
-    return _split_if_same_data(full, merged, untouched, freeze) or found
+    return _split_if_same_data(full, merged, untouched, to_hashable) or found
 
 
-def _merged_by_lines(
+def _best_line_merge(
     texts: Sides[str],
     merged: str,
     decisions: Sequence[Decision],
@@ -130,7 +130,7 @@ def _merged_by_lines(
     )
     # After an explicit decision, strings must match exactly, including their comments.
     fingerprint = (
-        freeze
+        to_hashable
         if is_decided
         else partial(
             _fingerprint, merged=_merged_embedded_fingerprints(decisions), is_ordered=has_order
@@ -138,15 +138,15 @@ def _merged_by_lines(
     )
     lost = _detached_comments(texts, merged, lines)
     doubled = _comments_above_repeated_lines(texts, merged)
-    unplaced = unplaced_lines(*texts, belongs=is_comment) & line_counts(merged).keys()
+    unplaced = ambiguously_placed_lines(*texts, belongs=is_comment) & line_counts(merged).keys()
     unplaced |= lost | doubled
-    filled = fill_gaps(merged, lines, unplaced)
+    filled = fill_comment_gaps(merged, lines, unplaced)
     expected, common = (
         _expected_comment_counts(texts, filled, lost),
         _common_comment_counts(texts, doubled),
     )
     if missing := {line for line, count in expected.items() if line_counts(filled)[line] < count}:
-        filled = fill_gaps(merged, lines, unplaced, frozenset(missing))
+        filled = fill_comment_gaps(merged, lines, unplaced, frozenset(missing))
     other = _CommentedLines(merged)
     resolved = _resolve_like_field_merge(lines, merged)
     filled = _copy_indentation(merged, _drop_orphaned_comments(filled, texts))
@@ -192,9 +192,9 @@ def _resolve_like_field_merge(lines: TextMerge, merged: str) -> str:
     winners = map(pick_winner, lines.collisions)
     by_unquoted = {_QUOTE.sub("", line): line for line in content_lines(lines_of(merged))}
     found = []
-    for line in lines_of(lines.with_answers(winners)):
+    for line in lines_of(lines.text_with_winners(winners)):
         bare = line.strip()
-        if is_content(line) and not now[bare]:
+        if is_content_line(line) and not now[bare]:
             line = line.replace(bare, by_unquoted.get(_QUOTE.sub("", bare), bare))
         found.append(line)
     return "".join(found)
@@ -226,9 +226,11 @@ def _drop_orphaned_comments(text: str, texts: Sides[str]) -> str:
     orphans: set[str] = set()
     for has_text, lines in groupby(lines_of(texts.local), key=lambda line: not line.isspace()):
         paragraph = [line.rstrip() for line in lines]
-        first = next((line for line in paragraph if has_text and is_content(line)), None)
+        first = next((line for line in paragraph if has_text and is_content_line(line)), None)
         if first and now[first] < before[first]:
-            stays = (line for line in paragraph if is_content(line) and now[line] >= before[line])
+            stays = (
+                line for line in paragraph if is_content_line(line) and now[line] >= before[line]
+            )
             own = takewhile(partial(ne, next(stays, None)), paragraph)
             orphans.update(line.strip() for line in own if is_comment(line))
     orphans = {line for line in orphans if original[line] == local[line] and not upstream[line]}
@@ -248,14 +250,16 @@ def _drop_orphaned_comments(text: str, texts: Sides[str]) -> str:
 def _detached_comments(texts: Sides[str], merged: str, lines: TextMerge) -> set[str]:
     """Return inserted comments whose entry was deleted, leaving them above a different entry."""
     known = {
-        (comment, entry_name(line)) for text in texts for comment, line in _comment_subjects(text)
+        (comment, entry_name(line))
+        for text in texts
+        for comment, line in _comments_with_next_line(text)
     }
     now = line_counts(merged)
     names = {*map(entry_name, now)}
     stay = {comment for comment, name in known if name in names}
     lost = {
         comment
-        for comment, line in _comment_subjects(lines.text)
+        for comment, line in _comments_with_next_line(lines.text)
         if not now[comment] and comment not in stay and (comment, entry_name(line)) not in known
     }
     lost &= _attached_comments(texts.upstream) | _attached_comments(texts.local)
@@ -265,7 +269,7 @@ def _detached_comments(texts: Sides[str], merged: str, lines: TextMerge) -> set[
     return lost & {
         line.strip()
         for text in (texts.upstream, texts.local)
-        for edit in edits_between(before, lines_of(text))
+        for edit in diff_line_edits(before, lines_of(text))
         if edit.start == edit.end
         for line in edit.lines
     }
@@ -276,13 +280,13 @@ def _attached_comments(text: str) -> set[str]:
     found = set()
     is_separated = True
     for line in reversed(lines_of(text)):
-        is_separated = line.isspace() or (is_separated and not is_content(line))
+        is_separated = line.isspace() or (is_separated and not is_content_line(line))
         if is_comment(line) and not is_separated:
             found.add(line.strip())
     return found
 
 
-def _with_lost_comments(
+def _restore_lost_comments(
     texts: Sides[str], merged: str, decisions: Sequence[Decision], untouched: Sequence[str]
 ) -> list[str] | None:
     """Repair unchanged comments that the field merge lost or duplicated; None if there are none.
@@ -314,7 +318,7 @@ def _with_lost_comments(
             lost[line.strip()] += 1
             lines[index] = ""
     text = "".join("".join((line, *inserted[i])) for i, line in enumerate(["", *lines], -1))
-    return _split_if_same_data(text, merged, untouched, freeze)
+    return _split_if_same_data(text, merged, untouched, to_hashable)
 
 
 def _line_key(line: str) -> str:
@@ -332,7 +336,7 @@ def _split_if_same_data(
     text: str, merged: str, untouched: Sequence[str], fingerprint: Callable[[Value], Hashable]
 ) -> list[str] | None:
     """Split a text into header and documents; None if its data differs from `merged`."""
-    header, rest = cut_header(text)
+    header, rest = split_header(text)
     documents = _restore_untouched([part.text for part in Stream(rest).parts], untouched)
     data = _data_fingerprint(header + "".join(documents or ()), fingerprint)
     is_same = data is not None and data == _data_fingerprint(merged, fingerprint)
@@ -341,8 +345,8 @@ def _split_if_same_data(
 
 def _restore_untouched(documents: list[str], untouched: Sequence[str]) -> list[str] | None:
     """Restore the exact local text of untouched documents; None if one cannot be found."""
-    bare = [without_marker(document) for document in documents]
-    kept = [without_marker(document) for document in untouched]
+    bare = [strip_start_marker(document) for document in documents]
+    kept = [strip_start_marker(document) for document in untouched]
     for document in (Counter(kept) - Counter(bare)).elements():
         places = [
             place
@@ -384,12 +388,12 @@ def _comments_above_repeated_lines(texts: Sides[str], merged: str) -> set[str]:
     now, numbers = line_counts(merged), texts.map(line_counts)
     return {
         comment
-        for comment, line in _comment_subjects(merged)
+        for comment, line in _comments_with_next_line(merged)
         if line and now[line] > max(number[line] for number in numbers)
     }
 
 
-def _comment_subjects(text: str) -> set[tuple[str, str]]:
+def _comments_with_next_line(text: str) -> set[tuple[str, str]]:
     """Pair each comment with the next content line."""
     found: set[tuple[str, str]] = set()
     below = ""
@@ -450,7 +454,7 @@ def _merged_embedded_fingerprints(decisions: Iterable[Decision]) -> frozenset[Ha
     """Fingerprint the embedded YAML strings that both sides changed."""
     found = (d.result for d in decisions if d.rule is Rule.YAML and isinstance(d.result, str))
     return frozenset(
-        data for text in found if (data := _data_fingerprint(text, freeze)) is not None
+        data for text in found if (data := _data_fingerprint(text, to_hashable)) is not None
     )
 
 
@@ -463,6 +467,6 @@ def _fingerprint(value: Value, merged: frozenset[Hashable], *, is_ordered: bool)
         items = [*map(fingerprint, value)]
         return ("[]", *(items if is_ordered else [frozenset(Counter(items).items())]))
     if isinstance(value, str) and "\n" in value and _YAML.search(value):
-        data = _data_fingerprint(value, freeze)
+        data = _data_fingerprint(value, to_hashable)
         return data if data in merged else value
-    return freeze(value)
+    return to_hashable(value)

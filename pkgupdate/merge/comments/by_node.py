@@ -19,7 +19,7 @@ from pkgupdate.document.entry_comments import (
     CommentPlace,
     Comments,
     comment_span,
-    opening_span,
+    opening_comment_span,
 )
 from pkgupdate.document.merge_comment import MERGE_MARK
 from pkgupdate.document.nodes import (
@@ -43,7 +43,7 @@ from pkgupdate.document.write.edits import (
     SetDocumentComment,
     SetValue,
 )
-from pkgupdate.lines import bare_lines
+from pkgupdate.lines import plain_lines
 from pkgupdate.merge.comments.attachment import EntryId
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule, Subject
 from pkgupdate.merge.judge import Verdict, note_decision
@@ -52,11 +52,11 @@ from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import InsertionPoint, Slot, SlotSides
 from pkgupdate.merge.text.diff3 import TextMerge, merge_lines
-from pkgupdate.merge.three_way import Winner, decide
+from pkgupdate.merge.three_way import Winner, decide_three_way
 from pkgupdate.paths import Path, Segment
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import Schema
-from pkgupdate.schema.stated import stated_schema
+from pkgupdate.schema.stated import parse_inline_schema
 
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document
@@ -88,7 +88,7 @@ def merge_comments(record: Record, near: set[EntryId], sides: SlotSides, path: P
         isinstance(slot, Slot) and (id(slot.collection), slot.position) in near for slot in sides
     ):
         return
-    comments = sides.map(comments_of)
+    comments = sides.map(entry_comments_of_slot)
     if not comments.original == comments.upstream == comments.local:
         _merge_entry_comments(record, sides, comments, path)
 
@@ -128,7 +128,7 @@ def _line_comment_spacing(sides: SlotSides) -> str:
             span = comment_span(geometry, collection, position, "line")
         else:
             span = geometry.line_comment(collection, position)
-        return geometry.gap_before(span[0]) if span and span[0] < span[1] else ""
+        return geometry.spaces_before(span[0]) if span and span[0] < span[1] else ""
 
     original, upstream, local = sides.map(spacing_before_comment)
     return upstream if local in ("", original) else ""
@@ -147,7 +147,7 @@ def _is_upstream_only(lines: Sides[tuple[str, ...]]) -> bool:
 def _note_unplaced_comment(
     record: Record, lines: Sides[tuple[str, ...]], path: Path, subject: Subject
 ) -> None:
-    case = record.case(path, lines.map(_lines_as_value), subject)
+    case = record.make_case(path, lines.map(_lines_as_value), subject)
     note = "upstream's comment does not fit the local layout"
     record.decisions.append(note_decision(case, Rule.COMMENT, note))
 
@@ -176,11 +176,11 @@ def _can_hold_comment(slot: Slot, place: CommentPlace) -> bool:
     return comment_span(geometry, slot.collection, slot.position, place) is not None
 
 
-def comments_of(slot: Slot | Missing) -> Comments:
+def entry_comments_of_slot(slot: Slot | Missing) -> Comments:
     """Return an entry's comments, excluding the document header."""
     if isinstance(slot, Missing) or slot.collection is None:
         return NO_COMMENTS
-    comments = slot.document.comments(slot.collection, slot.position)
+    comments = slot.document.entry_comments(slot.collection, slot.position)
     if slot.position == 0 and slot.collection is slot.document.root:
         return comments._replace(head=()) if owns_first_comment(slot.document) else comments
     return comments
@@ -190,7 +190,7 @@ def _fits_comment_after_bracket(slot: Slot | Missing) -> bool:
     """Return whether a comment fits after the value's opening bracket."""
     if isinstance(slot, Missing) or slot.collection is None:
         return False
-    return opening_span(slot.document.geometry, slot.node) is not None
+    return opening_comment_span(slot.document.geometry, slot.node) is not None
 
 
 def _only_line_comment_changed(comments: Sides[Comments]) -> bool:
@@ -207,9 +207,9 @@ def _bracket_comment_as_line_comment(comments: Comments) -> Comments:
 def schema_from_comment(sides: SlotSides) -> Schema | None:
     """Return the schema declared in an entry's comment, preferring the local version."""
     for slot in (sides.local, sides.original, sides.upstream):
-        comments = comments_of(slot)
+        comments = entry_comments_of_slot(slot)
         for line in (comments.line, *comments.head):
-            if found := stated_schema(line):
+            if found := parse_inline_schema(line):
                 return found
     return None
 
@@ -246,7 +246,7 @@ def unplaced_comments_note(
     into = point.collection
     if document is None or not into.flow or "\n" in document.text[into.start : into.end]:
         return ""
-    outer = document.parents.get(id(into))
+    outer = document.collection_parents.get(id(into))
     if not into.entries and not (outer and outer[0].flow):
         return ""  # an empty collection becomes block style
     value = content.collection.entries[content.index].value
@@ -295,12 +295,12 @@ def _comments_of_slot(slot: Slot | Missing, *, is_deleted: bool) -> Iterator[str
     """Yield the comments inside a value and, if the entry is deleted, the entry's own."""
     if isinstance(slot, Missing) or slot.collection is None:
         return
-    own = comments_of(slot)
+    own = entry_comments_of_slot(slot)
     if is_deleted:
         yield from (*own.head, *_comment_lines_at(own, "line"), *own.foot)
     if isinstance(slot.node, Mapping | Sequence):
         geometry = slot.document.geometry
-        start, end = geometry.start(slot.collection, slot.position), slot.node.end
+        start, end = geometry.entry_start(slot.collection, slot.position), slot.node.end
         if is_block(slot.node):
             end = geometry.content_end(slot.collection, slot.position)
         for at, text in slot.document.all_comments:
@@ -321,7 +321,7 @@ def merge_comment(  # noqa: C901
     if subject is Subject.COMMENT_LINE and any(MERGE_MARK in line for s in lines for line in s):
         return lines.local
     lines = lines.map(lambda side: tuple(line for line in side if MERGE_MARK not in line))
-    outcome = decide(*lines)
+    outcome = decide_three_way(*lines)
     if outcome is None:
         return lines.local
     block, values = None, lines.map(_lines_as_value)
@@ -349,19 +349,19 @@ def merge_comment(  # noqa: C901
         )
     if outcome.kind is not Kind.AGREED:
         outcome = outcome._replace(rule=Rule.COMMENT_LINES if block else Rule.COMMENT)
-    verdict = record.judge(outcome, record.case(path, values, subject))
+    verdict = record.pick_winner(outcome, record.make_case(path, values, subject))
     if verdict.rule is not Rule.COMMENT_LINES:  # the policy or the user decided the entire block
         block = None
     if block is not None:
-        verdict = verdict._replace(winner=FreeValue(list(bare_lines(block.text))))
+        verdict = verdict._replace(winner=FreeValue(list(plain_lines(block.text))))
     result = _winning_lines(verdict, lines)
     is_new, shown = result != lines.local, _lines_as_value(result)
     for index, mark in marks:
         result = (*result[:index], mark, *result[index:])
-    edits = (edit(tuple(map(record.as_written, result))),) if edit and is_new else ()
-    record.add(verdict, edits, result=shown)
+    edits = (edit(tuple(map(record.comment_as_written, result))),) if edit and is_new else ()
+    record.add_verdict(verdict, edits, result=shown)
     if block is not None and block.collisions:
-        case = record.case(path, _colliding_lines(block), subject)
+        case = record.make_case(path, _colliding_lines(block), subject)
         record.decisions.append(note_decision(case, Rule.COMMENT, "both sides changed these lines"))
     return result
 
@@ -416,7 +416,7 @@ def _join_lines(lines: Lines[str]) -> str:
 def _colliding_lines(block: TextMerge) -> Sides[MaybeValue]:
     """Return the lines that both sides changed."""
     hunks = zip(*((h.original, h.upstream, h.local) for h in block.collisions), strict=True)
-    return Sides(*(_lines_as_value(bare_lines("".join(side))) for side in hunks))
+    return Sides(*(_lines_as_value(plain_lines("".join(side))) for side in hunks))
 
 
 def _winning_lines(verdict: Verdict, lines: Sides[tuple[str, ...]]) -> tuple[str, ...]:

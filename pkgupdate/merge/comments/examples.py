@@ -9,8 +9,8 @@ from collections import Counter
 from functools import lru_cache
 from typing import Final, NamedTuple, TypeAlias
 
-from pkgupdate.lines import lines_of, newline_of
-from pkgupdate.merge.comments.gaps import entry_name, is_comment, is_content, line_counts
+from pkgupdate.lines import detect_newline, lines_of
+from pkgupdate.merge.comments.gaps import entry_name, is_comment, is_content_line, line_counts
 from pkgupdate.merge.sides import Sides
 
 Route: TypeAlias = tuple[str, ...]
@@ -24,7 +24,7 @@ class Example(NamedTuple):
     lines: tuple[str, ...] = ()
 
     @property
-    def stripped(self) -> tuple[str, ...]:
+    def stripped_lines(self) -> tuple[str, ...]:
         """The lines without surrounding whitespace."""
         return tuple(map(str.strip, self.lines))
 
@@ -33,7 +33,7 @@ _NONE: Final = Example(0)
 
 
 @lru_cache(maxsize=8)  # enough for the inputs and candidates of one file
-def find_examples(text: str) -> dict[Route, Example]:
+def find_commented_examples(text: str) -> dict[Route, Example]:
     """Return the example below each entry that has a unique route."""
     found: dict[Route, Example] = {}
     seen: Counter[Route] = Counter()
@@ -41,7 +41,7 @@ def find_examples(text: str) -> dict[Route, Example]:
     route: Route = ()
     for number, line in enumerate(lines_of(text)):
         indent = _indent_width(line)
-        if is_content(line):
+        if is_content_line(line):
             if route and indent >= _indent_width(
                 found[route].lines[0] if found[route].lines else line
             ):
@@ -75,22 +75,22 @@ def apply_upstream_examples(texts: Sides[str], text: str) -> str:
     lost = line_counts(texts.upstream) - now
     if not any(map(is_comment, lost)):
         return text
-    original, upstream, local = texts.map(find_examples)
-    lines, newline = lines_of(text), newline_of(text)
-    present = find_examples(text)
+    original, upstream, local = texts.map(find_commented_examples)
+    lines, newline = lines_of(text), detect_newline(text)
+    present = find_commented_examples(text)
     for route, (start, own) in sorted(
         present.items(), key=lambda item: item[1].above, reverse=True
     ):
         theirs = upstream.get(route, _NONE)
-        before, ours = (side.get(route, _NONE).stripped for side in (original, local))
-        missing = {*theirs.stripped} & lost.keys()
+        before, ours = (side.get(route, _NONE).stripped_lines for side in (original, local))
+        missing = {*theirs.stripped_lines} & lost.keys()
         elsewhere = known.keys() - {*before}
-        if theirs.stripped == before or not missing or (missing - now.keys()) & elsewhere:
+        if theirs.stripped_lines == before or not missing or (missing - now.keys()) & elsewhere:
             continue  # nothing is new, or upstream moved a line that local changed
         new = [f"{line.rstrip()}{newline}" for line in theirs.lines]
-        if before == ours and {*present[route].stripped} <= {*before, *theirs.stripped}:
+        if before == ours and {*present[route].stripped_lines} <= {*before, *theirs.stripped_lines}:
             lines[start : start + len(own)] = new
-        elif ours and not before and now.keys().isdisjoint(theirs.stripped):
+        elif ours and not before and now.keys().isdisjoint(theirs.stripped_lines):
             lines[start + len(own) : start + len(own)] = new
     return "".join(lines)
 
@@ -100,10 +100,10 @@ def omitted_examples(texts: Sides[str], text: str) -> list[Sides[tuple[str, ...]
     now = {*line_counts(text), *line_counts(texts.original)}
     if not any(map(is_comment, line_counts(texts.upstream).keys() - now)):
         return []
-    present = find_examples(text).keys()
-    original, upstream, local = texts.map(find_examples)
+    present = find_commented_examples(text).keys()
+    original, upstream, local = texts.map(find_commented_examples)
     found = [
-        Sides(*(side.get(route, _NONE).stripped for side in (original, upstream, local)))
+        Sides(*(side.get(route, _NONE).stripped_lines for side in (original, upstream, local)))
         for route in upstream
         if route in present
     ]

@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 from pkgupdate.document.alignment import align_longest
 from pkgupdate.lines import lines_of
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.text.diff3 import TextMerge, with_additions
+from pkgupdate.merge.text.diff3 import TextMerge, surround_with_additions
 from pkgupdate.regex import regex
 
 COMMENT_LINE: Final = regex(r"(?m)^(?:[ \t]*+|---[ \t]+|\.\.\.[ \t]+)#")
@@ -26,7 +26,7 @@ class _Gap(NamedTuple):
     sides: Sides[list[str]]
 
 
-def fill_gaps(
+def fill_comment_gaps(
     merged: str,
     lines: TextMerge,
     unplaced: frozenset[str],
@@ -45,8 +45,8 @@ def fill_gaps(
     collided = {index for gap in gaps for index in range(gap.start, gap.end)}
     clean = [i for i in range(len(ours)) if i not in collided]
     gaps += [_Gap(i, i + 1, Sides(*[[ours[i]]] * 3)) for i in clean if ours[i].strip() in unplaced]
-    one = [i for i in clean if is_content(ours[i])]
-    other = [i for i, line in enumerate(theirs) if is_content(line)]
+    one = [i for i in clean if is_content_line(ours[i])]
+    other = [i for i, line in enumerate(theirs) if is_content_line(line)]
     pairs = align_longest([ours[i].strip() for i in one], [theirs[i].strip() for i in other])
     gaps.sort(key=lambda gap: gap.start, reverse=True)
     found: list[str] = []
@@ -73,7 +73,9 @@ def _merge_comment_gap(
     start = min((gap.start for gap in gaps), default=len(by_line))
     end = max((gap.end for gap in gaps), default=len(by_line))
     above, below = by_line[:start], by_line[end:]
-    if any(map(is_content, above + below)) or (not gaps and any(map(is_content, by_field))):
+    if any(map(is_content_line, above + below)) or (
+        not gaps and any(map(is_content_line, by_field))
+    ):
         return by_field
     if len(gaps) == 1:
         (*_, sides) = gaps[0]
@@ -86,7 +88,9 @@ def _merge_comment_gap(
     texts = [side for gap in gaps for side in gap.sides]
     known |= {line for gap in gaps for line in _surviving_lines(gap.sides, by_field)}
     kept = [
-        line for line in by_field if is_content(line) or line.isspace() or line.strip() in known
+        line
+        for line in by_field
+        if is_content_line(line) or line.isspace() or line.strip() in known
     ]
     return above + _fix_outer_blank_lines(kept, texts) + below
 
@@ -101,7 +105,7 @@ def _dedupe_heading(lines: list[str], sides: Sides[list[str]]) -> list[str]:
         sides.original
         or not lead
         or lead != other
-        or not all(any(map(is_content, s)) for s in sides[1:])
+        or not all(any(map(is_content_line, s)) for s in sides[1:])
     ):
         return lines
     found: list[str] = []
@@ -128,11 +132,11 @@ def _surviving_lines(sides: Sides[list[str]], merged: list[str]) -> set[str]:
     old = {*filter(is_comment, original)}
     if is_refused or not any(side.keys() >= old for side in (upstream, local)):
         return {*upstream, *local}
-    upstream_keys = {_line_key(line) for line in sides.upstream if is_content(line)}
+    upstream_keys = {_line_key(line) for line in sides.upstream if is_content_line(line)}
     with_entries = set()
     entry = ""
     for line in reversed(sides.original):
-        if is_content(line):
+        if is_content_line(line):
             entry = _line_key(line)
         elif entry and entry not in upstream_keys:
             with_entries.add(line.strip())
@@ -151,8 +155,8 @@ def _concatenate_additions(original: list[str], upstream: list[str], local: list
         added, changed = (upstream, ours) if theirs == original else (local, theirs)
         if changed is not None and added[: len(original)] == original:
             return changed + local[len(ours or []) :] + upstream[len(theirs or []) :]
-        stays = changed in (upstream, local) or not any(map(is_content, original))
-        return [*with_additions(*map(tuple, (original, upstream, local)))] if stays else []
+        stays = changed in (upstream, local) or not any(map(is_content_line, original))
+        return [*surround_with_additions(*map(tuple, (original, upstream, local)))] if stays else []
     if any(is_comment(_first_nonblank(side[::-1])) for side in (upstream, local)):
         return []
     if any(is_comment(line) and line in local for line in upstream):
@@ -162,14 +166,14 @@ def _concatenate_additions(original: list[str], upstream: list[str], local: list
         return first + second
     if any(map(is_comment, second)):
         return []  # both sides start a new section
-    cut = next(i for i, line in enumerate(first) if not is_content(line))
+    cut = next(i for i, line in enumerate(first) if not is_content_line(line))
     return first[:cut] + second + first[cut:]
 
 
 def _replacement_lines(original: list[str], side: list[str]) -> list[str] | None:
     """Return the leading lines of a side that replace the original lines, or None."""
-    if not any(map(is_content, original)):
-        first = [*takewhile(lambda line: not is_content(line), side)]
+    if not any(map(is_content_line, original)):
+        first = [*takewhile(lambda line: not is_content_line(line), side)]
         return first if first or not any(map(is_comment, side)) else None
     first = side[: len(original)]
     return first if [*map(_line_key, first)] == [*map(_line_key, original)] else None
@@ -187,7 +191,7 @@ def _first_nonblank(lines: list[str]) -> str:
 
 def content_lines(lines: list[str]) -> list[str]:
     """Return the stripped lines that are neither blank nor comments."""
-    return [line.strip() for line in lines if is_content(line)]
+    return [line.strip() for line in lines if is_content_line(line)]
 
 
 def _without_suffix(lines: list[str], end: list[str]) -> list[str]:
@@ -221,7 +225,7 @@ def entry_name(line: str) -> str:
     return line if line.startswith("- ") else line.partition(":")[0]
 
 
-def is_content(line: str) -> bool:
+def is_content_line(line: str) -> bool:
     """Return whether the line is neither blank nor a comment."""
     return not line.isspace() and not is_comment(line)
 

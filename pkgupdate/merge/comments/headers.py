@@ -29,7 +29,7 @@ def _entry_identifier(entry: Entry) -> Value:
     return data.get("name", data) if isinstance(data, dict) else data
 
 
-def with_common_headers(documents: Sides[Document | None]) -> Sides[Document | None]:
+def align_header_boundaries(documents: Sides[Document | None]) -> Sides[Document | None]:
     """Return the versions with a common header boundary, if their first entries differ."""
     original, upstream, local = documents
     if original is None or upstream is None or local is None:
@@ -47,7 +47,9 @@ def with_common_headers(documents: Sides[Document | None]) -> Sides[Document | N
             return documents
         names, cut = [top.first for top in tops], min(cuts)
         heads = [
-            {0: top.offset(first.translate_boundary(top, cut))} | top.heads(names) for top in tops
+            {0: top.line_offset(first.translate_boundary(top, cut))}
+            | top.head_comment_offsets(names)
+            for top in tops
         ]
     except SpliceError:  # an entry's line range is unknown
         return documents
@@ -68,7 +70,7 @@ class _Header:
     def _stripped_lines(self, start: int, end: int) -> list[str]:
         return [line.strip() for line in self.document.geometry.lines(start, end)]
 
-    def offset(self, number: int) -> int:
+    def line_offset(self, number: int) -> int:
         """Return the text offset of a line."""
         position = self.start
         for _ in range(number):
@@ -79,24 +81,24 @@ class _Header:
         """Return the number of header lines, if `other` starts with a different entry."""
         if self.first == other.first:
             return None
-        if (below := other.above(self.first)) is not None:
+        if (below := other.comments_above_entry(self.first)) is not None:
             return _count_header_lines(self.lines, other.lines, below)
-        if (below := self.above(other.first)) is not None:
+        if (below := self.comments_above_entry(other.first)) is not None:
             return other.translate_boundary(
                 self, _count_header_lines(other.lines, self.lines, below)
             )
         return _count_header_lines(self.lines, other.lines, [])
 
-    def above(self, name: Value) -> list[str] | None:
+    def comments_above_entry(self, name: Value) -> list[str] | None:
         """Return the comment lines above a later entry; None if there is no such entry."""
         geometry = self.document.geometry
-        for index, start in self.heads([name]).items():
+        for index, start in self.head_comment_offsets([name]).items():
             return self._stripped_lines(
-                start, geometry.line_start(geometry.start(self.root, index))
+                start, geometry.line_start(geometry.entry_start(self.root, index))
             )
         return None
 
-    def heads(self, names: Lines[Value]) -> dict[int, int]:
+    def head_comment_offsets(self, names: Lines[Value]) -> dict[int, int]:
         """Map the indexes of the named later entries to the offsets of their head comments."""
         geometry = self.document.geometry
         return {

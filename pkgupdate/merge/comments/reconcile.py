@@ -10,7 +10,7 @@ from pkgupdate.document.values import MISSING, MaybeValue, Value
 from pkgupdate.merge.comments.examples import omitted_examples
 from pkgupdate.merge.comments.gaps import is_comment, line_counts
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, judge, note_decision
+from pkgupdate.merge.judge import Case, note_decision, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
@@ -18,7 +18,7 @@ from pkgupdate.merge.three_way import Outcome
 BLOCKS: Final = (Subject.COMMENT_HEAD, Subject.COMMENT_FOOT)
 
 
-def confirmed_decisions(decisions: Iterable[Decision], before: str, after: str) -> list[Decision]:
+def drop_stale_decisions(decisions: Iterable[Decision], before: str, after: str) -> list[Decision]:
     """Drop the comment decisions that the change from `before` to `after` contradicts."""
     decisions = list(decisions)
     if not any(decision.subject in BLOCKS for decision in decisions):
@@ -106,7 +106,7 @@ def line_merge_decisions(
         return found
     outcome = Outcome(Kind.APPLIED, Rule.COMMENT_LINES, "upstream")
     case = Case(place, (), Subject.COMMENT_HEAD, Sides(before, after, before))
-    verdict = judge(outcome, policy, case)
+    verdict = pick_winner(outcome, policy, case)
     return [*found, verdict.decision()] if verdict.winner == "upstream" else None
 
 

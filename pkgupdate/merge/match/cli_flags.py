@@ -11,7 +11,7 @@ from typing import Final, TypeGuard
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Row
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import freeze
+from pkgupdate.merge.slots import to_hashable
 from pkgupdate.regex import regex
 
 _FLAG: Final = regex("--?[A-Za-z]")
@@ -36,13 +36,13 @@ def are_different_flags(a: Value, b: Value) -> bool:
     return len({item.partition("=")[0] for item in (a, b) if is_flag(item) and "=" in item}) == 2
 
 
-def assign_same_key(a: str, b: str) -> bool:
+def set_same_option(a: str, b: str) -> bool:
     """Return whether both strings assign to one key, as `--port=80` and `--port=81` do."""
     key, separator, _ = a.partition("=")
     return bool(separator) and b.startswith(key + separator)
 
 
-def has_script(items: list[Value]) -> bool:
+def has_shell_script(items: list[Value]) -> bool:
     """Detect `sh -c SCRIPT`. Spaces identify the script if the shell is in a different field."""
     words = [item if isinstance(item, str) else "" for item in items]
     return any(
@@ -85,19 +85,27 @@ def flags_with_values(items: Items) -> set[Value]:
     """
     bare = [(s, i) for s in items for i, item in enumerate(s) if is_flag(item) and "=" not in item]
     positional = [
-        (s, {freeze(item) for i, item in enumerate(s) if not i or not may_take_value(s, i - 1)})
+        (
+            s,
+            {
+                to_hashable(item)
+                for i, item in enumerate(s)
+                if not i or not may_take_value(s, i - 1)
+            },
+        )
         for s in (items if bare else ())
     ]
 
     def has_value(side: list[Value], i: int) -> bool:
         return may_take_value(side, i) and not any(
-            freeze(side[i + 1]) in words and side[i] not in other for other, words in positional
+            to_hashable(side[i + 1]) in words and side[i] not in other
+            for other, words in positional
         )
 
     return {side[i] for side, i in bare} - {side[i] for side, i in bare if not has_value(side, i)}
 
 
-def group_with_values(flags: set[Value], items: list[Value]) -> dict[tuple[int, ...], Value]:
+def join_flags_with_values(flags: set[Value], items: list[Value]) -> dict[tuple[int, ...], Value]:
     """Return the items by position, joining each of `flags` with its value as `flag=value`."""
     groups: dict[tuple[int, ...], Value] = {}
     for i, item in enumerate(items):
@@ -110,7 +118,7 @@ def group_with_values(flags: set[Value], items: list[Value]) -> dict[tuple[int, 
 
 def single_flags(items: Items) -> Sides[list[Hashable]]:
     """Return the flag that each word belongs to, or '' unless the original has that flag once."""
-    groups = items.map(partial(group_with_values, flags_with_values(items)))
+    groups = items.map(partial(join_flags_with_values, flags_with_values(items)))
     keys = groups.map(lambda side: dict(zip(side, assigned_keys([*side.values()]), strict=True)))
     counts = Counter(keys.original.values())
     return keys.map(lambda side: [k if counts[k] == 1 else "" for w, k in side.items() for _ in w])

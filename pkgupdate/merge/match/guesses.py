@@ -12,7 +12,7 @@ from typing import NamedTuple
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.matching.engine import Evidence
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Rule
-from pkgupdate.merge.match.item_names import fields_of, key_by_identity, profile
+from pkgupdate.merge.match.item_names import key_by_identity, profile, scalar_fields_key
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.sides import Sides
@@ -26,12 +26,12 @@ class Guesses(NamedTuple):
     followed: dict[Path, MatchedBy]
     atomic: set[Path]
 
-    def review_items(self, matching: ListMatching, items: Items, path: Path) -> ListMatching:
+    def review_item_matches(self, matching: ListMatching, items: Items, path: Path) -> ListMatching:
         """Record a list's heuristic matches, and split refused ones into removal and addition."""
         rows = dict(zip(matching.segments, matching.rows, strict=True))
         for segment, row in [*rows.items()]:
             self.atomic.update((*path, segment, f) for f in _extended_lists(matching, items, row))
-            if not (guessed := guessed_sides(matching, items, row)):
+            if not (guessed := heuristic_matches_of_row(matching, items, row)):
                 continue
             old = items.original[row.original or 0]
             new = {side: items[side][row[side] or 0] for side in guessed}
@@ -40,7 +40,7 @@ class Guesses(NamedTuple):
             ]
             if not refused:
                 side = max(guessed, key=lambda s: len({*describe_versions(old, new[s])}))
-                found = matched_by(guessed[side], side, *describe_versions(old, new[side]))
+                found = describe_match(guessed[side], side, *describe_versions(old, new[side]))
                 score = round(similarity(old, new[side]), 2)
                 self.followed[*path, segment] = found._replace(score=score)
             elif row.upstream is None or row.local is None or len(refused) == 2:
@@ -53,7 +53,7 @@ class Guesses(NamedTuple):
                 rows[Foreign("+", row.upstream)] = Sides(theirs, row.upstream, None)
         return matching._replace(rows=[*rows.values()], segments=[*rows])
 
-    def review_key(
+    def follows_renamed_key(
         self, keys: Sides[Value], values: Sides[Value], path: Path, by: Evidence
     ) -> bool:
         """Record a renamed map key, and return whether to follow it."""
@@ -62,8 +62,8 @@ class Guesses(NamedTuple):
             return True
         side = LOCAL if keys.upstream == keys.original else UPSTREAM
         place = (*path, key_text(keys.local))
-        if self.is_allowed and not holds_principals(path):
-            found = matched_by(by, side, key_text(keys.original), key_text(keys[side]))
+        if self.is_allowed and not lists_subjects_or_tenants(path):
+            found = describe_match(by, side, key_text(keys.original), key_text(keys[side]))
             score = round(similarity(values.original, values[side]), 2)
             self.followed[place] = found._replace(score=score)
         elif keys.original in keys[1:]:
@@ -72,7 +72,7 @@ class Guesses(NamedTuple):
             self.atomic.add(place)
         return True
 
-    def review_regrouped(self, values: Sides[MaybeValue], path: Path) -> bool:
+    def follows_moved_entry(self, values: Sides[MaybeValue], path: Path) -> bool:
         """Record an entry that one side moved between items, and return whether to follow it."""
         side = LOCAL if values.upstream is MISSING else UPSTREAM
         if self.is_allowed and not isinstance(entry := values[side], Missing):
@@ -81,7 +81,7 @@ class Guesses(NamedTuple):
                 if isinstance(entry, dict | list)
                 else key_text(entry)
             )
-            self.followed[path] = matched_by(
+            self.followed[path] = describe_match(
                 Evidence("item-joined", "heuristic", 1.0), side, name, name
             )
         return self.is_allowed
@@ -108,7 +108,7 @@ def _extended_lists(matching: ListMatching, items: Items, row: Row) -> list[str]
     return [key_text(key) for key in ours if ours[key] != theirs[key] and "verbs" not in ours]
 
 
-def guessed_sides(matching: ListMatching, items: Items, row: Row) -> dict[int, Evidence]:
+def heuristic_matches_of_row(matching: ListMatching, items: Items, row: Row) -> dict[int, Evidence]:
     """Return the heuristic matches of a row whose item both sides changed differently.
 
     Single-line scalars are left out: two changes of one always collide.
@@ -125,7 +125,7 @@ def guessed_sides(matching: ListMatching, items: Items, row: Row) -> dict[int, E
     return found if has_parts and old not in (upstream, local) and upstream != local else {}
 
 
-def matched_by(evidence: Evidence, side: int, old: str, new: str) -> MatchedBy:
+def describe_match(evidence: Evidence, side: int, old: str, new: str) -> MatchedBy:
     """Describe a match between the original's `old` and one side's `new`."""
     score = None if evidence.score is None else round(evidence.score, 2)
     return MatchedBy(evidence.name, evidence.basis, score, Sides._fields[side], old, new)
@@ -155,7 +155,7 @@ def note_refused_match(decisions: Iterable[Decision], match: MatchedBy) -> list[
 
 def describe_versions(old: Value, new: Value) -> tuple[str, str]:
     """Name two versions of an item by a label or string field, preferably one that differs."""
-    a, b = (dict((key_by_identity(item) or fields_of(item)).pairs) for item in (old, new))
+    a, b = (dict((key_by_identity(item) or scalar_fields_key(item)).pairs) for item in (old, new))
     fields = [f for f in (*profile("label"), *a) if f in a and f in b and "\n" not in a[f] + b[f]]
     if not fields:
         return "", ""
@@ -167,7 +167,7 @@ def _has_type_field(item: Value, field: str) -> bool:
     return isinstance(item, dict) and not isinstance(item.get(field, ""), str)
 
 
-def holds_principals(path: Path) -> bool:
+def lists_subjects_or_tenants(path: Path) -> bool:
     """Return whether the entries of the list or map at `path` are principals or tenants."""
     return bool(path) and path[-1] in profile("principal_list")
 
@@ -177,11 +177,11 @@ def is_principal_field(field: str) -> bool:
     return field.lower().replace("_", "").replace("-", "") in profile("principal")
 
 
-def principal_of(item: MaybeValue, path: Path) -> dict[Value, Value]:
+def principal_fields(item: MaybeValue, path: Path) -> dict[Value, Value]:
     """Return the fields that name the principal or tenant of an item of the list at `path`."""
     if not isinstance(item, dict):
         return {}
-    is_principal = holds_principals(path) or item.get("kind") in profile("principal_kind")
+    is_principal = lists_subjects_or_tenants(path) or item.get("kind") in profile("principal_kind")
     found = {}
     for key, value in item.items():
         if is_principal_field(key_text(key)) or (is_principal and key in ("kind", "name", "id")):
@@ -192,5 +192,5 @@ def principal_of(item: MaybeValue, path: Path) -> dict[Value, Value]:
 
 
 def _is_other_principal(old: Value, new: Value, path: Path) -> bool:
-    before, after = principal_of(old, path), principal_of(new, path)
+    before, after = principal_fields(old, path), principal_fields(new, path)
     return any(before[field] != after[field] for field in before.keys() & after.keys())

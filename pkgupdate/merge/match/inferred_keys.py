@@ -24,9 +24,9 @@ from pkgupdate.document.values import NULL, Value, key_text
 from pkgupdate.matching.engine import T, unambiguous_pairs
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.match.item_names import profile
-from pkgupdate.merge.match.same_item import is_distinctive
+from pkgupdate.merge.match.same_item import has_distinctive_fields
 from pkgupdate.merge.match.similarity import WORDS
-from pkgupdate.merge.slots import freeze
+from pkgupdate.merge.slots import to_hashable
 
 _KeyValue: TypeAlias = frozenset[Hashable]
 """One scalar, or the entries of a list."""
@@ -43,23 +43,23 @@ class InferredKey(NamedTuple):
     items: tuple[Mapping[int, _Fields], Mapping[int, _Fields]]
     secondary: dict[_KeyValue, InferredKey]
 
-    def is_name(self, x: int) -> bool:
+    def is_name_like(self, x: int) -> bool:
         """Return whether an old item's key is a name, not a plain word such as `replace`."""
         is_label = self.field in profile("subject") or self.field in profile("label")
         return is_label or not all(str(part).isalpha() for part in self.old[x])
 
-    def is_declared(self, x: int, y: int) -> bool:
+    def shares_profile_field(self, x: int, y: int) -> bool:
         """Return whether two items have the same value in a field that the profile lists."""
         if self.old[x] != self.new[y] or self.field not in profile("subject") + profile("label"):
             return False
         secondary = self.secondary.get(self.old[x])
         return secondary is None or secondary.old[x] == secondary.new[y]
 
-    def pairs(self, olds: Set[int], news: Set[int]) -> dict[int, int]:
+    def match_items_by_key(self, olds: Set[int], news: Set[int]) -> dict[int, int]:
         """Match items by their whole key value, then by a unique entry of a list-valued key."""
         found: dict[int, int] = {}
         for key in self.secondary.values():
-            found |= key.pairs(olds & key.old.keys(), news & key.new.keys())
+            found |= key.match_items_by_key(olds & key.old.keys(), news & key.new.keys())
         for is_whole in (True, False):
             left = (self.old, olds - found.keys()), (self.new, news - {*found.values()})
             a, b = (
@@ -69,10 +69,14 @@ class InferredKey(NamedTuple):
                 for keys, free in left
             )
             links = {(a[k][0], b[k][0]) for k in a.keys() & b.keys() if len(a[k] + b[k]) == 2}
-            found |= {x: y for x, y in unambiguous_pairs(links).items() if not self.separates(x, y)}
+            found |= {
+                x: y
+                for x, y in unambiguous_pairs(links).items()
+                if not self.are_different_items(x, y)
+            }
         return found
 
-    def separates(self, x: int, y: int, *, in_place: bool = False) -> bool:
+    def are_different_items(self, x: int, y: int, *, in_place: bool = False) -> bool:
         """Return whether the keys show that two items are different things.
 
         in_place: the new item took the old one's position and will receive no edits, so that less
@@ -80,7 +84,9 @@ class InferredKey(NamedTuple):
         """
         old, new = self.old[x], self.new[y]
         if old == new:
-            return old in self.secondary and self.secondary[old].separates(x, y, in_place=in_place)
+            return old in self.secondary and self.secondary[old].are_different_items(
+                x, y, in_place=in_place
+            )
         is_lone = len(self.old) == len(self.new) == 1
         if old and new and (old <= new or old >= new or (is_lone and old & new)):
             return False  # a list-valued key grew or shrank
@@ -110,7 +116,7 @@ class InferredKey(NamedTuple):
             for field, parts in old.items()
             if field != self.field
         }
-        if old != new or in_place or is_distinctive(strings):
+        if old != new or in_place or has_distinctive_fields(strings):
             return old == new
         a, b = ({*WORDS.findall(" ".join(map(str, key)))} for key in (self.old[x], self.new[y]))
         return not a.isdisjoint(b)
@@ -179,9 +185,9 @@ def _flatten(item: Value, prefix: str = "") -> _Fields:
 def _key_parts(field: str, entry: Value) -> list[Hashable]:
     """Split an entry of a key into its scalars, except the match type of a path or header."""
     if field in profile("qualifier"):
-        return [(field, freeze(entry))]
+        return [(field, to_hashable(entry))]
     nested = (item for item in _flatten(entry).items() if not item[0].endswith(".type"))
-    return [(path, part) for path, parts in nested for part in parts] or [freeze(entry)]
+    return [(path, part) for path, parts in nested for part in parts] or [to_hashable(entry)]
 
 
 @cache

@@ -24,7 +24,7 @@ profile: Final = partial(profiles.names, "matching")
 
 
 @lru_cache(maxsize=1024)
-def fits_pattern(table: str, field: str) -> bool:
+def matches_profile_pattern(table: str, field: str) -> bool:
     """Return whether a field name matches a regular expression of the profile table."""
     return any(re.fullmatch(pattern, field) for pattern in profile(table))
 
@@ -32,7 +32,7 @@ def fits_pattern(table: str, field: str) -> bool:
 def key_by_rule(rule: ListRule) -> KeyOf:
     """Key items by a schema's merge keys, using its defaults for omitted keys."""
 
-    def key_of(item: Value) -> Keyed | None:
+    def item_merge_key(item: Value) -> Keyed | None:
         if not isinstance(item, dict):
             return None
         pairs: list[tuple[str, str]] = []
@@ -46,7 +46,7 @@ def key_by_rule(rule: ListRule) -> KeyOf:
                 pairs.append((key, rule.defaults[key]))
         return Keyed(tuple(pairs)) if any(key in item for key in rule.keys) else None
 
-    return key_of
+    return item_merge_key
 
 
 def key_by_name(item: Value) -> Keyed | None:
@@ -72,27 +72,31 @@ def key_by_identity(item: Value) -> Keyed | None:
     return Keyed(tuple(p for p in key.items() if p[1])) if key["kind"] and key["name"] else None
 
 
-def keys_of(items: Sequence[Value], key_of: KeyOf) -> list[Keyed] | None:
+def keys_of_all_items(items: Sequence[Value], key_of: KeyOf) -> list[Keyed] | None:
     """Return the key of every item, or None if any item lacks one."""
     keys = [key for key in map(key_of, items) if key is not None]
     return keys if len(keys) == len(items) else None
 
 
-def segments_of(items: list[Value], schema: Schema) -> Sequence[Segment]:
+def item_path_segments(items: list[Value], schema: Schema) -> Sequence[Segment]:
     """Return the path segments of a list's items: unique keys if possible, else positions."""
     rule = schema.list_rule
     keyed = (rule is not None and rule.kind == "map") or not schema.is_known
-    keys = keys_of(items, key_by_name if rule is None else key_by_rule(rule)) if keyed else None
+    keys = (
+        keys_of_all_items(items, key_by_name if rule is None else key_by_rule(rule))
+        if keyed
+        else None
+    )
     return keys if keys is not None and len(set(keys)) == len(keys) else range(len(items))
 
 
-def policy_names_of(items: list[Value], schema: Schema) -> Sequence[Segment]:
+def item_policy_selectors(items: list[Value], schema: Schema) -> Sequence[Segment]:
     """Return the segments by which a policy can select items: keys, else any scalar field."""
-    segments = segments_of(items, schema)
-    return [*map(fields_of, items)] if isinstance(segments, range) else segments
+    segments = item_path_segments(items, schema)
+    return [*map(scalar_fields_key, items)] if isinstance(segments, range) else segments
 
 
-def fields_of(item: Value) -> Keyed:
+def scalar_fields_key(item: Value) -> Keyed:
     """Return all scalar fields of an item as one key."""
     fields = item.items() if isinstance(item, dict) else ()
     return Keyed(
@@ -120,7 +124,10 @@ def item_keys(items: Sequence[Value]) -> list[Keyed | None]:
     labels = [*map(_label_fields, items)]
     counts = Counter(chain.from_iterable(labels))
     return [
-        next((Keyed((n,)) for n in own if counts[n] == 1 and n in fields_of(item).pairs), None)
+        next(
+            (Keyed((n,)) for n in own if counts[n] == 1 and n in scalar_fields_key(item).pairs),
+            None,
+        )
         for item, own in zip(items, labels, strict=True)
     ]
 

@@ -14,7 +14,7 @@ from itertools import product
 from typing import Final, TypeAlias
 
 from pkgupdate import profiles
-from pkgupdate.document.nodes import Alias, walk
+from pkgupdate.document.nodes import Alias, walk_nodes
 from pkgupdate.document.values import NULL, Missing, Typed, Value, key_text
 from pkgupdate.document.write.anchors import is_same_anchor
 from pkgupdate.matching.engine import Basis, Evidence, Matcher, Pairs, Pass
@@ -22,22 +22,30 @@ from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS, SIMILAR_MOVED_ITEM
 from pkgupdate.merge.match.cli_flags import edited_flags
 from pkgupdate.merge.match.item_names import (
     KeyOf,
-    fields_of,
     key_by_identity,
     key_by_name,
     key_by_rule,
     key_by_value,
-    keys_of,
+    keys_of_all_items,
     profile,
+    scalar_fields_key,
 )
 from pkgupdate.merge.match.item_references import has_new_reference
-from pkgupdate.merge.match.rows import LOCAL, ORIGINAL, UPSTREAM, Items, ListMatching, Row, items_of
+from pkgupdate.merge.match.rows import (
+    LOCAL,
+    ORIGINAL,
+    UPSTREAM,
+    Items,
+    ListMatching,
+    Row,
+    list_items,
+)
 from pkgupdate.merge.match.same_item import (
-    is_distinctive,
+    has_distinctive_fields,
     keeps_identity,
+    nested_strings,
+    non_key_fields,
     renamed_namespaces,
-    strings_in,
-    without_keys,
 )
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.policy import Refinements
@@ -45,13 +53,13 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import (
     Slot,
     SlotSides,
-    collection_in,
-    freeze,
     is_list,
+    slot_collection,
+    to_hashable,
     value_with_alias_names,
 )
 from pkgupdate.paths import Keyed, Segment
-from pkgupdate.references.fields import get
+from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.image_fields import is_kustomize_images_entry
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import ListRule, Schema, is_field_name
@@ -87,15 +95,15 @@ RowPass: TypeAlias = Pass[RowMatcher, Row]
 
 
 def _distinctive_item_content(keys: Collection[str], item: Value) -> Hashable:
-    rest = without_keys(item, keys)
-    return freeze(rest) if is_distinctive(rest) else None
+    rest = non_key_fields(item, keys)
+    return to_hashable(rest) if has_distinctive_fields(rest) else None
 
 
 def _content_without_tag(keys: Collection[str], item: Value) -> Hashable:
     if not isinstance(item, dict) or not isinstance(image := item.get("image"), str):
         return None
     rest = {k: v for k, v in item.items() if k != "image" and k not in keys}
-    return freeze({**rest, "image": image_name(image)}) if any(strings_in(rest)) else None
+    return to_hashable({**rest, "image": image_name(image)}) if any(nested_strings(rest)) else None
 
 
 def _match_by_image_suffix(m: RowMatcher) -> Pairs[Row]:
@@ -114,10 +122,12 @@ def _match_by_image_suffix(m: RowMatcher) -> Pairs[Row]:
 
 def profile_key(row: profiles.Row, item: Value) -> Hashable:
     """Return an item's key under one `[[key]]` row of the profile, or None if it lacks a field."""
-    if any(get(item, field) is None for field in row["names"]):
+    if any(value_at_path(item, field) is None for field in row["names"]):
         return None
     defaults = row.get("defaults", {})
-    return freeze([get(item, f) or defaults.get(f, NULL) for f in (*row["names"], *row["with"])])
+    return to_hashable(
+        [value_at_path(item, f) or defaults.get(f, NULL) for f in (*row["names"], *row["with"])]
+    )
 
 
 def _match_by_profile_key(m: RowMatcher) -> Pairs[Row]:
@@ -151,7 +161,7 @@ def _match_deleted_by_similarity(m: RowMatcher) -> Pairs[Row]:
             from pkgupdate.merge.match.inferred_keys import infer_key
 
             key = infer_key([old], [new])
-            if keeps_identity(old, new) and not (key and key.separates(0, 0)):
+            if keeps_identity(old, new) and not (key and key.are_different_items(0, 0)):
                 yield a, b
 
 
@@ -204,14 +214,14 @@ _CHANGED: Final = ((ORIGINAL, UPSTREAM), (ORIGINAL, LOCAL))
 _ADDED: Final = ((UPSTREAM, LOCAL),)
 
 
-def match(
+def match_list_items(
     sides: SlotSides, schema: Schema, refinements: Refinements, in_use: Collection[Keyed] = ()
 ) -> ListMatching | None:
     """Match the items of a list, or return None if it is atomic.
 
     in_use: names that are still referenced, so that their items must not be renamed.
     """
-    items, rule = sides.map(items_of), schema.list_rule
+    items, rule = sides.map(list_items), schema.list_rule
     if rule.kind == "atomic" if rule else not refinements.pairs_items:
         return None
     key_of: KeyOf | None = None
@@ -222,20 +232,22 @@ def match(
     elif refinements.follows_contents and schema.type_name in profile("named_in_metadata"):
         named = items.map(lambda side: [*map(_hoist_metadata_name, side)])
         if matching := match_by_key(named, key_by_name):
-            return join_renamed(matching, named, sides, ["name"], in_use).by_position()
+            return join_renamed_items(
+                matching, named, sides, ["name"], in_use
+            ).addressed_by_position()
     elif schema.items().is_resource:
         key_of = key_by_identity
         if matching := match_resources(items):
             return matching
     elif not schema.is_known and (matching := _match_by_name(items)):
-        matching = join_renamed(matching, items, sides, ["name"])
-        return join_rows(matching, items, KEY_PASSES[:1], _CHANGED + _ADDED)
+        matching = join_renamed_items(matching, items, sides, ["name"])
+        return join_matching_rows(matching, items, KEY_PASSES[:1], _CHANGED + _ADDED)
     matching = _match_unkeyed(sides, items, refinements) if refinements.pairs_items else None
-    if not matching or not key_of or any(keys_of(side, key_of) is None for side in items):
+    if not matching or not key_of or any(keys_of_all_items(side, key_of) is None for side in items):
         return matching
     # Two additions with one merge key are one item, even if the list already has that key.
     same_key: RowPass = Pass("item-key", "declared", lambda m: m.match_by_item_key(key_of))
-    return join_rows(matching, items, [same_key], _ADDED)._replace(has_repeats=True)
+    return join_matching_rows(matching, items, [same_key], _ADDED)._replace(has_repeats=True)
 
 
 def _follow_changed_keys(
@@ -246,16 +258,18 @@ def _follow_changed_keys(
     in_use: Collection[Keyed],
 ) -> ListMatching:
     if rule.kind == "set":
-        return matching.by_position()
+        return matching.addressed_by_position()
     if not any(None in row for row in matching.rows):
         return matching
-    items = sides.map(items_of)
+    items = sides.map(list_items)
     if options.follows_names:
-        matching = join_rows(matching, items, [NAME])
+        matching = join_matching_rows(matching, items, [NAME])
         if any(key in rule.keys for key in profile("port_key")):
-            matching = join_rows(join_rows(matching, items, [LONE_PORT]), items, [NAME], _ADDED)
+            matching = join_matching_rows(
+                join_matching_rows(matching, items, [LONE_PORT]), items, [NAME], _ADDED
+            )
     if options.follows_contents:
-        matching = join_renamed(matching, items, sides, rule.keys, in_use)
+        matching = join_renamed_items(matching, items, sides, rule.keys, in_use)
     return matching
 
 
@@ -264,19 +278,19 @@ def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> 
     if not is_list(sides.original) and not types <= {dict} and not _one_extends_other(items):
         return None  # two lists that were written independently do not combine
     names = sides.map(lambda slot: _anchor_names(slot, sides.local))
-    from pkgupdate.merge.match.positional import match_items, replaces_all
+    from pkgupdate.merge.match.positional import match_items, replaces_all_items
 
     matching = match_items(items, names=names)
     if {str, Typed} <= types:
-        matching = join_rows(matching, items, [REQUOTED], _CHANGED + _ADDED)
+        matching = join_matching_rows(matching, items, [REQUOTED], _CHANGED + _ADDED)
     matching = matching._replace(
-        is_replaced=replaces_all(items, matching.rows, names),
+        is_replaced=replaces_all_items(items, matching.rows, names),
         edited_options=frozenset(matching.segments[n] for n in edited_flags(items, matching.rows)),
     )
     if refinements.follows_names and dict in types:
-        matching = join_rows(matching, items, KEY_PASSES, _CHANGED + _ADDED)
+        matching = join_matching_rows(matching, items, KEY_PASSES, _CHANGED + _ADDED)
     if refinements.follows_names and types <= {dict, str}:
-        matching = join_rows(matching, items, [MOVED])
+        matching = join_matching_rows(matching, items, [MOVED])
     return matching
 
 
@@ -292,7 +306,9 @@ def _match_by_name(items: Items) -> ListMatching | None:
     matching = match_by_key(items, key_by_name)
     for original, j, k in matching.rows if matching else ():
         if original is None and j is not None and k is not None:
-            a, b = (dict(fields_of(item).pairs) for item in (items.upstream[j], items.local[k]))
+            a, b = (
+                dict(scalar_fields_key(item).pairs) for item in (items.upstream[j], items.local[k])
+            )
             if any(a.get(field) != b.get(field) for field in profile("instance")):
                 return None
     return matching
@@ -302,7 +318,7 @@ def match_by_key(items: Items, key_of: KeyOf, basis: Basis = "exact") -> ListMat
     """Match items by key, or return None if a key is missing or repeated."""
     found: list[dict[Segment, int]] = []
     for side in items:
-        found.append({key: i for i, key in enumerate(keys_of(side, key_of) or ())})
+        found.append({key: i for i, key in enumerate(keys_of_all_items(side, key_of) or ())})
         if len(found[-1]) < len(side):
             return None
     original, upstream, local = found
@@ -315,10 +331,10 @@ def match_by_key(items: Items, key_of: KeyOf, basis: Basis = "exact") -> ListMat
 def match_resources(items: Items) -> ListMatching | None:
     """Match resources by identity, following a renamed namespace."""
     matching = match_by_key(items, key_by_identity)
-    return matching and join_rows(matching, items, [NAMESPACE])
+    return matching and join_matching_rows(matching, items, [NAMESPACE])
 
 
-def join_rows(
+def join_matching_rows(
     matching: ListMatching,
     items: Items,
     passes: Iterable[RowPass],
@@ -356,7 +372,7 @@ def _join_added_rows(
     return matching._replace(rows=[*rows.values()], segments=[*rows], evidence=evidence)
 
 
-def match_substituted(
+def combine_setter_matchings(
     matching: ListMatching, merged: ListMatching | None, blank: ListMatching | None
 ) -> ListMatching:
     """Combine three matchings of a list whose keys depend on setters.
@@ -378,7 +394,7 @@ def match_substituted(
     return best._replace(is_replaced=all(m.is_replaced for m in found))
 
 
-def join_renamed(
+def join_renamed_items(
     matching: ListMatching,
     items: Items,
     sides: SlotSides,
@@ -395,7 +411,7 @@ def join_renamed(
             for side, name in product((UPSTREAM, LOCAL), names)
         )
 
-    joined = join_rows(matching, items, RENAME_PASSES, _CHANGED, keys, is_unreferenced)
+    joined = join_matching_rows(matching, items, RENAME_PASSES, _CHANGED, keys, is_unreferenced)
     before = set(matching.rows)
     renamed = [s for s, row in zip(joined.segments, joined.rows, strict=True) if row not in before]
     return joined._replace(new_keys=frozenset(product(renamed, keys)))
@@ -404,7 +420,7 @@ def join_renamed(
 def _hoist_metadata_name(item: Value) -> Value:
     if not isinstance(item, dict) or not isinstance(metadata := item.get("metadata"), dict):
         return item
-    rest = without_keys(metadata, ["name"])
+    rest = non_key_fields(metadata, ["name"])
     return {**item, "name": metadata["name"], "metadata": rest} if "name" in metadata else item
 
 
@@ -413,20 +429,20 @@ def _anchor_names(slot: Slot | Missing, local: Slot | Missing) -> dict[int, Hash
     if not is_list(slot) or not slot.document.tree.aliases:
         return {}
     names: dict[int, Hashable] = {}
-    for i, entry in enumerate(collection_in(slot).entries):
+    for i, entry in enumerate(slot_collection(slot).entries):
         value = entry.value
         if isinstance(value, Alias):
             names[i] = f"*{_local_anchor_name(value, slot, local)}"
         elif value.anchor:
             names[i] = f"&{value.anchor}"
-        elif any(isinstance(node, Alias) for node in walk(value)):
-            names[i] = freeze(value_with_alias_names(value))
+        elif any(isinstance(node, Alias) for node in walk_nodes(value)):
+            names[i] = to_hashable(value_with_alias_names(value))
     return names
 
 
 def _local_anchor_name(alias: Alias, source: Slot, local: Slot | Missing) -> str:
-    if isinstance(local, Missing) or alias.name in local.document.anchored:
+    if isinstance(local, Missing) or alias.name in local.document.nodes_by_anchor:
         return alias.name
-    targets = (target for named in local.document.anchored.values() for target in named)
+    targets = (target for named in local.document.nodes_by_anchor.values() for target in named)
     same = (t for t in targets if is_same_anchor(local.document, t, source.document, alias.target))
     return next((target.anchor for target in same), alias.name)

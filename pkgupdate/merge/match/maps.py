@@ -6,13 +6,20 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
-from pkgupdate.document.nodes import Alias, key_data, walk
+from pkgupdate.document.nodes import Alias, key_data, walk_nodes
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Typed, Value, key_text
 from pkgupdate.errors import DocumentError, Location
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.match.order import insertion_points
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import InsertionPoint, Slot, SlotSides, child_slot, collection_in, is_map
+from pkgupdate.merge.slots import (
+    InsertionPoint,
+    Slot,
+    SlotSides,
+    child_slot,
+    is_map,
+    slot_collection,
+)
 from pkgupdate.paths import Path, format_path
 
 if TYPE_CHECKING:
@@ -30,7 +37,7 @@ class Fields:
         self, sides: SlotSides, *, appends: bool = False, renamed: Iterable[Sides[Value]] = ()
     ) -> None:
         self.sides = sides
-        data = _with_common_keys(sides, sides.map(fields_of))
+        data = _unify_alias_keys(sides, sides.map(map_fields))
         for keys in renamed:
             named = zip(data, keys, strict=True)
             data = Sides(*(_rename_keys({own: keys.local}, fields) for fields, own in named))
@@ -48,11 +55,11 @@ class Fields:
         keys = [*local, *(key for key in upstream if key not in local)]
         return keys + [key for key in original if key not in local and key not in upstream]
 
-    def values(self, key: Value) -> Sides[MaybeValue]:
+    def values_by_side(self, key: Value) -> Sides[MaybeValue]:
         """Return the three values of a key."""
         return self.data.map(lambda data: data.get(key, MISSING))
 
-    def slots(self, key: Value) -> SlotSides:
+    def slots_by_side(self, key: Value) -> SlotSides:
         """Return the three slots of a key."""
         return Sides(
             *(
@@ -75,16 +82,16 @@ class Fields:
         for other in self._anchor_dependencies(key):
             if positions.get(other, -1) > position:
                 after, position = other, positions[other]
-        return InsertionPoint(collection_in(self.sides.local), position, key)
+        return InsertionPoint(slot_collection(self.sides.local), position, key)
 
     def _anchor_dependencies(self, key: Value) -> Iterator[Value]:
         """Yield the upstream keys that define anchors for this entry, and so must precede it."""
         upstream = self.sides.upstream
         if not isinstance(upstream, Slot) or not upstream.document.tree.aliases:
             return
-        entries, positions = collection_in(upstream).entries, self._positions.upstream
+        entries, positions = slot_collection(upstream).entries, self._positions.upstream
         value = entries[positions[key]].value
-        anchored = [node.target.start for node in walk(value) if isinstance(node, Alias)]
+        anchored = [node.target.start for node in walk_nodes(value) if isinstance(node, Alias)]
         for other, position in positions.items() if anchored else ():
             around = entries[position].value
             if around is not value and any(around.start <= at < around.end for at in anchored):
@@ -97,7 +104,7 @@ class Fields:
         return insertion_points(keys, keys.local)
 
 
-def fields_of(slot: Slot | Missing) -> dict[Value, Value]:
+def map_fields(slot: Slot | Missing) -> dict[Value, Value]:
     """Return the fields of a map, or none if the slot holds something else."""
     if is_map(slot):
         assert isinstance(slot.node.data, dict)
@@ -105,7 +112,7 @@ def fields_of(slot: Slot | Missing) -> dict[Value, Value]:
     return {}
 
 
-def _with_common_keys(
+def _unify_alias_keys(
     sides: SlotSides, data: Sides[dict[Value, Value]]
 ) -> Sides[dict[Value, Value]]:
     """Give a key that is an alias the same value in all versions, preferring the local one."""
@@ -153,13 +160,13 @@ def _requoted_keys(data: Sides[dict[Value, Value]]) -> dict[Value, Value]:
 def _alias_keys(slot: Slot | Missing) -> dict[str, Value]:
     if not is_map(slot) or not slot.document.tree.aliases:
         return {}
-    entries = collection_in(slot).entries
+    entries = slot_collection(slot).entries
     return {entry.key.name: key_data(entry) for entry in entries if isinstance(entry.key, Alias)}
 
 
-def repeats_key(slot: Slot) -> bool:
+def has_duplicate_key(slot: Slot) -> bool:
     """Return whether a map has a duplicate key."""
-    return any(isinstance(key, Typed) and key.tag == "dup" for key in fields_of(slot))
+    return any(isinstance(key, Typed) and key.tag == "dup" for key in map_fields(slot))
 
 
 def repeated_key_error(documents: Sequence[Document], place: Place, path: Path) -> DocumentError:

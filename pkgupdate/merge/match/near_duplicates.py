@@ -9,7 +9,7 @@ from typing import Final
 from pkgupdate import profiles
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.matching.thresholds import MAJORITY
-from pkgupdate.merge.match.item_names import fits_pattern, profile
+from pkgupdate.merge.match.item_names import matches_profile_pattern, profile
 from pkgupdate.merge.match.lists import profile_key
 from pkgupdate.regex import regex
 
@@ -57,6 +57,7 @@ def _normalized_scalars(
 def _is_identifying_field(path: tuple[str, ...]) -> bool:
     tables = ("subject", "label", "versioned", "principal", "category")
     return any(
-        fits_pattern("address_pattern", field) or any(field in profile(t) for t in tables)
+        matches_profile_pattern("address_pattern", field)
+        or any(field in profile(t) for t in tables)
         for field in path
     )

@@ -23,7 +23,7 @@ class Orders(NamedTuple, Generic[K]):
     common: Sides[list[K]]
     local: Sequence[K]
 
-    def upstream_first(self) -> list[K]:
+    def entries_in_upstream_order(self) -> list[K]:
         """Return the local entries in upstream's order, keeping local additions in context."""
         first, *between, last = self._local_only_runs()
         places = {key: place for place, key in enumerate(self.common.upstream)}

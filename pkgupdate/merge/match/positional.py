@@ -12,7 +12,7 @@ from functools import cached_property, partial
 from itertools import chain, product, zip_longest
 from typing import Final, TypeAlias
 
-from pkgupdate.document.alignment import align, align_most
+from pkgupdate.document.alignment import align, align_best
 from pkgupdate.document.values import MISSING, Value, key_text
 from pkgupdate.matching import thresholds
 from pkgupdate.matching.engine import Evidence, Matcher, Pairs, Pass
@@ -21,11 +21,15 @@ from pkgupdate.merge.match import cli_flags
 from pkgupdate.merge.match.inferred_keys import InferredKey, infer_key
 from pkgupdate.merge.match.item_names import key_by_identity, key_by_name, profile
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Respelled, Row
-from pkgupdate.merge.match.same_item import extends_list, keeps_identity, resembles
-from pkgupdate.merge.match.similarity import are_unrelated, is_file, similarity
-from pkgupdate.merge.match.split_join import find_joined
+from pkgupdate.merge.match.same_item import (
+    differ_by_extra_list_items,
+    is_edit_of_same_value,
+    keeps_identity,
+)
+from pkgupdate.merge.match.similarity import are_unrelated_scalars, is_yaml_file_name, similarity
+from pkgupdate.merge.match.split_join import find_joined_items
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import freeze
+from pkgupdate.merge.slots import to_hashable
 
 Similarity: TypeAlias = Callable[[Value, Value], float]
 Names: TypeAlias = Sides[dict[int, Hashable]]
@@ -46,13 +50,13 @@ class SideMatcher(Matcher[int]):
             _replace_items_by_names(self.frozen, names[side]),
         )
         self.compare = compare
-        self.aligned = align_most(*self.keys)
+        self.aligned = align_best(*self.keys)
         self.replaced: dict[int, int] = {}
         """Pairs that share a position but are too uncertain to carry the other side's edits."""
         self._similarity: dict[tuple[int, int], float] = {}
 
     @cached_property
-    def key(self) -> InferredKey | None:
+    def inferred_key(self) -> InferredKey | None:
         """The inferred merge key. A custom `compare` replaces it."""
         is_needed = self.compare is similarity and self.added_items()
         return infer_key(self.before, self.after) if is_needed else None
@@ -60,33 +64,37 @@ class SideMatcher(Matcher[int]):
     @cached_property
     def key_pairs(self) -> dict[int, int]:
         """The changed items that the inferred key links."""
-        return self.key.pairs({*self.removed_items()}, {*self.added_items()}) if self.key else {}
+        return (
+            self.inferred_key.match_items_by_key({*self.removed_items()}, {*self.added_items()})
+            if self.inferred_key
+            else {}
+        )
 
-    def score(self, x: int, y: int, *, in_place: bool = False) -> float:
+    def score_pair(self, x: int, y: int, *, in_place: bool = False) -> float:
         """Score a pair, or return 0 if they are different things. `in_place` is less strict."""
         old, new, is_lone = self.before[x], self.after[y], len(self.old) == len(self.new) == 1
         is_strict = self.compare is similarity and not in_place
         if is_strict and not keeps_identity(old, new, is_lone=is_lone):
             return 0.0
-        if self.key and self.key.separates(x, y, in_place=in_place):
+        if self.inferred_key and self.inferred_key.are_different_items(x, y, in_place=in_place):
             return 0.0
         if (x, y) not in self._similarity:
             self._similarity[x, y] = self.compare(old, new)
         return self._similarity[x, y]
 
-    def gaps(self) -> Iterator[tuple[list[int], list[int]]]:
+    def unmatched_ranges(self) -> Iterator[tuple[list[int], list[int]]]:
         """Yield the unmatched old and new positions between neighbours that kept their order."""
         aligned, i, j = self.aligned, 0, 0
-        if self.key:
+        if self.inferred_key:
             origins = {y: x for x, y in self.pairs.items()}
-            aligned = align_most(self.old, [origins.get(y, -1) for y in self.new])
+            aligned = align_best(self.old, [origins.get(y, -1) for y in self.new])
         for end_old, end_new in [*aligned, (len(self.old), len(self.new))]:
             olds = [x for x in range(i, end_old) if x not in self.pairs]
             if olds and (news := [y for y in range(j, end_new) if y not in self.taken]):
                 yield olds, news
             i, j = end_old + 1, end_new + 1
 
-    def additions(self) -> dict[int, list[int]]:
+    def additions_by_predecessor(self) -> dict[int, list[int]]:
         """Group the unmatched new positions by the original item they follow (-1: none)."""
         origins = {y: x for x, y in self.pairs.items()}
         gaps: dict[int, list[int]] = {}
@@ -134,28 +142,34 @@ def _match_by_name(m: SideMatcher) -> Pairs[int]:
 
 def _match_by_inferred_key(m: SideMatcher) -> Pairs[int]:
     for x, y in m.key_pairs.items():
-        if m.key and keeps_identity(m.before[x], m.after[y], has_key=m.key.is_name(x)):
+        if m.inferred_key and keeps_identity(
+            m.before[x], m.after[y], has_key=m.inferred_key.is_name_like(x)
+        ):
             yield x, y
 
 
 def _match_by_profile_field(m: SideMatcher) -> Pairs[int]:
-    return (pair for pair in _match_by_inferred_key(m) if m.key and m.key.is_declared(*pair))
+    return (
+        pair
+        for pair in _match_by_inferred_key(m)
+        if m.inferred_key and m.inferred_key.shares_profile_field(*pair)
+    )
 
 
 def _match_by_similarity(m: SideMatcher) -> Pairs[int]:
     """Propose similar items in each gap, and set the doubtful pairs aside as `replaced`."""
-    for olds, news in m.gaps():
-        found = _align_items_in_gap(m, olds, news, m.score)
+    for olds, news in m.unmatched_ranges():
+        found = _align_items_in_gap(m, olds, news, m.score_pair)
         olds, news = sorted({*olds} - found.keys()), sorted({*news} - {*found.values()})
         for x, y in found.items():
             is_scalar = not isinstance(m.before[x], dict | list)  # two edits of it always collide
             rivals = chain(((x, new) for new in news), ((old, y) for old in olds))
-            distance = 0 if is_scalar else thresholds.RIVAL_DISTANCE * (1 - m.score(x, y))
-            if is_scalar or all(1 - m.score(*rival) >= distance for rival in rivals):
+            distance = 0 if is_scalar else thresholds.RIVAL_DISTANCE * (1 - m.score_pair(x, y))
+            if is_scalar or all(1 - m.score_pair(*rival) >= distance for rival in rivals):
                 yield x, y
             else:
                 m.replaced[x] = y
-        m.replaced |= _align_items_in_gap(m, olds, news, partial(m.score, in_place=True))
+        m.replaced |= _align_items_in_gap(m, olds, news, partial(m.score_pair, in_place=True))
 
 
 def _align_items_in_gap(
@@ -170,7 +184,9 @@ def _align_items_in_gap(
     if not pairs and len(olds) == len(news):
         for x, y in zip(olds, news, strict=True):
             both = m.before[x], m.after[y]
-            if not any(isinstance(item, dict | list) for item in both) and not are_unrelated(*both):
+            if not any(
+                isinstance(item, dict | list) for item in both
+            ) and not are_unrelated_scalars(*both):
                 pairs[x] = y
     return pairs
 
@@ -203,7 +219,7 @@ def _reconcile_side_matches(upstream: SideMatcher, local: SideMatcher) -> None:
     for own, pairs in [(own, [*_safe_replacements(own, other)]) for own, other in directions]:
         own.accept_pairs(REPLACED, pairs)
     for own, other in directions:
-        for absorbed, x, y in [*find_joined(own.before, own.after, own.pairs, other.pairs)]:
+        for absorbed, x, y in [*find_joined_items(own.before, own.after, own.pairs, other.pairs)]:
             if absorbed in own.pairs:
                 own.unmatch(absorbed)
             own.accept_pairs(JOINED, [(x, y)])
@@ -256,7 +272,7 @@ def _shared_edits(upstream: SideMatcher, local: SideMatcher) -> list[tuple[int, 
 
 def _successor_candidates(m: SideMatcher) -> list[list[int]]:
     """Return, for each original item, its match or else the new items in its gap."""
-    added, found, gap = m.additions(), [], -1
+    added, found, gap = m.additions_by_predecessor(), [], -1
     for x in m.old:
         gap = x if x in m.pairs else gap
         found.append([m.pairs[x]] if x in m.pairs else added.get(gap, []))
@@ -283,14 +299,17 @@ class AdditionMatcher(Matcher[int]):
     def __init__(self, items: Items, keys: _Keys, upstream: SideMatcher, local: SideMatcher):
         super().__init__(local.added_items(), upstream.added_items())
         self.items, self.keys = items, keys
-        self.upstream, self.local = upstream.additions(), local.additions()
+        self.upstream, self.local = (
+            upstream.additions_by_predecessor(),
+            local.additions_by_predecessor(),
+        )
 
-    def by_new_key(self, keys: _Keys) -> Pairs[int]:
+    def propose_pairs_by_new_key(self, keys: _Keys) -> Pairs[int]:
         """Propose items whose key occurs once on each side and not in the original."""
         return _match_unique_keys(self, [*keys.local, *keys.original], keys.upstream)
 
 
-def _added_in_same_gap(m: AdditionMatcher) -> Pairs[int]:
+def _match_added_in_same_gap(m: AdditionMatcher) -> Pairs[int]:
     for gap, ours in m.local.items():
         theirs = m.upstream.get(gap, [])
         a, b = [m.keys.local[k] for k in ours], [m.keys.upstream[j] for j in theirs]
@@ -303,11 +322,11 @@ def _added_in_same_gap(m: AdditionMatcher) -> Pairs[int]:
 def _match_additions_across_gaps(m: AdditionMatcher) -> Pairs[int]:
     """Propose equal items in different gaps, unless their meaning may depend on a flag."""
     has_flags = any(cli_flags.may_take_value(side, i) for side in m.items for i in range(len(side)))
-    return () if has_flags else m.by_new_key(m.keys)
+    return () if has_flags else m.propose_pairs_by_new_key(m.keys)
 
 
 def _match_added_flags(m: AdditionMatcher) -> Pairs[int]:
-    return m.by_new_key(m.items.map(cli_flags.assigned_keys))
+    return m.propose_pairs_by_new_key(m.items.map(cli_flags.assigned_keys))
 
 
 def _match_repeated_flags(m: AdditionMatcher) -> Pairs[int]:
@@ -323,23 +342,25 @@ def _match_repeated_flags(m: AdditionMatcher) -> Pairs[int]:
     )
 
 
-def _added_with_longer_list(m: AdditionMatcher) -> Pairs[int]:
+def _match_added_with_longer_list(m: AdditionMatcher) -> Pairs[int]:
     """Propose maps in one gap that differ only in that one extends a list."""
     for gap, ours in m.local.items():
         olds, news = {*ours} - m.pairs.keys(), {*m.upstream.get(gap, ())} - m.taken
         if len(olds) * len(news) <= thresholds.MAX_ITEM_PAIRS:
             pairs = product(sorted(olds), sorted(news))
             yield from (
-                (k, j) for k, j in pairs if extends_list(m.items.local[k], m.items.upstream[j])
+                (k, j)
+                for k, j in pairs
+                if differ_by_extra_list_items(m.items.local[k], m.items.upstream[j])
             )
 
 
 ADDITION_PASSES: Final[tuple[Pass[AdditionMatcher, int], ...]] = (
-    Pass("item-equal", "exact", _added_in_same_gap),
+    Pass("item-equal", "exact", _match_added_in_same_gap),
     Pass("item-moved", "exact", _match_additions_across_gaps),
     Pass("item-flag", "exact", _match_added_flags),
     Pass("item-flag", "exact", _match_repeated_flags),
-    Pass("item-extended", "heuristic", _added_with_longer_list),
+    Pass("item-extended", "heuristic", _match_added_with_longer_list),
 )
 
 
@@ -350,7 +371,7 @@ def match_items(
     flags = set() if any(names) else cli_flags.flags_with_values(items)
     if not flags:
         return _match_by_position(items, compare, names)
-    groups = items.map(partial(cli_flags.group_with_values, flags))
+    groups = items.map(partial(cli_flags.join_flags_with_values, flags))
     joined = _match_by_position(groups.map(lambda side: [*side.values()]), compare, names)
     words = groups.map(lambda side: dict[int | None, tuple[int, ...]](enumerate(side)))
     rows: list[Row] = []
@@ -363,11 +384,15 @@ def match_items(
             respelled.append(Respelled(rows[-2], rows[-1], Sides(*texts)))
     evidence: dict[tuple[int, int | None], Evidence]
     evidence = {(s, k): found for (s, i), found in joined.evidence.items() for k in words[s][i]}
-    return ListMatching(rows, [], evidence).by_position()._replace(respelled=tuple(respelled))
+    return (
+        ListMatching(rows, [], evidence)
+        .addressed_by_position()
+        ._replace(respelled=tuple(respelled))
+    )
 
 
 def _match_by_position(items: Items, compare: Similarity, names: Names) -> ListMatching:
-    frozen = items.map(lambda side: [*map(freeze, side)])
+    frozen = items.map(lambda side: [*map(to_hashable, side)])
     upstream, local = (
         SideMatcher(items, frozen, names, side, compare).run(SIDE_PASSES)
         for side in (UPSTREAM, LOCAL)
@@ -385,10 +410,10 @@ def _match_by_position(items: Items, compare: Similarity, names: Names) -> ListM
     evidence: dict[tuple[int, int | None], Evidence] = {}
     for side, m in ((UPSTREAM, upstream), (LOCAL, local), (UPSTREAM, added)):
         evidence |= {(side, y): m.evidence[x] for x, y in m.pairs.items()}
-    return ListMatching(rows, [], evidence).by_position()
+    return ListMatching(rows, [], evidence).addressed_by_position()
 
 
-def replaces_all(items: Items, rows: list[Row], names: Names = _NO_NAMES) -> bool:
+def replaces_all_items(items: Items, rows: list[Row], names: Names = _NO_NAMES) -> bool:
     """Return whether both sides changed a list and one kept nothing that resembles an old item.
 
     Switching between a program's arguments and a shell script also replaces the list.
@@ -396,9 +421,9 @@ def replaces_all(items: Items, rows: list[Row], names: Names = _NO_NAMES) -> boo
     original, upstream, local = items
     if upstream == local or original in ([], upstream, local):
         return False
-    if all(is_file(item) for side in items for item in side):
+    if all(is_yaml_file_name(item) for side in items for item in side):
         return False
-    if cli_flags.has_script(upstream) != cli_flags.has_script(local):
+    if cli_flags.has_shell_script(upstream) != cli_flags.has_shell_script(local):
         return True
     if [] in (upstream, local):
         return any(row.original is None for row in rows)
@@ -411,7 +436,7 @@ def replaces_all(items: Items, rows: list[Row], names: Names = _NO_NAMES) -> boo
         old, new = original[x], items[side][y]
         keeps_name = x in names.original and names.original[x] == names[side].get(y)
         is_requoted = not isinstance(old, dict | list) and key_text(old) == key_text(new)
-        return keeps_name or is_requoted or resembles(old, new)
+        return keeps_name or is_requoted or is_edit_of_same_value(old, new)
 
     return not all(any(is_item_kept(side, row) for row in rows) for side in (UPSTREAM, LOCAL))
 

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
 from pkgupdate.matching.engine import Evidence
-from pkgupdate.merge.match.item_names import fits_pattern
+from pkgupdate.merge.match.item_names import matches_profile_pattern
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, SlotSides, child_slot, is_list
 from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path
@@ -28,7 +28,7 @@ class Respelled(NamedTuple):
     value: Row
     texts: Sides[MaybeValue]
 
-    def rebase(self, row: Row, slots: SlotSides, took_upstream: bool) -> SlotSides:
+    def choose_original(self, row: Row, slots: SlotSides, took_upstream: bool) -> SlotSides:
         """Choose the original of either row so that both are decided together.
 
         took_upstream: whether upstream won the previous row.
@@ -66,11 +66,11 @@ class ListMatching(NamedTuple):
         return bool(path and old) and any(
             all(row[side] is None for row in old)
             and {row[side] is None for row in new} == {True, False}
-            and fits_pattern("backend_pattern", str(path[-1]))
+            and matches_profile_pattern("backend_pattern", str(path[-1]))
             for side in (UPSTREAM, LOCAL)
         )
 
-    def names(self, numbers: Sequence[int]) -> MaybeValue:
+    def format_row_names(self, numbers: Sequence[int]) -> MaybeValue:
         """Format the segments of some rows."""
         return [format_path((self.segments[number],)) for number in numbers]
 
@@ -93,7 +93,7 @@ class ListMatching(NamedTuple):
                 index = value.local
         return index
 
-    def by_position(self) -> ListMatching:
+    def addressed_by_position(self) -> ListMatching:
         """Address the items by local position, or by a foreign one if local lacks them."""
         return ListMatching(self.rows, [*map(_positional_segment, self.rows)], self.evidence)
 
@@ -104,7 +104,7 @@ def _positional_segment(row: Row) -> Segment:
     return Foreign("~", row.original or 0) if row.upstream is None else Foreign("+", row.upstream)
 
 
-def slots_of(sides: SlotSides, row: Row) -> SlotSides:
+def row_slots(sides: SlotSides, row: Row) -> SlotSides:
     """Return the slots of a row's items."""
     pairs = zip(sides, row, strict=True)
     return Sides(
@@ -122,6 +122,6 @@ def row_orders(rows: Sequence[Row]) -> Sides[list[int]]:
     return Sides(ORIGINAL, UPSTREAM, LOCAL).map(rows_in_order)
 
 
-def items_of(slot: Slot | Missing) -> list[Value]:
+def list_items(slot: Slot | Missing) -> list[Value]:
     """Return the items of a list, or none if the slot holds something else."""
     return slot.node.data if is_list(slot) and isinstance(slot.node.data, list) else []

@@ -13,10 +13,10 @@ from typing import Final, TypeAlias
 from pkgupdate.document.values import Typed, Value, key_text
 from pkgupdate.matching.engine import unambiguous_pairs
 from pkgupdate.matching.thresholds import MAJORITY, SIMILAR_ITEM
-from pkgupdate.merge.match.cli_flags import assign_same_key
-from pkgupdate.merge.match.item_names import fits_pattern, profile
+from pkgupdate.merge.match.cli_flags import set_same_option
+from pkgupdate.merge.match.item_names import matches_profile_pattern, profile
 from pkgupdate.merge.match.similarity import differ_in_version, similarity, word_similarity
-from pkgupdate.merge.slots import freeze
+from pkgupdate.merge.slots import to_hashable
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.regex import regex
 
@@ -28,40 +28,42 @@ Leaf: TypeAlias = tuple[int, str, Value]
 """A scalar with its depth and innermost key. Outer keys are omitted: they may be renamed too."""
 
 
-def without_keys(item: Value, keys: Collection[str]) -> dict[Value, Value]:
+def non_key_fields(item: Value, keys: Collection[str]) -> dict[Value, Value]:
     """Return an item's non-key fields. A lone scalar `value` identifies nothing and is dropped."""
     rest = {k: v for k, v in item.items() if k not in keys} if isinstance(item, dict) else {}
     is_pair = rest.keys() == {"value"} and not isinstance(rest["value"], dict | list)
     return {} if is_pair else rest
 
 
-def is_distinctive(rest: dict[Value, Value]) -> bool:
+def has_distinctive_fields(rest: dict[Value, Value]) -> bool:
     """Return whether the non-key fields are specific enough to identify a renamed item.
 
     Numbers, booleans and a single enum-like word are not. An item with a version is identified by
     its name alone.
     """
-    strings = [*strings_in(rest)]
+    strings = [*nested_strings(rest)]
     return not any(key_text(key) in profile("version") for key in rest) and (
         len(strings) > 1 or any(is_name or not _ONE_WORD.fullmatch(s) for s, is_name in strings)
     )
 
 
-def strings_in(value: Value, is_name: bool = False) -> Iterator[tuple[str, bool]]:
+def nested_strings(value: Value, is_name: bool = False) -> Iterator[tuple[str, bool]]:
     """Yield each non-empty string in a value, and whether it references something by name."""
     if isinstance(value, dict):
         for key, item in value.items():
-            yield from strings_in(item, is_name or fits_pattern("reference_pattern", key_text(key)))
+            yield from nested_strings(
+                item, is_name or matches_profile_pattern("reference_pattern", key_text(key))
+            )
     elif isinstance(value, list):
         for item in value:
-            yield from strings_in(item, is_name)
+            yield from nested_strings(item, is_name)
     elif isinstance(value, str) and value:
         yield value, is_name
 
 
 def has_same_content(old: Value, new: Value, boilerplate: Set[Leaf] = frozenset()) -> bool:
     """Return whether most scalars remain, only versions changed, and the rest is distinctive."""
-    before, after = (Counter(leaves_of(value)) for value in (old, new))
+    before, after = (Counter(scalar_leaves(value)) for value in (old, new))
     common = before & after
     removed, added = ({leaf[:2] for leaf in rest} for rest in (before - after, after - before))
     is_edited = any(name != _WITH_VERSION for _, name in removed & added)
@@ -69,37 +71,41 @@ def has_same_content(old: Value, new: Value, boilerplate: Set[Leaf] = frozenset(
     for depth, name, value in common.keys() - boilerplate:
         if name not in profile("versioned") and not (name in profile("version") and depth > 1):
             own[name].append(value)
-    return not is_edited and common.total() > MAJORITY * before.total() and is_distinctive({**own})
+    return (
+        not is_edited
+        and common.total() > MAJORITY * before.total()
+        and has_distinctive_fields({**own})
+    )
 
 
-def leaves_of(value: Value, depth: int = 0, name: str = "") -> Iterator[Leaf]:
+def scalar_leaves(value: Value, depth: int = 0, name: str = "") -> Iterator[Leaf]:
     """Yield the scalars in a value. An image or action appears with and without its version."""
     if isinstance(value, dict):
         for key, item in value.items():
-            yield from leaves_of(item, depth + 1, key_text(key))
+            yield from scalar_leaves(item, depth + 1, key_text(key))
     elif isinstance(value, list):
         for item in value:
-            yield from leaves_of(item, depth + 1, name)
+            yield from scalar_leaves(item, depth + 1, name)
     elif name in profile("versioned") and isinstance(value, str):
         yield depth, name, image_name(value)
         yield depth, _WITH_VERSION, value
     elif name not in profile("image_version"):
         is_tagged = isinstance(value, Typed) and isinstance(value.value, dict | list)
-        yield depth, name, Typed("tagged", freeze(value)) if is_tagged else value
+        yield depth, name, Typed("tagged", to_hashable(value)) if is_tagged else value
 
 
-def resembles(old: Value, new: Value) -> bool:
+def is_edit_of_same_value(old: Value, new: Value) -> bool:
     """Return whether enough of an old value survives to call the new one an edit of it.
 
     A string must keep its final path component or half of its words: `/usr/bin/server` resembles
     `/bin/server`, and `/bin/sleep` does not.
     """
     if not isinstance(old, str) or not isinstance(new, str):
-        rest = without_keys(old, ["name"]), without_keys(new, ["name"])
+        rest = non_key_fields(old, ["name"]), non_key_fields(new, ["name"])
         return similarity(old, new, ignore_extra=True) >= SIMILAR_ITEM or has_same_content(*rest)
     name = _final_component(old)
     keeps_name = bool(name) and not name.isdigit() and name == _final_component(new)
-    return keeps_name or assign_same_key(old, new) or word_similarity(old, new) >= SIMILAR_ITEM
+    return keeps_name or set_same_option(old, new) or word_similarity(old, new) >= SIMILAR_ITEM
 
 
 def _final_component(text: str) -> str:
@@ -136,7 +142,7 @@ def keeps_identity(old: Value, new: Value, *, has_key: bool = False, is_lone: bo
     return has_key or bool(labels) or (kept > 0 and (kept + 1 >= total or kept > MAJORITY * total))
 
 
-def extends_list(one: Value, other: Value) -> bool:
+def differ_by_extra_list_items(one: Value, other: Value) -> bool:
     """Return whether two maps of several fields differ only by extra strings in one list."""
     if not isinstance(one, dict) or not isinstance(other, dict) or one.keys() != other.keys():
         return False
@@ -184,7 +190,7 @@ def _flatten_scalars(value: Value) -> list[Hashable]:
     return (
         [s for v in value for s in _flatten_scalars(v)]
         if isinstance(value, list)
-        else [freeze(value)]
+        else [to_hashable(value)]
     )
 
 
@@ -193,7 +199,9 @@ def _is_mostly_kept(old: Set[Hashable], new: Set[Hashable]) -> bool:
         return True
     if len(old) == len(new) == 1:
         strings = [part for part in (*old, *new) if isinstance(part, str)]
-        return len(strings) == 2 and (resembles(*strings) or differ_in_version(*strings))
+        return len(strings) == 2 and (
+            is_edit_of_same_value(*strings) or differ_in_version(*strings)
+        )
     # Unrelated maps often share fields, so exactly half is not enough for them.
     are_fields = any(isinstance(part, tuple) for part in old & new)
     return len(old & new) >= MAJORITY * (min(len(old), len(new)) + are_fields)

@@ -9,8 +9,8 @@ from typing import Final, TypeGuard
 
 from pkgupdate.document.values import Typed, Value
 from pkgupdate.matching import thresholds
-from pkgupdate.merge.match.cli_flags import are_different_flags, assign_same_key
-from pkgupdate.merge.slots import freeze
+from pkgupdate.merge.match.cli_flags import are_different_flags, set_same_option
+from pkgupdate.merge.slots import to_hashable
 from pkgupdate.regex import regex
 
 WORDS: Final = regex(r"[^\W_]+")
@@ -32,9 +32,10 @@ def similarity(a: Value, b: Value, *, ignore_extra: bool = False) -> float:
             total *= thresholds.RENAMED_WEIGHT
         return total / max(1, min(len(a), len(b)) if ignore_extra else len(a.keys() | b.keys()))
     if isinstance(a, list) and isinstance(b, list):
-        shared = Counter(map(freeze, a)) & Counter(map(freeze, b))
+        shared = Counter(map(to_hashable, a)) & Counter(map(to_hashable, b))
         rest = (
-            [v for v in s if isinstance(v, dict | list) and not shared[freeze(v)]] for s in (a, b)
+            [v for v in s if isinstance(v, dict | list) and not shared[to_hashable(v)]]
+            for s in (a, b)
         )
         size = 2 * min(len(a), len(b)) if ignore_extra else len(a) + len(b)
         return 2 * (shared.total() + sum(map(score, *rest))) / max(1, size)
@@ -46,9 +47,9 @@ def similarity(a: Value, b: Value, *, ignore_extra: bool = False) -> float:
 
 @lru_cache(maxsize=1 << 13)  # lists are compared with both sides, and again for the report
 def _string_similarity(a: str, b: str) -> float:
-    if assign_same_key(a, b) or differ_in_version(a, b):
+    if set_same_option(a, b) or differ_in_version(a, b):
         return thresholds.SAME_PREFIX_SCORE
-    if are_unrelated(a, b):
+    if are_unrelated_scalars(a, b):
         return 0.0
     if max(len(a), len(b)) > thresholds.SHORT_STRING:
         return word_similarity(a, b)
@@ -68,14 +69,14 @@ def differ_in_version(a: str, b: str) -> bool:
     return bool(separator) and "/" in name and b.startswith(name + separator)
 
 
-def is_file(item: Value) -> TypeGuard[str]:
+def is_yaml_file_name(item: Value) -> TypeGuard[str]:
     """Return whether an item is the path of a YAML file."""
     return isinstance(item, str) and _FILE.fullmatch(item) is not None
 
 
-def are_unrelated(a: Value, b: Value) -> bool:
+def are_unrelated_scalars(a: Value, b: Value) -> bool:
     """Return whether two scalars are different flags, or file names with no word in common."""
-    if not is_file(a) or not is_file(b):
+    if not is_yaml_file_name(a) or not is_yaml_file_name(b):
         return are_different_flags(a, b)
     words, others = (WORDS.findall(path.rpartition("/")[2].partition(".")[0]) for path in (a, b))
     return not any(x.startswith(y) or y.startswith(x) for x in words for y in others)

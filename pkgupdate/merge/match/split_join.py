@@ -14,9 +14,9 @@ from typing import NamedTuple, TypeAlias
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS, SIMILAR_ITEM
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Row
-from pkgupdate.merge.match.same_item import resembles
+from pkgupdate.merge.match.same_item import is_edit_of_same_value
 from pkgupdate.merge.match.similarity import similarity
-from pkgupdate.merge.slots import Slot, SlotSides, freeze
+from pkgupdate.merge.slots import Slot, SlotSides, to_hashable
 from pkgupdate.paths import Path, Segment
 
 _FieldPath: TypeAlias = tuple[str, ...]
@@ -30,7 +30,7 @@ class _Owner(NamedTuple):
     siblings: Hashable
 
 
-def find_joined(
+def find_joined_items(
     original: list[Value], side: list[Value], own: dict[int, int], other: dict[int, int]
 ) -> Iterator[tuple[int, int, int]]:
     """Find items that join two original items, of which the other side deleted one.
@@ -43,7 +43,7 @@ def find_joined(
     for i in deleted if surviving and len(deleted) * (len(new) + 1) <= MAX_ITEM_PAIRS else ():
         for y in [own[i]] if i in own else new:
             rest = _extra_entries(side[y], original[i])
-            sources = [x for x in surviving if rest and _has_some_of(rest, original[x])]
+            sources = [x for x in surviving if rest and _has_entry_from_original(rest, original[x])]
             scores = [(similarity(original[x], side[y], ignore_extra=True), x) for x in sources]
             score, x = max(scores, default=(0.0, 0))
             if score >= SIMILAR_ITEM:
@@ -63,10 +63,12 @@ def _extra_entries(joined: Value, part: Value) -> Value | None:
     return {key: value for key, value in found.items() if value is not None} or None
 
 
-def _has_some_of(rest: Value, old: Value) -> bool:
+def _has_entry_from_original(rest: Value, old: Value) -> bool:
     """Return whether any entry of `rest` comes from `old`, possibly edited."""
     if isinstance(rest, dict) and isinstance(old, dict):
-        return any(_has_some_of(value, old[key]) for key, value in rest.items() if key in old)
+        return any(
+            _has_entry_from_original(value, old[key]) for key, value in rest.items() if key in old
+        )
     if isinstance(rest, list) and isinstance(old, list):
         return any(_is_edited_copy(one, other) for one, other in product(old, rest))
     return False
@@ -76,7 +78,7 @@ def _is_edited_copy(old: Value, new: Value) -> bool:
     """Return whether every string in an entry resembles its old value."""
     if isinstance(old, dict) and isinstance(new, dict):
         return all(_is_edited_copy(old[key], new[key]) for key in old.keys() & new.keys())
-    return not isinstance(old, str) or resembles(old, new)
+    return not isinstance(old, str) or is_edit_of_same_value(old, new)
 
 
 class Regrouped:
@@ -85,7 +87,7 @@ class Regrouped:
     def __init__(self) -> None:
         self._found: dict[Path, frozenset[Hashable]] = defaultdict(frozenset)
 
-    def search(
+    def record_moved_entries(
         self, path: Path, items: Items, rows: Mapping[Segment, Row]
     ) -> Iterator[tuple[Path, str]]:
         """Record entries that one side moved between items and the other side deleted.
@@ -106,15 +108,15 @@ class Regrouped:
                     if row.count(None) < 2:
                         self._found[*path, segment, *held[0].field] |= restored
                     elif restored == entries:
-                        self._found[path] |= {freeze(items[side][row[side] or 0])}
+                        self._found[path] |= {to_hashable(items[side][row[side] or 0])}
                     elif restored:
                         who = "was deleted locally" if side == UPSTREAM else "upstream deleted"
                         yield (*path, segment), f"the new item holds something that {who}"
 
-    def with_original(self, path: Path, slots: SlotSides) -> SlotSides:
+    def add_original_version(self, path: Path, slots: SlotSides) -> SlotSides:
         """Give a regrouped entry an original version, so that its deletion applies."""
         found = [slot for slot in slots if isinstance(slot, Slot)]
-        if len(found) == 1 and freeze(found[0].node.data) in self._found.get(path, ()):
+        if len(found) == 1 and to_hashable(found[0].node.data) in self._found.get(path, ()):
             return slots._replace(original=found[0])
         return slots
 
@@ -160,7 +162,7 @@ def _nested_list_entries(
 ) -> dict[_FieldPath, frozenset[Hashable]]:
     """Return the entries of an item's nested lists by field path."""
     if isinstance(value, list):
-        return {field: frozenset(map(freeze, value))}
+        return {field: frozenset(map(to_hashable, value))}
     found: dict[_FieldPath, frozenset[Hashable]] = {}
     for key, held in value.items() if isinstance(value, dict) else ():
         found |= _nested_list_entries(held, (*field, key_text(key)))
@@ -178,4 +180,4 @@ def _item_without_list(item: Value, field: _FieldPath) -> Hashable:
             for key, held in value.items()
         }
 
-    return freeze(remove_path(item, field))
+    return to_hashable(remove_path(item, field))

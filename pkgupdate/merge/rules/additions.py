@@ -10,10 +10,10 @@ from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_t
 from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.match.cli_flags import is_flag, single_flags
-from pkgupdate.merge.match.guesses import holds_principals
-from pkgupdate.merge.match.item_names import fits_pattern, key_by_rule
+from pkgupdate.merge.match.guesses import lists_subjects_or_tenants
+from pkgupdate.merge.match.item_names import key_by_rule, matches_profile_pattern
 from pkgupdate.merge.match.near_duplicates import is_near_duplicate
-from pkgupdate.merge.match.rows import ListMatching, Row, items_of
+from pkgupdate.merge.match.rows import ListMatching, Row, list_items
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import is_list
@@ -22,17 +22,19 @@ from pkgupdate.paths import Segment, format_path
 _OVERRIDDEN: Final = "each side changed a different copy of this setting; the last one may win"
 
 
-def is_new_indivisible_list(node: Node) -> bool:
+def both_added_atomic_list(node: Node) -> bool:
     """Return whether both sides created a list in which one more item changes the meaning.
 
     That is a command line, or an allow list: its author also meant to exclude everything else.
     """
     if is_list(node.sides.original) or not all(map(is_list, node.sides[1:])):
         return False
-    words = [item for side in node.sides for item in items_of(side) if not isinstance(item, dict)]
+    words = [item for side in node.sides for item in list_items(side) if not isinstance(item, dict)]
     path = ".".join(map(str, node.path[-2:]))
-    is_named = holds_principals(node.path) or fits_pattern("allow_list_pattern", path)
-    is_named |= bool(node.path) and fits_pattern("command_pattern", str(node.path[-1]))
+    is_named = lists_subjects_or_tenants(node.path) or matches_profile_pattern(
+        "allow_list_pattern", path
+    )
+    is_named |= bool(node.path) and matches_profile_pattern("command_pattern", str(node.path[-1]))
     return bool(words) and not node.schema.list_rule and (is_named or any(map(is_flag, words)))
 
 
@@ -43,7 +45,7 @@ def report_near_duplicates(node: Node, matching: ListMatching, first: int) -> No
     """
     if matching.has_keys:
         return
-    _, upstream, local = items = node.sides.map(items_of)
+    _, upstream, local = items = node.sides.map(list_items)
     if any(map(is_flag, local + upstream)):  # a word's meaning depends on the flag before it
         _report_overrides(node, matching, first, single_flags(items))
         return
@@ -68,7 +70,7 @@ def _report_overrides(
     node: Node, matching: ListMatching, first: int, keys: Sides[list[Hashable]]
 ) -> None:
     """Warn if one side repeats a flag or merge key that the other side repeats or edits."""
-    items, depth = node.sides.map(items_of), len(node.path)
+    items, depth = node.sides.map(list_items), len(node.path)
     applied = {
         d.path[depth : depth + 1] for d in node.record.decisions[first:] if d.kind is Kind.APPLIED
     }

@@ -28,11 +28,11 @@ from pkgupdate.merge.rules.anchors import (
     AnchorIndex,
     ResolvedData,
     Route,
-    merged_fields,
-    without_merge_keys,
+    inherited_fields,
+    resolve_merge_keys,
 )
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import Slot, freeze
+from pkgupdate.merge.slots import Slot, to_hashable
 
 Merge: TypeAlias = "Callable[[Sides[Document | None]], list[Decision]]"
 
@@ -56,9 +56,9 @@ class _Attempt(NamedTuple):
         """Return whether another attempt has the same data and number of collisions."""
         return other.resolved.value == self.resolved.value and other.collisions == self.collisions
 
-    def differs(self, other: _Attempt, place: Route) -> bool:
+    def differs_at_path(self, other: _Attempt, place: Route) -> bool:
         """Return whether another attempt has a different value at a route."""
-        return self.resolved.at(place) != other.resolved.at(place)
+        return self.resolved.value_at_path(place) != other.resolved.value_at_path(place)
 
 
 _MAX_MINIMIZED: Final = 8
@@ -83,7 +83,9 @@ def expand_unsafe_aliases(
             for is_local in (True, False)
         )
         copies = indexes.map(
-            lambda s: s.expanded(in_local if s is indexes.local else in_upstream, indexes.original)
+            lambda s: s.expand_aliases(
+                in_local if s is indexes.local else in_upstream, indexes.original
+            )
         )
         local = copies.local
         assert local is not None
@@ -99,7 +101,7 @@ def expand_unsafe_aliases(
     expansions += [_Expansion(route, False) for route in routes]
     wanted, unexpanded = try_merge(expansions), try_merge([])
     places = {route: _route_before_unnamed_item(_strip_merge_key(route)) for route in routes}
-    changed = [s for s in expansions if unexpanded.differs(wanted, places[s.route])]
+    changed = [s for s in expansions if unexpanded.differs_at_path(wanted, places[s.route])]
     others = [expansion for expansion in changed if not expansion.is_local]
     results = chain([unexpanded], map(try_merge, (others, changed)))
     best = next(filter(wanted.is_equivalent, results), wanted)
@@ -137,7 +139,7 @@ def _collect_edits(decisions: list[Decision]) -> list[Edit]:
     return [edit for decision in decisions for edit in decision.edits]
 
 
-def moved_values(documents: Sides[Document | None]) -> Sides[dict[int, Slot]]:
+def swapped_anchor_values(documents: Sides[Document | None]) -> Sides[dict[int, Slot]]:
     """Find shared values whose anchor swapped positions with one of its aliases.
 
     For each side, map the id of a local node to the slot to merge it with: the side's anchored
@@ -148,12 +150,12 @@ def moved_values(documents: Sides[Document | None]) -> Sides[dict[int, Slot]]:
     def moved_slots(side: AnchorIndex) -> dict[int, Slot]:
         local = indexes.local
         common = {route for route in side.nodes.keys() & local.nodes.keys() if None not in route}
-        there = side.groups(common)
+        there = side.paths_by_anchor(common)
         return {
-            id(local.slot(route).node): side.slot(there[places])
+            id(local.slot_at_path(route).node): side.slot_at_path(there[places])
             if route == owner
-            else local.slot(route)
-            for places, owner in local.groups(common).items()
+            else local.slot_at_path(route)
+            for places, owner in local.paths_by_anchor(common).items()
             if there.get(places, owner) != owner
             for route in places
         }
@@ -169,7 +171,7 @@ def _risky_alias_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
     """
     original, upstream, local = indexes
     for side, other in ((upstream, local), (local, upstream)):
-        known = original.shared | other.shared
+        known = original.anchor_and_alias_paths | other.anchor_and_alias_paths
         for route in side.aliases.keys() | original.aliases.keys():
             before, now = original.aliases.get(route, {}), side.aliases.get(route, {})
             new = [to for to in now if to not in before]
@@ -179,7 +181,8 @@ def _risky_alias_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
                 aliased = [now[to].data for to in new]
                 replaced = [alias.data for alias in before.values() if route[-1] is not None]
                 is_suspect = _replaces_existing(original, other, route, aliased) or any(
-                    original.share(route, to) or (to not in known and now[to].data in replaced)
+                    original.share_anchor(route, to)
+                    or (to not in known and now[to].data in replaced)
                     for to in new
                 )
             else:
@@ -199,10 +202,10 @@ def _mismerged_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
     for route in {route for side in indexes for route in side.aliases}:
         place = _route_before_unnamed_item(_strip_merge_key(route))
         if place not in known:
-            changed = [s for s in (upstream, local) if not s.has_same(place, original)]
+            changed = [s for s in (upstream, local) if not s.is_unchanged_at_path(place, original)]
             if len(changed) < 2:
                 known[place] = not (changed or [local])[0].matches_result(place)
-            elif None in route and any(side.refers_to_items(route) for side in indexes):
+            elif None in route and any(side.alias_points_into_list(route) for side in indexes):
                 known[place] = not _reflects_both_sides(indexes, place)
         if known.get(place):
             yield route
@@ -214,11 +217,11 @@ def _reflects_both_sides(indexes: Sides[AnchorIndex], place: Route) -> bool:
         Counter(
             leaf
             for node in side.nodes.get(place, ())
-            for leaf in _scalar_leaves(without_merge_keys(node.data))
+            for leaf in _scalar_leaves(resolve_merge_keys(node.data))
         )
         for side in indexes
     )
-    merged = indexes.local.merged.at(place)
+    merged = indexes.local.merged.value_at_path(place)
     upstream.update(local)
     upstream.subtract(original)
     return +upstream == Counter(() if merged is None else _scalar_leaves(merged))
@@ -233,7 +236,7 @@ def _scalar_leaves(value: Value, above: Route = ()) -> Iterator[tuple[Route, Has
         for item in value:
             yield from _scalar_leaves(item, above)
     else:
-        yield above, freeze(value)
+        yield above, to_hashable(value)
 
 
 def _replaces_existing(
@@ -246,7 +249,7 @@ def _replaces_existing(
     ]
     return (
         route[-1] is not None
-        and original.with_alias_routes(place) != other.with_alias_routes(place)
+        and original.values_with_alias_targets(place) != other.values_with_alias_targets(place)
     ) or any(_share_a_field(old, new) for old in old_values for new in aliased)
 
 
@@ -263,7 +266,7 @@ def _is_alias_expanded(
             }
             for s in (original, side)
         )
-        aliased = {*merged_fields(removed)}
+        aliased = {*inherited_fields(removed)}
         return bool(now) and (aliased <= now or not aliased.isdisjoint(now - before))
     old_values, new_values = (
         [node.data for node in s.nodes.get(route, ()) if not isinstance(node, Alias)]
@@ -297,13 +300,13 @@ def _store_merged_values(
 ) -> None:
     """Store the result of the plain merge in each side's index."""
     intent = Intent(document, group_edits(edits))
-    merged = ResolvedData(intent.data())
+    merged = ResolvedData(intent.document_value())
     for side in indexes:
         side.merged = merged
         for aliases in side.aliases.values():
             for to, alias in aliases.items():
                 if id(alias.target) not in side.merged_values:
-                    value = merged.at(to)
+                    value = merged.value_at_path(to)
                     if value is None:  # the item may have been renamed
                         value = _merged_anchor(alias.target, side, indexes.original, intent)
                     side.merged_values[id(alias.target)] = value
@@ -312,13 +315,13 @@ def _store_merged_values(
 def _merged_anchor(target: Node, side: AnchorIndex, original: AnchorIndex, intent: Intent) -> Value:
     """Return the merged value of an anchor, looking it up by name."""
     assert side.document is not None
-    before = original.document.anchored.get(target.anchor, ()) if original.document else ()
-    for node in intent.document.anchored.get(target.anchor, ()):
+    before = original.document.nodes_by_anchor.get(target.anchor, ()) if original.document else ()
+    for node in intent.document.nodes_by_anchor.get(target.anchor, ()):
         is_edited = all(node.data != old.data for old in before)
         if node is target or (
             is_edited and is_same_anchor(intent.document, node, side.document, target)
         ):
-            return without_merge_keys(intent.anchor_value(node))
+            return resolve_merge_keys(intent.anchor_value(node))
     return target.data
 
 
@@ -326,10 +329,10 @@ def _follow_shared_anchors(indexes: Sides[AnchorIndex]) -> None:
     """Make new aliases of already shared values expand to the merged value."""
     original, upstream, local = indexes
     for side, other in ((upstream, local), (local, upstream)):
-        known = original.shared | other.shared
+        known = original.anchor_and_alias_paths | other.anchor_and_alias_paths
         for route, aliases in side.aliases.items():
             for to, alias in aliases.items():
-                if to in known and not original.share(route, to):
+                if to in known and not original.share_anchor(route, to):
                     side.overrides[id(alias)] = side.merged_values[id(alias.target)]
 
 

@@ -9,7 +9,7 @@ from typing import Final, TypeAlias
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Alias, Collection, Entry, Mapping, Node, Sequence, key_data
 from pkgupdate.document.values import NULL, Typed, Value, key_text
-from pkgupdate.document.write.anchors import places_of
+from pkgupdate.document.write.anchors import entries_by_node_id
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import (
     Content,
@@ -33,10 +33,10 @@ class ResolvedData:
     """The data of a document with `<<` merge keys resolved."""
 
     def __init__(self, value: Value) -> None:
-        self.value = without_merge_keys(value)
+        self.value = resolve_merge_keys(value)
         self._items: dict[int, dict[Value, Value]] = {}
 
-    def at(self, route: Route) -> Value | None:
+    def value_at_path(self, route: Route) -> Value | None:
         """Return the value at a route; None if it is absent or ambiguous."""
         value = self.value
         for step in route:
@@ -76,16 +76,16 @@ class AnchorIndex:
             self._index_node(document.root, (), ())
 
     @property
-    def shared(self) -> set[Route]:
+    def anchor_and_alias_paths(self) -> set[Route]:
         """The routes that have an anchor or an alias."""
         return {*self._names.values(), *self.aliases}
 
-    def share(self, route: Route, other: Route) -> bool:
+    def share_anchor(self, route: Route, other: Route) -> bool:
         """Return whether two routes share one anchored value."""
         one, two = ({place, *self.aliases.get(place, ())} for place in (route, other))
         return not one.isdisjoint(two)
 
-    def groups(self, common: Set[Route]) -> dict[frozenset[Route], Route]:
+    def paths_by_anchor(self, common: Set[Route]) -> dict[frozenset[Route], Route]:
         """Map each set of routes that share a value to the route of its anchor."""
         groups = {route: {route} for route in self._names.values()}
         for user, aliases in self.aliases.items():
@@ -95,14 +95,14 @@ class AnchorIndex:
             frozenset(common & places): owner for owner, places in groups.items() if owner in common
         }
 
-    def has_same(self, place: Route, original: AnchorIndex) -> bool:
+    def is_unchanged_at_path(self, place: Route, original: AnchorIndex) -> bool:
         """Return whether a route has the same value and aliases as in the original."""
         after, before = (side.nodes.get(place, ()) for side in (self, original))
         return [(n.data, value_with_alias_names(n)) for n in after] == [
             (n.data, value_with_alias_names(n)) for n in before
         ]
 
-    def refers_to_items(self, route: Route) -> bool:
+    def alias_points_into_list(self, route: Route) -> bool:
         """Return whether an alias at the route points into a list."""
         paths = self.document.anchor_paths if self.document else {}
         return any(
@@ -113,7 +113,7 @@ class AnchorIndex:
 
     def matches_result(self, place: Route) -> bool:
         """Return whether the merged value equals this version's, allowing for merged anchors."""
-        merged = self.merged.at(place)
+        merged = self.merged.value_at_path(place)
         nodes = self.nodes.get(place)
         if merged is None or not nodes:
             return merged is None and not nodes
@@ -121,15 +121,15 @@ class AnchorIndex:
         followed = replace_aliases(
             nodes[0], lambda a: self.merged_values.get(id(a.target), a.target.data)
         )
-        return merged in (without_merge_keys(nodes[0].data), without_merge_keys(followed))
+        return merged in (resolve_merge_keys(nodes[0].data), resolve_merge_keys(followed))
 
-    def slot(self, route: Route) -> Slot:
+    def slot_at_path(self, route: Route) -> Slot:
         """Return the first slot at a route."""
         assert self.document is not None
         node = self.nodes[route][0]
         return Slot(self.document, *self._parent_locations[id(node)], node)
 
-    def with_alias_routes(self, route: Route) -> list[Value]:
+    def values_with_alias_targets(self, route: Route) -> list[Value]:
         """Return the values at a route, with each alias replaced by its anchor's route."""
 
         def alias_placeholder(alias: Alias) -> Value:
@@ -158,7 +158,7 @@ class AnchorIndex:
             if not _is_merge_key_entry(entry):
                 self._index_node(entry.value, inner, entry_path)
 
-    def expanded(self, routes: list[Route], original: AnchorIndex) -> Document | None:
+    def expand_aliases(self, routes: list[Route], original: AnchorIndex) -> Document | None:
         """Expand the aliases at these routes recursively, reusing the original's formatting."""
         document = self.document
         routes = [route for route in routes if route in self._places]
@@ -170,7 +170,7 @@ class AnchorIndex:
         inner = (
             w for w in copy._places if any(len(w) > len(o) and w[: len(o)] == o for o in routes)
         )
-        return copy.expanded([*inner], original)
+        return copy.expand_aliases([*inner], original)
 
     def _expansion_edits(self, route: Route, original: AnchorIndex) -> Iterator[Edit]:
         for collection, index in self._places.get(route, ()):
@@ -178,26 +178,26 @@ class AnchorIndex:
             values = [self.overrides.get(id(node), node.data) for node in _inherited_maps(entry)]
             if isinstance(collection, Mapping) and _is_merge_key_entry(entry):
                 yield DeleteEntry(collection, index)
-                for key, value in merged_fields(values).items():
+                for key, value in inherited_fields(values).items():
                     if collection.index(key) < 0:
                         yield InsertEntry(collection, index, key, FromData(value))
             elif isinstance(alias := entry.value, Alias):
                 same = [n for n in original.nodes.get(route, ()) if n.data == values[0]]
                 content: Content = FromData(values[0])
                 if same and not isinstance(same[0], Alias):
-                    content = original.content(same[0])
+                    content = original.as_edit_content(same[0])
                 elif values[0] == alias.data:
-                    content = self.content(alias.target)
+                    content = self.as_edit_content(alias.target)
                 yield SetValue(collection, index, content)
 
-    def content(self, node: Node) -> FromEntry:
+    def as_edit_content(self, node: Node) -> FromEntry:
         """Return a node as content for an edit."""
         assert self.document is not None
         return FromEntry(self.document, *self._parent_locations[id(node)])
 
     @cached_property
     def _parent_locations(self) -> dict[int, tuple[Collection, int]]:
-        return places_of(self.document.root if self.document else None)
+        return entries_by_node_id(self.document.root if self.document else None)
 
 
 def _is_merge_key_entry(entry: Entry) -> bool:
@@ -222,21 +222,21 @@ def _route_segments(node: Mapping | Sequence) -> list[Value | None]:
     ]
 
 
-def merged_fields(bases: list[Value]) -> dict[Value, Value]:
+def inherited_fields(bases: list[Value]) -> dict[Value, Value]:
     """Return the fields inherited through `<<`. Earlier maps take precedence."""
     fields: dict[Value, Value] = {}
     for base in reversed(bases):
-        own = without_merge_keys(base)
+        own = resolve_merge_keys(base)
         fields |= own if isinstance(own, dict) else {}
     return fields
 
 
-def without_merge_keys(value: Value) -> Value:
+def resolve_merge_keys(value: Value) -> Value:
     """Resolve all `<<` keys in a value."""
     if isinstance(value, list):
-        return [without_merge_keys(item) for item in value]
+        return [resolve_merge_keys(item) for item in value]
     if not isinstance(value, dict):
         return value
-    own = {key: without_merge_keys(v) for key, v in value.items() if key != MERGE_KEY}
+    own = {key: resolve_merge_keys(v) for key, v in value.items() if key != MERGE_KEY}
     bases = value.get(MERGE_KEY, [])
-    return merged_fields(bases if isinstance(bases, list) else [bases]) | own
+    return inherited_fields(bases if isinstance(bases, list) else [bases]) | own

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.merge.decisions import Kind, Rule
-from pkgupdate.merge.duplicates import duplicates_in
-from pkgupdate.merge.judge import Verdict, judge_key
+from pkgupdate.merge.duplicates import nested_duplicate_warnings
+from pkgupdate.merge.judge import Verdict, pick_config_key_winner
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.rules.embedded import Combined
@@ -18,15 +18,15 @@ from pkgupdate.merge.three_way import Outcome
 from pkgupdate.paths import Path
 
 
-def combine_keys(node: Node, format: str) -> Combined | None:
+def merge_config_keys(node: Node, format: str) -> Combined | None:
     """Return the merged string with a part for each key; None if it cannot be merged by key."""
     record, values = node.record, node.values
     versions = ("" if values.original is MISSING else values.original, *values[1:])
     texts = [text for text in versions if isinstance(text, str) and not is_encrypted(text)]
-    choice = record.choice(node.path)
+    choice = record.user_choice(node.path)
     if len(texts) < len(values) or choice == "protect":
         return None
-    is_secret = record.case(node.path, values).is_secret
+    is_secret = record.make_case(node.path, values).is_secret
     if not all(map(_has_assignment, texts)):
         return None
     policy = replace(record.policy, rules=(), scope=())  # both judge the entire string
@@ -36,7 +36,7 @@ def combine_keys(node: Node, format: str) -> Combined | None:
         policy = replace(policy, on_conflict=OnConflict(choice), prefer_newer=False)
 
     def judge_config_key(outcome: Outcome, key: Path, values: Sides[MaybeValue]) -> Verdict:
-        return judge_key(outcome, policy, record.case((*node.path, *key), values))
+        return pick_config_key_winner(outcome, policy, record.make_case((*node.path, *key), values))
 
     merged = merge_keys(Sides(*texts), format, judge_config_key, node.context.options.merge_data)
     kinds = {decision.kind for decision in merged.decisions} if merged else set()
@@ -46,7 +46,7 @@ def combine_keys(node: Node, format: str) -> Combined | None:
     parts = tuple(
         decision._replace(text=node.path) for decision in merged.decisions if not decision.check
     )
-    duplicates = duplicates_in(merged.decisions, len(node.path))
+    duplicates = nested_duplicate_warnings(merged.decisions, len(node.path))
     return Combined(merged.text, Rule.KEYS, Kind.COLLISION in kinds, "", parts, duplicates)
 
 

@@ -9,11 +9,11 @@ from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.merge.comments.attachment import EntryId
 from pkgupdate.merge.decisions import Rule, Subject
-from pkgupdate.merge.match.lists import match, match_substituted
+from pkgupdate.merge.match.lists import combine_setter_matchings, match_list_items
 from pkgupdate.merge.match.rows import ListMatching
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.embedded import Combined
-from pkgupdate.merge.rules.in_use import mounts_in
+from pkgupdate.merge.rules.in_use import mounted_volumes
 from pkgupdate.merge.rules.setters import Setters, Substitution
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import InsertionPoint, SlotSides
@@ -73,7 +73,7 @@ class Node(NamedTuple):
         return self.context.options.setters
 
     @property
-    def has_parts(self) -> bool:
+    def has_collection(self) -> bool:
         """Whether upstream or local has a map or list here."""
         return any(isinstance(value, dict | list) for value in self.values[1:])
 
@@ -90,18 +90,20 @@ class Node(NamedTuple):
             if d.original is not MISSING and MISSING in (d.upstream, d.local)
             if d.subject is Subject.VALUE
         )
-        return frozenset(name for value in retained for name in mounts_in(value))
+        return frozenset(name for value in retained for name in mounted_volumes(value))
 
     def match_items(self) -> ListMatching | None:
         """Match list items, retrying with setters substituted if some remain unmatched."""
         how = self.schema, self.record.policy.refinements, self.retained_mounts()
-        matching = match(self.sides, *how)
+        matching = match_list_items(self.sides, *how)
         if not matching or not (matching.is_replaced or any(None in row for row in matching.rows)):
             return matching
-        substituted = self.context.substitution.lists(self.sides)
+        substituted = self.context.substitution.substituted_lists(self.sides)
         if substituted == (self.sides, self.sides):
             return matching
-        return match_substituted(matching, *(match(lists, *how) for lists in substituted))
+        return combine_setter_matchings(
+            matching, *(match_list_items(lists, *how) for lists in substituted)
+        )
 
 
 class Proposal(NamedTuple):

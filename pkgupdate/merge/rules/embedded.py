@@ -8,20 +8,20 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.nodes import Mapping, Node, Scalar, walk
+from pkgupdate.document.nodes import Mapping, Node, Scalar, walk_nodes
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue, Typed, Value, key_text, to_plain
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.intent import apply_to_data
-from pkgupdate.document.write.joined_check import check_text, documents_after
+from pkgupdate.document.write.joined_check import check_text, expected_documents
 from pkgupdate.document.write.verify import same_value
 from pkgupdate.errors import DocumentError, WriteCheckError
 from pkgupdate.merge.comments.attachment import located_comments
-from pkgupdate.merge.comments.by_line import with_comments_by_lines
-from pkgupdate.merge.comments.headers import with_common_headers
+from pkgupdate.merge.comments.by_line import merge_comments_by_line
+from pkgupdate.merge.comments.headers import align_header_boundaries
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule, Subject
-from pkgupdate.merge.duplicates import duplicates_in
-from pkgupdate.merge.judge import Case, applied_parts, judge
+from pkgupdate.merge.duplicates import nested_duplicate_warnings
+from pkgupdate.merge.judge import Case, clean_change_decisions, pick_winner
 from pkgupdate.merge.match.guesses import Guesses, attach_match
 from pkgupdate.merge.match.lists import match_resources
 from pkgupdate.merge.match.order import common_orders, insertion_points
@@ -30,8 +30,8 @@ from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
-from pkgupdate.merge.three_way import decide
-from pkgupdate.paths import Foreign, Path, format_path, positions_in
+from pkgupdate.merge.three_way import decide_three_way
+from pkgupdate.paths import Foreign, Path, format_path, positional_segments
 from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
@@ -63,7 +63,7 @@ class Combined(NamedTuple):
         return Kind.COLLISION if self.collides else Kind.APPLIED
 
 
-def combine(
+def merge_strings(
     values: Sides[MaybeValue], policy: Policy, merge_data: MergeData, name: str = ""
 ) -> Combined | None:
     """Merge three strings under the key `name`, or return None.
@@ -73,7 +73,7 @@ def combine(
     tags = {value.tag if isinstance(value, Typed) else "" for value in values}
     if len(tags) == 1 and min(tags).startswith("!"):  # `!Sub |`
         inner = values.map(lambda value: value.value if isinstance(value, Typed) else value)
-        merged = combine(inner, policy, merge_data, name)
+        merged = merge_strings(inner, policy, merge_data, name)
         return merged and merged._replace(value=Typed(min(tags), merged.value))
     if not all(isinstance(value, str) for value in values):
         return None
@@ -119,17 +119,17 @@ def _combine_lines(texts: Sides[str], policy: Policy, name: str) -> Combined:
         name, "local" if policy.on_conflict is OnConflict.LOCAL else "upstream"
     )
     merge = merge_lines(*texts, on_conflict=OnConflict.LOCAL, additions=additions)
-    note, duplicates = additions.report()
+    note, duplicates = additions.notes_and_warnings()
     verdicts = []
     for hunk in merge.collisions:
         lines: Sides[MaybeValue] = Sides(*(side or MISSING for side in hunk[1:]))
-        outcome = decide(*lines)
+        outcome = decide_three_way(*lines)
         assert outcome is not None
         case = Case(Place(""), (hunk.line,), Subject.LINES, lines)
-        verdicts.append(judge(outcome._replace(rule=Rule.TEXT), policy, case))
-    text = merge.with_answers(verdict.winner for verdict in verdicts)
+        verdicts.append(pick_winner(outcome._replace(rule=Rule.TEXT), policy, case))
+    text = merge.text_with_winners(verdict.winner for verdict in verdicts)
     parts = [verdict.decision() for verdict in verdicts]
-    parts += applied_parts(Place(""), texts.local, merge.text) if parts else ()
+    parts += clean_change_decisions(Place(""), texts.local, merge.text) if parts else ()
     return Combined(text, Rule.TEXT, bool(parts), note, tuple(parts), duplicates)
 
 
@@ -196,12 +196,12 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         added = [*_added_documents(rows, streams.upstream)]
         merged = streams.local.render(changed, added)
         parts = [part.text for part in streams.local.parts]
-        check_text("", merged, documents_after(parts, changed, added))
+        check_text("", merged, expected_documents(parts, changed, added))
         merged = _with_merged_ending(merged, texts)
         lines = merge_lines(*texts)  # preserves both sides' formatting
         if not lines.collisions and _are_equivalent(lines.text, merged):
             merged = lines.text
-        elif by_lines := with_comments_by_lines(texts, merged, decisions, policy):
+        elif by_lines := merge_comments_by_line(texts, merged, decisions, policy):
             merged = "".join(by_lines)
         return _wrap_merged_string(merged, Rule.YAML, decisions)
     except DocumentError:
@@ -218,21 +218,21 @@ def _merge_matched_documents(
     for original, upstream, local in rows:
         if original is None and upstream is not None and local is None:
             new = documents.upstream[upstream].data
-            decisions += applied_parts(Place(""), MISSING, new, (Foreign("+", upstream),))
+            decisions += clean_change_decisions(Place(""), MISSING, new, (Foreign("+", upstream),))
         if local is None or (original is None and upstream is None):
             continue
         current, start = documents.local[local], (local,) if are_several else ()
         if upstream is None:
             changed[local] = None
-            decisions += applied_parts(Place(""), current.data, MISSING, start)
+            decisions += clean_change_decisions(Place(""), current.data, MISSING, start)
             continue
         before = None if original is None else documents.original[original]
-        versions = with_common_headers(Sides(before, documents.upstream[upstream], current))
-        found = merge_data(versions, choices_within(policy, Place(""), start))
+        versions = align_header_boundaries(Sides(before, documents.upstream[upstream], current))
+        found = merge_data(versions, restrict_choices_to_path(policy, Place(""), start))
         if edits := [edit for decision in found for edit in decision.edits]:
             assert versions.local is not None
             changed[local] = apply_edits(versions.local, edits)
-        decisions += (nested_under(decision, start) for decision in found)
+        decisions += (prefix_decision_path(decision, start) for decision in found)
     return decisions, changed
 
 
@@ -257,7 +257,7 @@ def _match_documents(documents: Sides[list[Document]], guesses: Guesses) -> list
     from pkgupdate.merge.match.positional import match_items
 
     found = matching or match_items(data)
-    rows = guesses.review_items(found.by_position(), data, ()).rows
+    rows = guesses.review_item_matches(found.addressed_by_position(), data, ()).rows
     if guesses.atomic:
         return None
     both_deleted = any(row.upstream is None and row.local is None for row in rows)
@@ -292,7 +292,7 @@ def _added_documents(rows: list[Row], upstream: Stream) -> Iterator[tuple[int, s
 
 def _wrap_merged_string(text: str, rule: Rule, decisions: list[Decision]) -> Combined:
     """Wrap a merged string, keeping the inner decisions if any need reporting."""
-    duplicates = duplicates_in(decisions)
+    duplicates = nested_duplicate_warnings(decisions)
     decisions = [decision for decision in decisions if not decision.check]
     collides = any(decision.kind is Kind.COLLISION for decision in decisions)
     is_reported = collides or any(
@@ -303,15 +303,15 @@ def _wrap_merged_string(text: str, rule: Rule, decisions: list[Decision]) -> Com
     return Combined(text, rule, collides, "", parts, duplicates)
 
 
-def nested_under(decision: Decision, path: Path) -> Decision:
+def prefix_decision_path(decision: Decision, path: Path) -> Decision:
     """Prefix the paths of a decision and its parts."""
-    parts = tuple(nested_under(part, path) for part in decision.parts)
-    unnamed = [""] * len(positions_in(path)) if decision.names else []
+    parts = tuple(prefix_decision_path(part, path) for part in decision.parts)
+    unnamed = [""] * len(positional_segments(path)) if decision.names else []
     names = (*unnamed, *decision.names)
     return decision._replace(path=(*path, *decision.path), parts=parts, names=names)
 
 
-def choices_within(policy: Policy, place: Place, path: Path) -> Policy:
+def restrict_choices_to_path(policy: Policy, place: Place, path: Path) -> Policy:
     """Keep only the choices inside the value at `path`, and make their paths relative."""
     if not policy.choices or not path:
         return policy
@@ -330,7 +330,7 @@ def _is_plain_data(document: Document) -> bool:
         and isinstance(document.data, dict | list)
         and not document.duplicate_keys
         and not any(_has_templated_key(key) for key in _nested_keys(document.data))
-        and not any(map(_is_braced_text, walk(document.root)))
+        and not any(map(_is_braced_text, walk_nodes(document.root)))
         and not any(_STATEMENT.search(comment) for _, comment in document.all_comments)
     )
 

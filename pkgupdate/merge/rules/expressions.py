@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pkgupdate.document.template_tags import has_own_expression
+from pkgupdate.document.template_tags import has_local_template_tag
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.rules.context import Node, Proposal
 from pkgupdate.merge.rules.embedded import Combined
@@ -11,15 +11,15 @@ from pkgupdate.references.image_fields import image_keys
 from pkgupdate.references.image_ref import parse_image
 
 
-def retyped_expression(node: Node, proposal: Proposal) -> Proposal | None:
+def collide_on_retyped_template(node: Node, proposal: Proposal) -> Proposal | None:
     """Collide if upstream changed the type of a value, because an expression's type is unknown."""
-    is_retyped = proposal.rule is Rule.TYPE and has_own_expression(*node.values)
+    is_retyped = proposal.rule is Rule.TYPE and has_local_template_tag(*node.values)
     return Proposal(forced_collision(Rule.EDIT_EDIT, "upstream")) if is_retyped else None
 
 
-def templated_image_name(node: Node, proposal: Proposal) -> Proposal | None:
+def update_templated_image_tag(node: Node, proposal: Proposal) -> Proposal | None:
     """Apply upstream's new tag to an image such as `{{ registry }}/web:v1`."""
-    if proposal.rule is not Rule.EDIT_EDIT or not has_own_expression(*node.values):
+    if proposal.rule is not Rule.EDIT_EDIT or not has_local_template_tag(*node.values):
         return None
     original, upstream = map(parse_image, node.values[:2])
     local = node.values.local

@@ -19,7 +19,7 @@ from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.rules.embedded import Combined
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import Winner, decide
+from pkgupdate.merge.three_way import Winner, decide_three_way
 from pkgupdate.references.image_fields import (
     REGISTRY,
     REPOSITORY,
@@ -104,7 +104,7 @@ def image_field_groups(maps: Sides[dict[Value, Value]]) -> tuple[ImageFields, ..
     return ()
 
 
-def function_image_fields(functions: Sides[dict[Value, Value]]) -> ImageFields:
+def merge_function_image(functions: Sides[dict[Value, Value]]) -> ImageFields:
     """Merge the name and the version of a pipeline function, whose version may be in `tag`."""
     original, upstream, local = (parse_image(f.get("image")) for f in functions)
     if original is None or upstream is None or local is None:
@@ -115,7 +115,7 @@ def function_image_fields(functions: Sides[dict[Value, Value]]) -> ImageFields:
     versions = functions.map(lambda f: {key: f[key] for key in f if key == "tag"})
     for version, image in zip(versions, (original, upstream, local), strict=True):
         version["image"] = name + "".join(image.version)
-    outcome = decide(*versions)
+    outcome = decide_three_way(*versions)
     if outcome is None or outcome.kind is Kind.COLLISION:
         return ImageFields(result=versions.upstream)
     result = versions.upstream if outcome.winner == "upstream" else versions.local
@@ -175,7 +175,7 @@ def _image_field_group(
     digests = {key for side in effective for key in side if key in digest_keys}
     if not digests:
         return ImageFields(fields.difference(digest_keys), about=about)
-    outcome = decide(*effective)
+    outcome = decide_three_way(*effective)
     is_clear = outcome is not None and outcome.kind is not Kind.COLLISION and not about
     return ImageFields(fields, outcome.winner if outcome and is_clear else None, about)
 
@@ -207,7 +207,9 @@ def revert_registry_changes(original: MaybeValue, local: Value, key: object = ""
     return local
 
 
-def has_moved(deleted: Value, before: Counter[str], after: Counter[str], key: object = "") -> bool:
+def image_moved_elsewhere(
+    deleted: Value, before: Counter[str], after: Counter[str], key: object = ""
+) -> bool:
     """Heuristic: return whether upstream still uses an image of a deleted value equally often.
 
     Shared images such as `busybox` count only if the value has no others. `before` and `after` come
@@ -218,12 +220,14 @@ def has_moved(deleted: Value, before: Counter[str], after: Counter[str], key: ob
     return any(after[image] >= before[image] for image in own or images)
 
 
-def is_image_override(deleted: Value, key: object = "") -> bool:
+def only_overrides_image_name(deleted: Value, key: object = "") -> bool:
     """Return whether a deleted value only overrides the name of an image that may still be used."""
     if isinstance(deleted, dict):
-        return is_kustomize_images_entry(deleted) or any(map(is_image_override, deleted.values()))
+        return is_kustomize_images_entry(deleted) or any(
+            map(only_overrides_image_name, deleted.values())
+        )
     if isinstance(deleted, list):
-        return any(map(is_image_override, deleted))
+        return any(map(only_overrides_image_name, deleted))
     option = split_qualified(deleted)[0] if isinstance(deleted, str) else ""
     is_split = any(key == row["name"] for row in profiles.rows("images", "split"))
     return is_split or option[:1] not in ("", "-")
@@ -283,7 +287,7 @@ def _is_mirrored(name: str, local: str) -> bool:
 
 def _merge_image_part(original: str, upstream: str, local: str) -> str | None:
     """Merge one part of a reference; None if it collides."""
-    outcome = decide(original, upstream, local)
+    outcome = decide_three_way(original, upstream, local)
     if outcome is None:
         return local
     if outcome.kind is Kind.COLLISION:

@@ -12,8 +12,8 @@ from typing import Final
 from pkgupdate import profiles
 from pkgupdate.document.values import NULL, MaybeValue, Missing, key_text
 from pkgupdate.merge.match.item_names import key_by_name
-from pkgupdate.merge.match.rows import items_of
-from pkgupdate.merge.slots import Slot, SlotSides, data_of
+from pkgupdate.merge.match.rows import list_items
+from pkgupdate.merge.slots import Slot, SlotSides, slot_value
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.references.items import nested_maps, scalar_field
 
@@ -21,7 +21,7 @@ _PORT: Final = ("name", "containerPort")
 """The fields by which a container port is referenced."""
 
 
-def why_mounted(sides: SlotSides, in_use: Collection[Keyed]) -> str:
+def why_volume_needed(sides: SlotSides, in_use: Collection[Keyed]) -> str:
     """Explain why a deleted volume, or list of volumes, is still needed; empty if it is not.
 
     in_use: volumes mounted by containers that survive their deletion by the same side.
@@ -31,16 +31,18 @@ def why_mounted(sides: SlotSides, in_use: Collection[Keyed]) -> str:
         return ""
     other = local if isinstance(upstream, Missing) else upstream
     assert isinstance(other, Slot)
-    volumes = items_of(original) or [original.node.data]
+    volumes = list_items(original) or [original.node.data]
     claims = [volume.get("metadata", NULL) for volume in volumes if isinstance(volume, dict)]
     names = {key_by_name(volume) for volume in (*volumes, *claims)} - {None}
-    new = Counter(mounts_in(other.document.data)) - Counter(mounts_in(original.document.data))
+    new = Counter(mounted_volumes(other.document.data)) - Counter(
+        mounted_volumes(original.document.data)
+    )
     if not names.isdisjoint(new):
         return "the other side added a mount of it"
     return "" if names.isdisjoint(in_use) else "a retained container mounts it"
 
 
-def mounts_in(value: MaybeValue) -> Iterator[Keyed]:
+def mounted_volumes(value: MaybeValue) -> Iterator[Keyed]:
     """Yield the volume name of every mount."""
     keys = profiles.names("item_references", "mount_path")
     return filter(
@@ -48,7 +50,7 @@ def mounts_in(value: MaybeValue) -> Iterator[Keyed]:
     )
 
 
-def why_port_used(sides: SlotSides, path: Path) -> str:
+def why_port_needed(sides: SlotSides, path: Path) -> str:
     """Explain why a removed port name or number is still needed; empty if it is not.
 
     sides: a list of ports, one port, or a port's name or number.
@@ -59,7 +61,7 @@ def why_port_used(sides: SlotSides, path: Path) -> str:
     field = path[-1] if path else ""
     port = original.collection.data if field in _PORT and original.collection else None
     is_field = isinstance(port, dict) and "containerPort" in port
-    before, theirs, ours = (_defined_ports(data_of(side), is_field=is_field) for side in sides)
+    before, theirs, ours = (_defined_ports(slot_value(side), is_field=is_field) for side in sides)
     for removed, other in ((before & ours - theirs, local), (before & theirs - ours, upstream)):
         if removed and isinstance(other, Slot):
             had, has = (Counter(_used_ports(side.document.data)) for side in (original, other))

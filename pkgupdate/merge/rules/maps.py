@@ -18,24 +18,24 @@ from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Value,
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import Content, DeleteEntry, Edit, FromData, FromEntry, SetValue
 from pkgupdate.merge.decisions import Kind, Rule
-from pkgupdate.merge.match.maps import Fields, fields_of
-from pkgupdate.merge.match.rows import ListMatching, row_orders, slots_of
+from pkgupdate.merge.match.maps import Fields, map_fields
+from pkgupdate.merge.match.rows import ListMatching, row_orders, row_slots
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.context import Node
-from pkgupdate.merge.rules.setters import edited_by_upstream
+from pkgupdate.merge.rules.setters import revert_upstream_setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import (
     Slot,
     SlotSides,
-    collection_in,
-    data_of,
-    edits_for,
+    edits_to_set_value,
     is_list,
     is_map,
     root_slot,
     same_value,
+    slot_collection,
+    slot_value,
 )
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.paths import Path, Segment
 
 
@@ -46,26 +46,28 @@ def fields_merged_last(type_name: str) -> tuple[str, ...]:
     return tuple(name for row in rows if type_name in row["types"] for name in row["names"])
 
 
-def _is_open_map(node: Node) -> bool:
+def _has_user_defined_keys(node: Node) -> bool:
     names = profiles.names("merge_rules", "open_map")
     return bool(node.path) and node.path[-1] in names and node.schema.shape != "struct"
 
 
-def is_deleted_and_added_to(node: Node) -> bool:
+def is_deleted_and_gained_entries(node: Node) -> bool:
     """Return whether one side deleted an open map or keyed list that the other side added to."""
     original, upstream, local = node.sides
-    deleted, grown = (local, upstream) if data_of(local) in (MISSING, NULL) else (upstream, local)
-    was_empty = data_of(original) == NULL
-    if data_of(deleted) not in (MISSING, NULL) or data_of(deleted) == data_of(original):
+    deleted, grown = (
+        (local, upstream) if slot_value(local) in (MISSING, NULL) else (upstream, local)
+    )
+    was_empty = slot_value(original) == NULL
+    if slot_value(deleted) not in (MISSING, NULL) or slot_value(deleted) == slot_value(original):
         return False
     if (is_list(original) or was_empty) and is_list(grown) and node.schema.list_rule:
         found = node.match_items()
         return bool(found and found.has_keys and any(row.original is None for row in found.rows))
-    if not (_is_open_map(node) and (is_map(original) or was_empty) and is_map(grown)):
+    if not (_has_user_defined_keys(node) and (is_map(original) or was_empty) and is_map(grown)):
         return False
-    if fields_of(grown) and deleted is MISSING and _is_helm_value(grown, node.path):
+    if map_fields(grown) and deleted is MISSING and _is_helm_value(grown, node.path):
         return False
-    return _is_flat_and_edited(fields_of(original), fields_of(grown))
+    return _is_flat_and_edited(map_fields(original), map_fields(grown))
 
 
 def _is_flat_and_edited(before: dict[Value, Value], after: dict[Value, Value]) -> bool:
@@ -84,14 +86,18 @@ def _is_helm_value(slot: Slot, path: Path) -> bool:
     )
 
 
-def is_deleted_and_shrunk(node: Node) -> bool:
+def is_deleted_and_lost_entries(node: Node) -> bool:
     """Return whether one side deleted an open map or keyed list, and the other only entries."""
     original, *changed = node.values
     if changed.count(MISSING) != 1:
         return False
     (rest,) = (value for value in changed if value is not MISSING)
     if isinstance(original, dict) and isinstance(rest, dict):
-        return _is_open_map(node) and len(rest) < len(original) and rest.items() <= original.items()
+        return (
+            _has_user_defined_keys(node)
+            and len(rest) < len(original)
+            and rest.items() <= original.items()
+        )
     if isinstance(original, list) and isinstance(rest, list):
         is_shorter = bool(node.schema.list_rule) and len(rest) < len(original)
         return is_shorter and rest == [item for item in original if item in rest]
@@ -101,13 +107,13 @@ def is_deleted_and_shrunk(node: Node) -> bool:
 def is_deleted_and_edited(sides: SlotSides) -> bool:
     """Return whether upstream deleted or nulled a collection that local changed."""
     original, upstream, local = sides
-    outcome = decide(*sides, same=same_value)
+    outcome = decide_three_way(*sides, same=same_value)
     return (
         outcome is not None
         and outcome.kind is Kind.COLLISION
-        and data_of(upstream) in (MISSING, NULL)
+        and slot_value(upstream) in (MISSING, NULL)
         and any(
-            is_type(local) and (is_type(original) or data_of(original) == NULL)
+            is_type(local) and (is_type(original) or slot_value(original) == NULL)
             for is_type in (is_map, is_list)
         )
     )
@@ -117,7 +123,7 @@ def is_deleted_and_extended(sides: SlotSides) -> bool:
     """Return whether upstream deleted a map to which local added a key at any depth."""
     original, upstream, local = sides
     is_deleted = isinstance(upstream, Missing) and is_map(local)
-    return is_deleted and _is_extended_locally(data_of(original), data_of(local))
+    return is_deleted and _is_extended_locally(slot_value(original), slot_value(local))
 
 
 def _is_extended_locally(original: MaybeValue, local: MaybeValue) -> bool:
@@ -128,7 +134,7 @@ def _is_extended_locally(original: MaybeValue, local: MaybeValue) -> bool:
     )
 
 
-def is_unsafe_to_mix(sides: SlotSides, path: Path) -> bool:
+def is_unsafe_selector_merge(sides: SlotSides, path: Path) -> bool:
     """Return whether combining both sides would select everything or almost nothing."""
     return _is_emptied_selector(sides, path) or _empties_allow_list(sides, path)
 
@@ -139,7 +145,7 @@ def _is_emptied_selector(sides: SlotSides, path: Path) -> bool:
     is_selector = isinstance(name, str) and name.lower().endswith("selector")
     if not is_selector or name in profiles.names("merge_rules", "open_map"):
         return False
-    original, *changed = (data_of(side) for side in sides)
+    original, *changed = (slot_value(side) for side in sides)
     return (
         original not in changed
         and changed[0] != changed[1]
@@ -155,7 +161,7 @@ def _empties_allow_list(sides: SlotSides, path: Path) -> bool:
     name = path[-1] if path else None
     if not isinstance(name, str) or not _allow_list_pattern().fullmatch(name):
         return False
-    original, upstream, local = (_collection_entries(data_of(side)) for side in sides)
+    original, upstream, local = (_collection_entries(slot_value(side)) for side in sides)
     return (
         bool(upstream and local)
         and all(item in original for item in (*upstream, *local))
@@ -174,7 +180,7 @@ def _collection_entries(value: MaybeValue) -> list[Value]:
     return value if isinstance(value, list) else []
 
 
-def relabel_as_free_keys(record: Record, first: int) -> None:
+def relabel_map_key_deletions(record: Record, first: int) -> None:
     """Relabel upstream's deletions, from decision `first` on, with the rule `free-keys`."""
     for i, decision in enumerate(record.decisions[first:], first):
         if decision.rule is Rule.UPSTREAM_ONLY:
@@ -187,38 +193,38 @@ def restore_entries(node: Node, matching: ListMatching | None) -> None:
     _, upstream, local = sides
     assert isinstance(upstream, Slot)
     verdicts = []
-    for key, old, slot in _entries(sides, matching):
-        value = edited_by_upstream(old, slot, node.setters)
-        if value != data_of(old):
+    for key, old, slot in _upstream_entries(sides, matching):
+        value = revert_upstream_setters(old, slot, node.setters)
+        if value != slot_value(old):
             value = substitution.incoming_value(slot).node.data
-        values = Sides[MaybeValue](data_of(old), value, MISSING)
-        outcome = decide(*values)
+        values = Sides[MaybeValue](slot_value(old), value, MISSING)
+        outcome = decide_three_way(*values)
         assert outcome is not None
         if outcome.kind is Kind.APPLIED:
             outcome = outcome._replace(rule=Rule.FREE_KEYS)
-        verdicts.append(record.judge(outcome, record.case((*path, key), values)))
+        verdicts.append(record.pick_winner(outcome, record.make_case((*path, key), values)))
     results = [verdict.result for verdict in verdicts]
     edits: tuple[Edit, ...] = ()
     if any(not isinstance(result, Missing) for result in results):
         part = _filtered_copy(substitution.incoming_value(upstream), results)
-        edits = edits_for(part, local, insertion_point)
+        edits = edits_to_set_value(part, local, insertion_point)
     for verdict in verdicts:
         is_applied = not isinstance(verdict.result, Missing)
-        record.add(verdict, edits if is_applied else ())
+        record.add_verdict(verdict, edits if is_applied else ())
         edits = () if is_applied else edits
 
 
-def _entries(
+def _upstream_entries(
     sides: SlotSides, matching: ListMatching | None
 ) -> Iterator[tuple[Segment, Slot | Missing, Slot]]:
     """Yield the path segment, original slot and upstream slot of each upstream entry."""
     found: list[tuple[Segment, SlotSides]]
     if matching is None:
         fields = Fields(sides)
-        found = [(key_text(key), fields.slots(key)) for key in fields.data.upstream]
+        found = [(key_text(key), fields.slots_by_side(key)) for key in fields.data.upstream]
     else:
         found = [
-            (matching.segments[number], slots_of(sides, matching.rows[number]))
+            (matching.segments[number], row_slots(sides, matching.rows[number]))
             for number in row_orders(matching.rows).upstream
         ]
     for name, (old, new, _) in found:
@@ -228,8 +234,8 @@ def _entries(
 
 def _filtered_copy(upstream: Slot, results: list[MaybeValue]) -> FromEntry:
     """Copy upstream's collection, with its comments, replacing its values by `results`."""
-    alone = _copy_to_new_document(upstream.content())
-    entries = collection_in(alone)
+    alone = _copy_to_new_document(upstream.as_edit_content())
+    entries = slot_collection(alone)
     edits: list[Edit] = []
     for i, (entry, result) in enumerate(zip(entries.entries, results, strict=True)):
         if isinstance(result, Missing):
@@ -252,4 +258,4 @@ def _copy_to_new_document(content: Content) -> Slot:
 def _root_collection(document: Document) -> Collection:
     root = root_slot(document)
     assert isinstance(root, Slot)
-    return collection_in(root)
+    return slot_collection(root)

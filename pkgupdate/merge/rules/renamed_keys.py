@@ -14,12 +14,12 @@ from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import Allowed, Restriction
 from pkgupdate.merge.match.guesses import Guesses
 from pkgupdate.merge.match.item_references import has_new_reference
-from pkgupdate.merge.match.maps import fields_of
-from pkgupdate.merge.match.same_item import has_same_content, leaves_of
+from pkgupdate.merge.match.maps import map_fields
+from pkgupdate.merge.match.same_item import has_same_content, scalar_leaves
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import Slot, SlotSides, collection_in
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.slots import Slot, SlotSides, slot_collection
+from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.paths import Path
 from pkgupdate.schema import Schema, is_field_name
 
@@ -40,7 +40,7 @@ def _keys_only_in_side(fields: Mapping[Value, Value], other: Mapping[Value, Valu
 def _match_by_content(m: KeyMatcher) -> Pairs[str]:
     if 0 < len(m.old) * len(m.new) <= MAX_RENAME_PAIRS:
         rest = (v for k, v in chain(m.before.items(), m.after.items()) if k not in m.old + m.new)
-        boilerplate = {leaf for value in rest for leaf in leaves_of(value)}
+        boilerplate = {leaf for value in rest for leaf in scalar_leaves(value)}
         for old, new in product(m.old, m.new):
             if has_same_content(m.before[old], m.after[new], boilerplate):
                 yield old, new
@@ -55,7 +55,7 @@ def renamed_keys(
     sides: SlotSides, schema: Schema, path: Path, guesses: Guesses
 ) -> list[Sides[Value]]:
     """Return the three keys of each renamed entry, unless a new reference needs the old key."""
-    original, upstream, local = sides.map(fields_of)
+    original, upstream, local = sides.map(map_fields)
     if original.keys() <= upstream.keys() & local:
         return []
     theirs, ours = (KeyMatcher(original, side).run(KEY_PASSES) for side in (upstream, local))
@@ -74,14 +74,16 @@ def renamed_keys(
         if any(has_new_reference(old, side, sides.original) for side in kept):
             continue
         keys: Sides[Value] = Sides(old, new, own)
-        if guesses.review_key(keys, Sides(original[old], upstream[new], local[own]), path, by):
+        if guesses.follows_renamed_key(
+            keys, Sides(original[old], upstream[new], local[own]), path, by
+        ):
             found.append(keys)
     return found
 
 
-def merge_key(record: Record, sides: SlotSides, path: Path, keys: Sides[Value]) -> None:
+def merge_renamed_key(record: Record, sides: SlotSides, path: Path, keys: Sides[Value]) -> None:
     """Decide the key of a renamed entry."""
-    outcome = decide(*keys)
+    outcome = decide_three_way(*keys)
     assert outcome is not None and isinstance(sides.local, Slot)
     if outcome.kind in (Kind.APPLIED, Kind.KEPT):
         outcome = outcome._replace(rule=Rule.ITEM_RENAMED)
@@ -89,9 +91,9 @@ def merge_key(record: Record, sides: SlotSides, path: Path, keys: Sides[Value]) 
     at = record.restriction_at(place, is_leaf=False)
     if at.allowed is Allowed.PART:  # after a rename, the policy's paths would no longer match
         at = Restriction(Allowed.NOTHING, at.rule)
-    verdict = record.judge(outcome, record.case(place, Sides(*keys)), at)
+    verdict = record.pick_winner(outcome, record.make_case(place, Sides(*keys)), at)
     edits: tuple[SetKey, ...] = ()
     if verdict.result != keys.local and isinstance(verdict.result, str):
-        index = [*fields_of(sides.local)].index(keys.local)
-        edits = (SetKey(collection_in(sides.local), index, verdict.result),)
-    record.add(verdict, edits)
+        index = [*map_fields(sides.local)].index(keys.local)
+        edits = (SetKey(slot_collection(sides.local), index, verdict.result),)
+    record.add_verdict(verdict, edits)

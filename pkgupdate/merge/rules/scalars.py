@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Final
 
-from pkgupdate.document.config_files import format_of
+from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.nodes import Scalar
 from pkgupdate.document.values import (
     AS_WRITTEN,
@@ -19,23 +19,28 @@ from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import newer_side
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.context import Node, Proposal
-from pkgupdate.merge.rules.embedded import Combined, choices_within, combine, nested_under
+from pkgupdate.merge.rules.embedded import (
+    Combined,
+    merge_strings,
+    prefix_decision_path,
+    restrict_choices_to_path,
+)
 from pkgupdate.merge.rules.images import (
     combine_images,
     combine_qualified_images,
-    has_moved,
-    is_image_override,
+    image_moved_elsewhere,
+    only_overrides_image_name,
     revert_registry_changes,
 )
-from pkgupdate.merge.rules.setter_patterns import pattern_of
+from pkgupdate.merge.rules.setter_patterns import setter_pattern
 from pkgupdate.merge.rules.setters import (
     SUBSTITUTED,
-    edited_by_upstream,
     has_new_pattern,
-    resubstitute,
+    reapply_setters,
     revert_setter_changes,
+    revert_upstream_setters,
 )
-from pkgupdate.merge.slots import Slot, SlotSides, data_of, string_formatting
+from pkgupdate.merge.slots import Slot, SlotSides, slot_value, string_formatting
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, forced_collision
@@ -46,29 +51,29 @@ _DERIVED: Final = Outcome(Kind.APPLIED, Rule.DERIVED, "upstream")
 _NUMBERS: Final = {"int", "float"}
 
 
-def new_setter_pattern(node: Node, proposal: Proposal) -> Proposal | None:
+def apply_new_setter_pattern(node: Node, proposal: Proposal) -> Proposal | None:
     """Substitute the setters again if upstream changed the value's pattern."""
     if proposal.rule is Rule.EDIT_EDIT or not (node.setters and has_new_pattern(node.sides)):
         return None
-    value = resubstitute(node.sides, node.setters)
+    value = reapply_setters(node.sides, node.setters)
     present = getattr(node.values, proposal.outcome.winner if proposal.outcome else "local")
     if isinstance(value, Missing) or value == present:
         return None
     return Proposal(_DERIVED, _substituted_result(value), SUBSTITUTED)
 
 
-def deleted_locally(node: Node, proposal: Proposal) -> Proposal | None:
+def keep_local_deletion(node: Node, proposal: Proposal) -> Proposal | None:
     """Keep a local deletion if upstream's only edits come from its setters."""
     original, upstream, local = node.sides
     if isinstance(upstream, Missing) or not _is_deleted_against_edit(
         proposal, Rule.EDIT_DELETE, local
     ):
         return None
-    is_unedited = edited_by_upstream(original, upstream, node.setters) == node.values.original
+    is_unedited = revert_upstream_setters(original, upstream, node.setters) == node.values.original
     return Proposal(Outcome(Kind.KEPT, Rule.LOCAL_ONLY, "local")) if is_unedited else None
 
 
-def deleted_upstream(node: Node, proposal: Proposal) -> Proposal | None:
+def apply_upstream_deletion(node: Node, proposal: Proposal) -> Proposal | None:
     """Apply upstream's deletion if all local edits are mechanical."""
     if _is_deleted_against_edit(proposal, Rule.DELETE_EDIT, node.sides.upstream) and (
         rule := _mechanical_edit_rule(node)
@@ -77,19 +82,19 @@ def deleted_upstream(node: Node, proposal: Proposal) -> Proposal | None:
     return None
 
 
-def config_keys(node: Node, proposal: Proposal) -> Proposal | None:
+def merge_config_by_key(node: Node, proposal: Proposal) -> Proposal | None:
     """Merge a config file in a string by key, if both sides edited it or a key is protected."""
-    format = format_of(node.path[-1]) if node.path else ""
-    if not format or pattern_of(node.sides.local):
+    format = config_format_by_name(node.path[-1]) if node.path else ""
+    if not format or setter_pattern(node.sides.local):
         return None
     is_guarded = proposal.rule is Rule.UPSTREAM_ONLY and node.record.protects_key(
         node.path, node.values
     )
     if proposal.rule is not Rule.EDIT_EDIT and not is_guarded:
         return None
-    from pkgupdate.merge.rules.config_values import combine_keys
+    from pkgupdate.merge.rules.config_values import merge_config_keys
 
-    combined = combine_keys(node, format)
+    combined = merge_config_keys(node, format)
     return combined and _make_proposal(combined, node)
 
 
@@ -109,7 +114,7 @@ def _make_proposal(combined: Combined, node: Node) -> Proposal:
     return Proposal(Outcome(combined.kind, combined.rule, "upstream"), combined, combined.note)
 
 
-def shared_words(node: Node, proposal: Proposal) -> Proposal | None:
+def label_word_collision(node: Node, proposal: Proposal) -> Proposal | None:
     """Label a collision of one-line strings that share words, so that reports highlight them."""
     if proposal.outcome is None or proposal.rule is not Rule.EDIT_EDIT:
         return None
@@ -125,15 +130,15 @@ def _substituted_result(value: Value) -> Combined:
 def _combine_scalars(node: Node) -> Combined | None:
     """Try setters, then a type change, image parts, and finally embedded data or lines."""
     sides, values, path, record = node.sides, node.values, node.path, node.record
-    substituted = resubstitute(sides, node.setters)
+    substituted = reapply_setters(sides, node.setters)
     if not isinstance(substituted, Missing):
         return _substituted_result(substituted)
-    choice = record.choice(path)
+    choice = record.user_choice(path)
     if choice == "protect":
         return None
     if (retyped := _combine_type_change(sides)) is not None:
         return Combined(retyped, Rule.TYPE, False, "")
-    case = record.case(path, values)
+    case = record.make_case(path, values)
     by_policy = record.policy.ends_collision(in_secret=case.is_secret)
     winner = OnConflict(choice) if isinstance(choice, str) else by_policy
     if record.policy.refinements.splits_images:
@@ -148,26 +153,26 @@ def _combine_scalars(node: Node) -> Combined | None:
 
 def _combine_text(node: Node, winner: OnConflict, *, may_prefer_newer: bool) -> Combined | None:
     sides, values, path, record = node.sides, node.values, node.path, node.record
-    policy = choices_within(record.policy, record.place, path)
+    policy = restrict_choices_to_path(record.policy, record.place, path)
     policy = Policy(
         winner, choices=policy.choices, kpt_compat=policy.kpt_compat, matching=policy.matching
     )
     if record.policy.prefer_newer and may_prefer_newer:
         policy = replace(policy, prefer_newer=True)
     name = path[-1] if path and isinstance(path[-1], str) else ""
-    merged = combine(values, policy, node.context.options.merge_data, name)
+    merged = merge_strings(values, policy, node.context.options.merge_data, name)
     if record.policy.refinements.merges_lines and (merged is None or merged.collides):
         merged = _combine_folded(sides) or merged
     if merged and _breaks_embedded_config(node, merged):
         return None
     if merged is None or not merged.parts:
         return merged
-    parts = tuple(nested_under(part, path)._replace(text=path) for part in merged.parts)
+    parts = tuple(prefix_decision_path(part, path)._replace(text=path) for part in merged.parts)
     return merged._replace(parts=parts)
 
 
 def _breaks_embedded_config(node: Node, merged: Combined) -> bool:
-    if not node.path or not (format := format_of(node.path[-1])):
+    if not node.path or not (format := config_format_by_name(node.path[-1])):
         return False
     from pkgupdate.merge.text.keys import breaks_format
 
@@ -239,19 +244,19 @@ def _combine_folded(sides: SlotSides) -> Combined | None:
     texts = [
         text
         for slot in sides
-        if isinstance(data_of(slot), str) and (text := string_formatting(slot))
+        if isinstance(slot_value(slot), str) and (text := string_formatting(slot))
     ]
-    lines = [text.folds() for text in texts]
+    lines = [text.text_with_source_breaks() for text in texts]
     if len(texts) < len(sides) or not all(lines) or len({text.style for text in texts}) > 1:
         return None
     merge = merge_lines(*lines)
-    value = None if merge.collisions else texts[-1].with_folds(merge.text)
+    value = None if merge.collisions else texts[-1].value_from_folded_text(merge.text)
     return None if value is None else Combined(value, Rule.TEXT, False, "")
 
 
 def _is_deleted_against_edit(proposal: Proposal, deletion: Rule, side: Slot | Missing) -> bool:
     """Return whether `side` deleted or emptied a value that the other side edited."""
-    is_emptied = proposal.rule is Rule.EDIT_EDIT and data_of(side) in (NULL, [], {})
+    is_emptied = proposal.rule is Rule.EDIT_EDIT and slot_value(side) in (NULL, [], {})
     return proposal.rule is deletion or is_emptied
 
 
@@ -273,11 +278,11 @@ def _mechanical_edit_rule(node: Node) -> Rule | None:
         or revert_registry_changes(before, now, key) != before
     ):
         return None
-    if is_image_override(before, key):
+    if only_overrides_image_name(before, key):
         return None
     document = record.documents.upstream
     images = (
         count_images([original.document.data]),
         count_images([] if document is None else [document.data]),
     )
-    return None if has_moved(before, *images, key) else Rule.IMAGE_PARTS
+    return None if image_moved_elsewhere(before, *images, key) else Rule.IMAGE_PARTS

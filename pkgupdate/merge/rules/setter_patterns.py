@@ -17,7 +17,7 @@ from pkgupdate.document.values import (
     resolve_plain,
 )
 from pkgupdate.errors import DocumentError
-from pkgupdate.merge.slots import Slot, child_slot, collection_in, is_list, is_map, root_slot
+from pkgupdate.merge.slots import Slot, child_slot, is_list, is_map, root_slot, slot_collection
 from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
@@ -28,20 +28,20 @@ MARK: Final = "# kpt-set: "
 _NAME: Final = regex(r"\$\{([^}]*)\}")
 
 
-def names_in(pattern: str) -> list[str]:
+def setter_names(pattern: str) -> list[str]:
     """Return the setter names in a pattern."""
     return _NAME.findall(pattern)
 
 
-def pattern_of(slot: Slot | Missing) -> str:
+def setter_pattern(slot: Slot | Missing) -> str:
     """Return the pattern in a value's line comment; empty if there is none."""
     if isinstance(slot, Missing) or slot.collection is None:
         return ""
-    comment = slot.document.comments(slot.collection, slot.position).line
+    comment = slot.document.entry_comments(slot.collection, slot.position).line
     return comment.removeprefix(MARK).strip() if comment.startswith(MARK) else ""
 
 
-def pattern_at(document: Document, *path: str) -> str:
+def setter_pattern_at_path(document: Document, *path: str) -> str:
     """Return the pattern of the value at a key path; empty if there is none."""
     slot = root_slot(document)
     for key in path:
@@ -49,13 +49,13 @@ def pattern_at(document: Document, *path: str) -> str:
             return ""
         index = slot.node.index(key)
         slot = child_slot(slot, index) if index >= 0 else MISSING
-    return pattern_of(slot)
+    return setter_pattern(slot)
 
 
-def parts_in(pattern: str, value: MaybeValue) -> dict[str, str]:
+def extract_setter_values(pattern: str, value: MaybeValue) -> dict[str, str]:
     """Extract each setter's value from a substituted string, greedily; empty if it does not fit."""
     first, *texts = _NAME.split(pattern)[::2]
-    names = names_in(pattern)
+    names = setter_names(pattern)
     if not texts or not all(texts[:-1]) or isinstance(value, Missing):
         return {}
     text = "" if isinstance(value, dict | list) else key_text(value)
@@ -69,7 +69,7 @@ def parts_in(pattern: str, value: MaybeValue) -> dict[str, str]:
     return parts if all(parts.values()) else {}
 
 
-def substitute(
+def substitute_setters(
     pattern: str, values: Mapping[str, str], like: Value, parts: Mapping[str, str]
 ) -> MaybeValue:
     """Substitute setters into a pattern, giving a value of the same type as `like`.
@@ -81,7 +81,7 @@ def substitute(
         return _parse_list_setter(values[name[1]]) if name and name[1] in values else MISSING
     if isinstance(like, dict):
         return MISSING
-    names = set(names_in(pattern))
+    names = set(setter_names(pattern))
     known = {**parts, **values}
     if not names & values.keys() or not names <= known.keys():
         return MISSING
@@ -89,7 +89,7 @@ def substitute(
     return resolve_plain(text) if text and not isinstance(like, str) else text
 
 
-def contains_values(pattern: str, values: Mapping[str, str], text: Value) -> bool:
+def fits_setter_pattern(pattern: str, values: Mapping[str, str], text: Value) -> bool:
     """Return whether the text fits the pattern, with undefined setters as wildcards."""
 
     from fnmatch import fnmatchcase
@@ -110,21 +110,21 @@ def substitutable_slots(
     pending = [(root, ("", ""))] if isinstance(root, Slot) else []
     while pending:
         slot, keys = pending.pop()
-        pattern = pattern_of(slot)
-        names = names_in(pattern)
+        pattern = setter_pattern(slot)
+        names = setter_names(pattern)
         if not values.keys().isdisjoint(names) and not is_map(slot):
             old = slot.node.data
-            parts = parts_in(pattern, old)
+            parts = extract_setter_values(pattern, old)
             undefined = [name for name in names if name not in values and name not in parts]
-            is_current = parts and contains_values(pattern, values, old)
-            value = old if is_current else substitute(pattern, values, old, parts)
+            is_current = parts and fits_setter_pattern(pattern, values, old)
+            value = old if is_current else substitute_setters(pattern, values, old, parts)
             yield slot, _infer_placeholder_type(value, slot, *keys), undefined
         elif isinstance(slot.node, nodes.Mapping):
             for index, entry in reversed(list(enumerate(slot.node.entries))):
                 key = key_text(entry.key.data) if entry.key else ""
                 pending.append((child_slot(slot, index), (keys[1], key)))
         elif is_list(slot):
-            count = len(collection_in(slot).entries)
+            count = len(slot_collection(slot).entries)
             pending += ((child_slot(slot, index), keys) for index in reversed(range(count)))
 
 

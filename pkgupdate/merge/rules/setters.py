@@ -37,25 +37,25 @@ from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.rules.setter_patterns import (
     MARK,
-    contains_values,
-    names_in,
-    parts_in,
-    pattern_of,
+    extract_setter_values,
+    fits_setter_pattern,
+    setter_names,
+    setter_pattern,
     substitutable_slots,
-    substitute,
+    substitute_setters,
 )
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import (
     Slot,
     SlotSides,
     child_slot,
-    collection_in,
-    data_of,
     is_list,
     is_map,
     same_value,
+    slot_collection,
+    slot_value,
 )
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.three_way import decide_three_way
 
 SUBSTITUTED: Final = "setters substituted"
 _OVERRIDDEN: Final = "its setters have different local values"
@@ -77,12 +77,12 @@ class Setters(NamedTuple):
         """Whether all merged values equal upstream's."""
         return self.merged == self.upstream
 
-    def equals_upstream_in(self, pattern: str) -> bool:
+    def equals_upstream_for_pattern(self, pattern: str) -> bool:
         """Return whether the merged values that a pattern uses equal upstream's."""
-        names = names_in(pattern)
+        names = setter_names(pattern)
         return all(self.merged.get(name) == self.upstream.get(name) for name in names)
 
-    def within(self, outer: Setters) -> Setters:
+    def with_parent_setters(self, outer: Setters) -> Setters:
         """Return the effective values when a parent package's pipeline runs afterwards."""
         return Setters(*({**a, **b} for a, b in zip(self, outer, strict=True)))
 
@@ -92,7 +92,7 @@ class Setters(NamedTuple):
         return is_known and (name in self.original or self.local[name] != self.upstream.get(name))
 
 
-def resubstitute(sides: SlotSides, runs: Sequence[Setters]) -> MaybeValue:
+def reapply_setters(sides: SlotSides, runs: Sequence[Setters]) -> MaybeValue:
     """Generate a value from the merged pattern, with the first run that explains the local value.
 
     Return MISSING if local edited the value manually, if both sides changed the pattern or a part
@@ -106,28 +106,31 @@ def resubstitute(sides: SlotSides, runs: Sequence[Setters]) -> MaybeValue:
         or isinstance(local.node, nodes.Alias)
     ):
         return MISSING
-    patterns = Sides(pattern_of(original), pattern_of(upstream), pattern_of(local))
+    patterns = Sides(setter_pattern(original), setter_pattern(upstream), setter_pattern(local))
     pattern = patterns.local if patterns.upstream == patterns.original else patterns.upstream
-    parts = Sides(*map(parts_in, patterns, sides.map(data_of)))
+    parts = Sides(*map(extract_setter_values, patterns, sides.map(slot_value)))
     before = like = local.node.data
     if isinstance(before, str) and isinstance(upstream.node.data, Typed):
         like = upstream.node.data  # upstream made it a number or boolean
-    elif isinstance(upstream.node.data, str) and _have_same_type(data_of(original), before):
+    elif isinstance(upstream.node.data, str) and _have_same_type(slot_value(original), before):
         like = upstream.node.data  # upstream quoted it
-    is_unedited = data_of(original) == before
-    if is_unedited and runs[0].equals_upstream_in(pattern):
+    is_unedited = slot_value(original) == before
+    if is_unedited and runs[0].equals_upstream_for_pattern(pattern):
         return MISSING
     if patterns.local not in patterns[:2]:
         # A locally added pattern must not hide a manual upstream edit.
         value, setters = upstream.node.data, (values.upstream for values in runs)
         if patterns.upstream != patterns.original or not any(
-            substitute(patterns.upstream, given, value, parts.upstream) == value
+            substitute_setters(patterns.upstream, given, value, parts.upstream) == value
             for given in setters
         ):
             return MISSING
     for values in runs:
-        if is_unedited or substitute(patterns.local, values.local, before, parts.local) == before:
-            return substitute(pattern, values.merged, like, _merge_setter_values(parts))
+        if (
+            is_unedited
+            or substitute_setters(patterns.local, values.local, before, parts.local) == before
+        ):
+            return substitute_setters(pattern, values.merged, like, _merge_setter_values(parts))
     return MISSING
 
 
@@ -137,7 +140,7 @@ def _have_same_type(a: MaybeValue, b: Value) -> bool:
 
 def has_new_pattern(sides: SlotSides) -> bool:
     """Return whether upstream added or changed the value's pattern."""
-    original, upstream, _ = map(pattern_of, sides)
+    original, upstream, _ = map(setter_pattern, sides)
     return original != upstream != ""
 
 
@@ -151,7 +154,7 @@ def loses_setter(sides: SlotSides, runs: Sequence[Setters]) -> bool:
     if not runs or isinstance(upstream, Missing) or isinstance(local, Missing):
         return False
     names = sides.map(_setters_used_at)
-    pattern, value = pattern_of(original), data_of(original)
+    pattern, value = setter_pattern(original), slot_value(original)
     lost = (names.original & names.local & runs[0].local.keys()) - names.upstream
     new = names.upstream - names.original
     if new and all(map(runs[0].has_local_value, new)):
@@ -163,8 +166,8 @@ def loses_setter(sides: SlotSides, runs: Sequence[Setters]) -> bool:
         lost -= runs[0].upstream.keys()
     now = {name: runs[0].local[name] for name in lost}
     if pattern and isinstance(value, list):
-        return substitute(pattern, now, value, {}) not in (MISSING, value)
-    before = {**runs[0].original, **parts_in(pattern, value)}
+        return substitute_setters(pattern, now, value, {}) not in (MISSING, value)
+    before = {**runs[0].original, **extract_setter_values(pattern, value)}
     set_locally = {name for name in lost if now[name] != runs[0].original.get(name)}
     return any(before.get(name, now[name]) != now[name] for name in set_locally)
 
@@ -173,13 +176,13 @@ def is_setter_list(sides: SlotSides, runs: Sequence[Setters]) -> bool:
     """Return whether a setter supplies this whole list, and upstream changed it or its pattern."""
     if not runs or isinstance(sides.local, Missing):
         return False
-    outcome = decide(*sides, same=same_value)
+    outcome = decide_three_way(*sides, same=same_value)
     is_changed = outcome is not None and outcome.rule in (Rule.EDIT_EDIT, Rule.UPSTREAM_ONLY)
     return (is_changed or has_new_pattern(sides)) and (
-        resubstitute(sides, runs) is not MISSING
-        or is_substituted(sides.original, sides.local, runs)
+        reapply_setters(sides, runs) is not MISSING
+        or is_setter_output(sides.original, sides.local, runs)
         or (has_new_pattern(sides) and loses_setter(sides, runs))
-        or would_undo(sides, data_of(sides.local), runs)
+        or setter_would_undo_edit(sides, slot_value(sides.local), runs)
     )
 
 
@@ -187,36 +190,36 @@ def _setters_used_at(slot: Slot | Missing) -> set[str]:
     """Return the setters used by a value or its descendants."""
     if isinstance(slot, Missing):
         return set()
-    patterns = [pattern_of(slot)]
+    patterns = [setter_pattern(slot)]
     if isinstance(slot.node, nodes.Collection):
         end = slot.document.geometry.line_end(slot.node.end)
         comments = slot.document.text[slot.node.start : end].split(MARK)[1:]
         patterns += (comment.partition("\n")[0] for comment in comments)
-    return {name for pattern in patterns for name in names_in(pattern)}
+    return {name for pattern in patterns for name in setter_names(pattern)}
 
 
-def would_undo(sides: SlotSides, result: MaybeValue, runs: Sequence[Setters]) -> bool:
+def setter_would_undo_edit(sides: SlotSides, result: MaybeValue, runs: Sequence[Setters]) -> bool:
     """Return whether a pattern added on one side would overwrite the other's edit in `result`."""
     original, upstream, local = sides
     if not runs or isinstance(result, Missing):
         return False
-    patterns = sides.map(pattern_of)
+    patterns = sides.map(setter_pattern)
     if patterns.upstream == patterns.local:
         return False
     by_upstream = patterns.upstream != patterns.original
     pattern, owner, other = (
         (patterns.upstream, upstream, local) if by_upstream else (patterns.local, local, upstream)
     )
-    if data_of(other) == data_of(original) or result == data_of(owner):
+    if slot_value(other) == slot_value(original) or result == slot_value(owner):
         return False
     values = runs[0].merged
-    given = substitute(pattern, values, result, parts_in(pattern, result))
-    return given not in (MISSING, result) and not contains_values(pattern, values, result)
+    given = substitute_setters(pattern, values, result, extract_setter_values(pattern, result))
+    return given not in (MISSING, result) and not fits_setter_pattern(pattern, values, result)
 
 
 def substitute_incoming(document: Document, setters: Setters) -> Document:
     """Substitute the setters whose merged values differ from upstream's into its document."""
-    return _substitute_in_document(document, setters.merged, setters.equals_upstream_in)
+    return _substitute_in_document(document, setters.merged, setters.equals_upstream_for_pattern)
 
 
 def _substitute_in_document(
@@ -232,7 +235,7 @@ def _substitute_in_document(
     edits = [
         SetValue(slot.collection, slot.position, FromData(value))
         for slot, value, undefined in substitutable_slots(document, values)
-        if slot.collection and not undefined and not unchanged(pattern_of(slot))
+        if slot.collection and not undefined and not unchanged(setter_pattern(slot))
         if not isinstance(value, Missing) and value != slot.node.data
     ]
     if not edits:
@@ -252,18 +255,18 @@ class Substitution:
         self._local = local
         self._copies: dict[tuple[int, _Mode], _SubstitutedCopy] = {}
 
-    def lists(self, sides: SlotSides) -> tuple[SlotSides, SlotSides]:
+    def substituted_lists(self, sides: SlotSides) -> tuple[SlotSides, SlotSides]:
         """Return the lists with merged setters and with placeholders, so that item keys match."""
         found = [slot for slot in sides if isinstance(slot, Slot)]
         has_setters = any(_has_setter_comment(s.document, s.node.start, s.node.end) for s in found)
-        if not self._runs or not has_setters or any(map(pattern_of, sides)):
+        if not self._runs or not has_setters or any(map(setter_pattern, sides)):
             return sides, sides
 
         def substituted_sides(kind: _Mode) -> SlotSides:
             copies = (
                 slot
                 if isinstance(slot, Missing)
-                else self._substituted_copy(slot.document, kind).slot(slot)
+                else self._substituted_copy(slot.document, kind).matching_slot(slot)
                 for slot in sides
             )
             return Sides(*copies)
@@ -273,9 +276,13 @@ class Substitution:
     def incoming_value(self, slot: Slot) -> Slot:
         """Return an upstream value with the merged setters substituted."""
         is_same = not self._runs or self._runs[0].equals_upstream
-        return slot if is_same else self._substituted_copy(slot.document, "incoming").slot(slot)
+        return (
+            slot
+            if is_same
+            else self._substituted_copy(slot.document, "incoming").matching_slot(slot)
+        )
 
-    def apply(self, decision: Decision) -> Decision:
+    def substitute_in_edits(self, decision: Decision) -> Decision:
         """Substitute setters into a decision's edits.
 
         Withhold it if no effective change remains.
@@ -290,7 +297,9 @@ class Substitution:
                 and not isinstance(content := edit.content, FromData)
                 and _has_setters(content)
             ):
-                new_content = self._substituted_copy(content.document, "incoming").content(content)
+                new_content = self._substituted_copy(content.document, "incoming").matching_content(
+                    content
+                )
                 old, new = _entry_data(content), _entry_data(new_content)
                 result = _replace_in_result(result, old, new)
                 if old != new and isinstance(edit, SetValue):
@@ -312,7 +321,7 @@ class Substitution:
 
     def _local_value_before_update(self, edit: SetValue) -> MaybeValue:
         """Return the value that rendering the local package would give before the merge."""
-        return self._local_copy.counterpart(edit.collection).entries[edit.index].value.data
+        return self._local_copy.matching_collection(edit.collection).entries[edit.index].value.data
 
     @cached_property
     def _local_copy(self) -> _SubstitutedCopy:
@@ -330,7 +339,7 @@ class Substitution:
                 new = _substitute_in_document(document, self._runs[0].merged)
             else:
                 new = _substitute_in_document(
-                    document, dict.fromkeys(names_in(document.text), "${}")
+                    document, dict.fromkeys(setter_names(document.text), "${}")
                 )
             self._copies[key] = _SubstitutedCopy(document, new)
         return self._copies[key]
@@ -350,11 +359,11 @@ class _SubstitutedCopy:
                 pairs = zip(one.entries, other.entries, strict=False)  # a list may have grown
                 pending += ((entry.value, counterpart.value) for entry, counterpart in pairs)
 
-    def counterpart(self, collection: nodes.Collection) -> nodes.Collection:
+    def matching_collection(self, collection: nodes.Collection) -> nodes.Collection:
         """Return the corresponding collection."""
         return self._collections.get(id(collection), collection)
 
-    def slot(self, slot: Slot) -> Slot:
+    def matching_slot(self, slot: Slot) -> Slot:
         """Return the corresponding slot."""
         if slot.collection is None:
             return Slot(self._substituted, None, 0, self._substituted.root or slot.node)
@@ -364,7 +373,7 @@ class _SubstitutedCopy:
         node = collection.entries[slot.position].value
         return Slot(self._substituted, collection, slot.position, node)
 
-    def content(self, content: FromEntry | FromRoot) -> FromEntry | FromRoot:
+    def matching_content(self, content: FromEntry | FromRoot) -> FromEntry | FromRoot:
         """Return the corresponding content."""
         if isinstance(content, FromRoot):
             return FromRoot(self._substituted)
@@ -401,11 +410,11 @@ def _replace_in_result(result: MaybeValue, old: Value, new: Value) -> MaybeValue
     return result
 
 
-def is_substituted(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> bool:
+def is_setter_output(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> bool:
     """Return whether the local value equals its pattern with the local setters substituted."""
-    pattern, data = pattern_of(local), local.node.data
-    parts = parts_in(pattern, data_of(original))
-    return any(substitute(pattern, values.local, data, parts) == data for values in runs)
+    pattern, data = setter_pattern(local), local.node.data
+    parts = extract_setter_values(pattern, slot_value(original))
+    return any(substitute_setters(pattern, values.local, data, parts) == data for values in runs)
 
 
 def revert_setter_changes(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> Value:
@@ -413,19 +422,21 @@ def revert_setter_changes(original: Slot | Missing, local: Slot, runs: Sequence[
     data = local.node.data
     if isinstance(original, Missing) or original.node.data == data or not runs:
         return data
-    if pattern_of(original) == pattern_of(local) and is_substituted(original, local, runs):
+    if setter_pattern(original) == setter_pattern(local) and is_setter_output(
+        original, local, runs
+    ):
         return original.node.data
     if is_map(original) and is_map(local):
         fields = Fields(Sides(original, MISSING, local))
-        places = [(key, fields.slots(key)) for key in fields.data.local]
+        places = [(key, fields.slots_by_side(key)) for key in fields.data.local]
         return {
             key: revert_setter_changes(one, other, runs)
             for key, (one, _, other) in places
             if isinstance(other, Slot)
         }
     if is_list(original) and is_list(local):
-        count = len(collection_in(local).entries)
-        if count == len(collection_in(original).entries):
+        count = len(slot_collection(local).entries)
+        if count == len(slot_collection(original).entries):
             return [
                 revert_setter_changes(child_slot(original, i), child_slot(local, i), runs)
                 for i in range(count)
@@ -433,7 +444,9 @@ def revert_setter_changes(original: Slot | Missing, local: Slot, runs: Sequence[
     return data
 
 
-def edited_by_upstream(original: Slot | Missing, upstream: Slot, runs: Sequence[Setters]) -> Value:
+def revert_upstream_setters(
+    original: Slot | Missing, upstream: Slot, runs: Sequence[Setters]
+) -> Value:
     """Revert the upstream changes that upstream's setters explain."""
     return revert_setter_changes(original, upstream, upstream_setters(runs))
 
@@ -448,7 +461,7 @@ def _merge_setter_values(sides: Sides[dict[str, str]]) -> dict[str, str]:
     merged: dict[str, str] = {}
     for name in sides.upstream:
         part = Sides(*(parts.get(name, MISSING) for parts in sides))
-        outcome = decide(*part)
+        outcome = decide_three_way(*part)
         result = part.upstream if outcome and outcome.winner == "upstream" else part.local
         if isinstance(result, str) and not (outcome and outcome.kind is Kind.COLLISION):
             merged[name] = result

@@ -7,16 +7,16 @@ from typing import Final, Literal, NamedTuple
 
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import Allowed
-from pkgupdate.merge.match.maps import repeated_key_error, repeats_key
+from pkgupdate.merge.match.maps import has_duplicate_key, repeated_key_error
 from pkgupdate.merge.match.rows import ListMatching
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.rules import maps
-from pkgupdate.merge.rules.additions import is_new_indivisible_list
+from pkgupdate.merge.rules.additions import both_added_atomic_list
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.rules.secrets import is_resealed
 from pkgupdate.merge.rules.setters import is_setter_list
 from pkgupdate.merge.slots import is_alias, is_list, is_map, same_value
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.three_way import decide_three_way
 
 
 class Shape(NamedTuple):
@@ -49,7 +49,7 @@ def _sealed_secret_shape(node: Node) -> Shape | None:
 
 
 def _atomic_selector_shape(node: Node) -> Shape | None:
-    return _ATOMIC if maps.is_unsafe_to_mix(node.sides, node.path) else None
+    return _ATOMIC if maps.is_unsafe_selector_merge(node.sides, node.path) else None
 
 
 def _map_merge_shape(node: Node) -> Shape | None:
@@ -57,9 +57,9 @@ def _map_merge_shape(node: Node) -> Shape | None:
     sides, documents = node.sides, node.record.present
     if not (is_map(sides.upstream) and is_map(sides.local)):
         return None
-    if not any(is_map(s) and s.document.tree.repeated and repeats_key(s) for s in sides):
+    if not any(is_map(s) and s.document.tree.repeated and has_duplicate_key(s) for s in sides):
         return _FIELDS
-    outcome = decide(*sides, same=same_value)
+    outcome = decide_three_way(*sides, same=same_value)
     if outcome and outcome.kind is Kind.COLLISION:
         raise repeated_key_error(documents, node.record.place, node.path)
     return None
@@ -81,7 +81,7 @@ def _emptied_collection_shape(node: Node) -> Shape | None:
 def _open_collection_shape(node: Node) -> Shape | None:
     """Treat a deleted open map or keyed list as empty if the other side added entries."""
     _, upstream, local = node.sides
-    if not maps.is_deleted_and_added_to(node):
+    if not maps.is_deleted_and_gained_entries(node):
         return None
     is_allowed = node.record.restriction_at(node.path, is_leaf=False).allowed is Allowed.ALL
     if not (is_map(upstream) or is_list(local) or is_allowed):
@@ -104,7 +104,7 @@ def _entrywise_merge_shape(node: Node) -> Shape | None:
     if node.path in node.context.options.custom_lists:
         return Shape("custom")
     matching = node.match_items()
-    if matching is None or is_new_indivisible_list(node):
+    if matching is None or both_added_atomic_list(node):
         return None
     if matching.is_replaced or matching.replaces_references(node.path):
         return Shape("atomic", collision=Rule.LIST_REPLACED)
@@ -124,7 +124,7 @@ SHAPE_RULES: Final[tuple[tuple[Callable[[Node], Shape | None], str | None], ...]
 """Each rule, with the field of `Refinements` that enables it. The first answer wins."""
 
 
-def shape_of(node: Node) -> Shape:
+def choose_merge_shape(node: Node) -> Shape:
     """Return how to merge the node; atomic if no rule applies."""
     refinements = node.record.policy.refinements
     for rule, feature in SHAPE_RULES:

@@ -24,14 +24,20 @@ from pkgupdate.document.write.edits import (
 )
 from pkgupdate.merge.decisions import FreeValue, Kind, Rule
 from pkgupdate.merge.judge import ASKED, Restriction
-from pkgupdate.merge.match.cli_flags import has_script
+from pkgupdate.merge.match.cli_flags import has_shell_script
 from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.record import Record
-from pkgupdate.merge.rules.images import function_image_fields, image_field_groups
-from pkgupdate.merge.rules.partial_policy import allowed_part
+from pkgupdate.merge.rules.images import image_field_groups, merge_function_image
+from pkgupdate.merge.rules.partial_policy import split_by_policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import Slot, collection_in
-from pkgupdate.merge.three_way import Outcome, Winner, decide, forced_collision, includes_changes
+from pkgupdate.merge.slots import Slot, slot_collection
+from pkgupdate.merge.three_way import (
+    Outcome,
+    Winner,
+    decide_three_way,
+    forced_collision,
+    includes_changes,
+)
 from pkgupdate.paths import Path
 from pkgupdate.references.image_ref import parse_image
 from pkgupdate.schema import Schema
@@ -53,7 +59,7 @@ class FieldGroup(NamedTuple):
     about: str = ""
     result: Mapping[Value, Value] | None = None
 
-    def has(self, key: Value) -> bool:
+    def has_field(self, key: Value) -> bool:
         """Return whether the field belongs to the group."""
         return key not in self.excluded if self.excluded else key in self.fields
 
@@ -63,7 +69,7 @@ FUNCTION: Final = "KptFunction"
 
 
 @cache
-def unions_of(type_name: str) -> tuple[FieldGroup, ...]:
+def exclusive_field_groups(type_name: str) -> tuple[FieldGroup, ...]:
     """Return the field groups that the profile declares for a type."""
     return tuple(
         FieldGroup(
@@ -77,7 +83,7 @@ def unions_of(type_name: str) -> tuple[FieldGroup, ...]:
     )
 
 
-def merge_exclusive(
+def merge_exclusive_fields(
     record: Record, fields: Fields, path: Path, schema: Schema, as_fetched: Set[Path] = frozenset()
 ) -> set[Value]:
     """Decide the groups in which the sides diverge, and return their keys.
@@ -88,7 +94,9 @@ def merge_exclusive(
     if not record.policy.refinements.joins_alternatives:
         return decided
     for group in _field_groups(fields, schema):
-        parts = Sides(*({k: v for k, v in data.items() if group.has(k)} for data in fields.data))
+        parts = Sides(
+            *({k: v for k, v in data.items() if group.has_field(k)} for data in fields.data)
+        )
         if (proposal := _propose_for_group(group, parts)) is None:
             continue
         outcome, note = proposal
@@ -97,28 +105,30 @@ def merge_exclusive(
             note = "the local setter values move with it"
         values: Sides[MaybeValue] = parts.map(lambda part: part or MISSING)
         restriction = _group_restriction(record, values, path, schema)
-        verdict = record.judge(outcome, record.case(path, values), restriction)
+        verdict = record.pick_winner(outcome, record.make_case(path, values), restriction)
         result, is_custom = verdict.result, isinstance(verdict.winner, FreeValue)
         if group.result is not None and verdict.winner == "upstream":
             result, is_custom = dict(group.result), True
-        record.add(
+        record.add_verdict(
             verdict, _group_edits(fields, group, result, is_custom), result=result, note=note
         )
-        decided.update(filter(group.has, fields.keys))
+        decided.update(filter(group.has_field, fields.keys))
     return decided
 
 
 def _field_groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
     if widened := _widened_rbac_lists(fields.data):
         return (FieldGroup(widened, together=True, about="one rule"),)
-    runs_scripts = {has_script([*_command_line(data)]) for data in fields.data[1:]}
+    runs_scripts = {has_shell_script([*_command_line(data)]) for data in fields.data[1:]}
     command = frozenset(profiles.names("merge_rules", "command_line"))
     # A shell script and the flags of a program cannot be mixed.
     program = (FieldGroup(command, together=True),) if len(runs_scripts) > 1 else ()
     if schema.type_name == FUNCTION:
-        return tuple(_join_tag_to_image(group, fields.data) for group in unions_of(FUNCTION))
+        return tuple(
+            _join_tag_to_image(group, fields.data) for group in exclusive_field_groups(FUNCTION)
+        )
     if schema.shape == "struct":
-        return program + unions_of(schema.type_name)
+        return program + exclusive_field_groups(schema.type_name)
     return program + tuple(
         FieldGroup(present, together=True, winner=winner, about=about, result=result)
         for names, winner, about, result in image_field_groups(fields.data)
@@ -129,8 +139,8 @@ def _field_groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
 def _join_tag_to_image(group: FieldGroup, functions: Sides[dict[Value, Value]]) -> FieldGroup:
     """Join `tag` to `image` if a side changed the version in `image`, which `tag` overrides."""
     versions = {image.version for f in functions if (image := parse_image(f.get("image")))}
-    if group.has("image") and len(versions) > 1 and any("tag" in f for f in functions):
-        _, winner, _, result = function_image_fields(functions)
+    if group.has_field("image") and len(versions) > 1 and any("tag" in f for f in functions):
+        _, winner, _, result = merge_function_image(functions)
         return FieldGroup(group.fields | {"tag"}, together=True, winner=winner, result=result)
     return group
 
@@ -179,7 +189,7 @@ def _propose_for_group(
     types = parts.map(lambda part: key_text(part.get("type", group.default_type or "")))
     if types.upstream == types.local if is_typed else _can_merge_by_field(group, parts):
         return None
-    outcome = decide(*(part or MISSING for part in parts))
+    outcome = decide_three_way(*(part or MISSING for part in parts))
     colliding = (Kind.COLLISION, Kind.APPLIED) if group.about else (Kind.COLLISION,)
     if outcome is None or outcome.kind not in colliding:
         return None
@@ -215,7 +225,7 @@ def _group_restriction(
 ) -> Restriction:
     """Withhold the entire group if the policy withholds any part of it."""
     for value in (values.upstream, values.local):
-        _, withheld = allowed_part(record, value, path, schema, lambda _: values)
+        _, withheld = split_by_policy(record, value, path, schema, lambda _: values)
         if withheld:
             return withheld[0].restriction
     return ASKED
@@ -228,22 +238,22 @@ def _group_edits(
     wanted = result if isinstance(result, dict) else {}
     edits: list[Edit] = []
     for key in dict.fromkeys((*fields.keys, *wanted)):
-        is_other = key in fields.keys and not group.has(key)
-        if is_other or fields.values(key).local == wanted.get(key, MISSING):
+        is_other = key in fields.keys and not group.has_field(key)
+        if is_other or fields.values_by_side(key).local == wanted.get(key, MISSING):
             continue
-        _, upstream, local = fields.slots(key)
+        _, upstream, local = fields.slots_by_side(key)
         content: Content = FromData(wanted.get(key, ""))
-        is_upstreams = not is_custom or fields.values(key).upstream == wanted.get(key)
+        is_upstreams = not is_custom or fields.values_by_side(key).upstream == wanted.get(key)
         if isinstance(upstream, Slot) and is_upstreams:
-            content = upstream.content()
+            content = upstream.as_edit_content()
         if isinstance(local, Slot) and local.collection is not None:
             place = local.collection, local.position
             edits.append(SetValue(*place, content) if key in wanted else DeleteEntry(*place))
         elif isinstance(upstream, Slot):
             if (insertion_point := fields.insertion_point(key)) is not None:
-                edits.append(insertion_point.insert(content))
+                edits.append(insertion_point.insert_edit(content))
         elif isinstance(fields.sides.local, Slot):  # neither side has it now
-            into = collection_in(fields.sides.local)
+            into = slot_collection(fields.sides.local)
             edits.append(InsertEntry(into, len(into.entries) - 1, key, content))
     return tuple(edits)
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.document.values import MISSING, NULL, Missing, with_nulls_of
+from pkgupdate.document.values import MISSING, NULL, Missing, restore_null_fields
 from pkgupdate.document.write.edits import Content, FromData, FromEntry
 from pkgupdate.merge.comments.by_node import (
     lost_local_note,
@@ -18,19 +18,19 @@ from pkgupdate.merge.judge import PROTECTED, Restriction, Verdict
 from pkgupdate.merge.rules import expressions, scalars
 from pkgupdate.merge.rules.context import Node, Proposal
 from pkgupdate.merge.rules.embedded import Combined
-from pkgupdate.merge.rules.in_use import why_mounted, why_port_used
-from pkgupdate.merge.rules.maps import is_deleted_and_shrunk
-from pkgupdate.merge.rules.setter_patterns import pattern_of
-from pkgupdate.merge.rules.setters import loses_setter, would_undo
+from pkgupdate.merge.rules.in_use import why_port_needed, why_volume_needed
+from pkgupdate.merge.rules.maps import is_deleted_and_lost_entries
+from pkgupdate.merge.rules.setter_patterns import setter_pattern
+from pkgupdate.merge.rules.setters import loses_setter, setter_would_undo_edit
 from pkgupdate.merge.slots import (
     Slot,
-    edits_for,
-    in_local_style,
+    apply_local_string_style,
+    edits_to_set_value,
     is_alias,
     same_value,
     value_with_aliases,
 )
-from pkgupdate.merge.three_way import Outcome, decide, forced_collision
+from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
 from pkgupdate.references.image_ref import image_name
 
 
@@ -40,16 +40,18 @@ def _compare_three_versions(node: Node) -> Outcome | None:
     options = node.context.options
     lacks_nulls = options.lacks_nulls and original != local
     if node.path in options.as_fetched or (
-        lacks_nulls and with_nulls_of(original, local) == original
+        lacks_nulls and restore_null_fields(original, local) == original
     ):
-        return decide(original, upstream, original)
-    if node.record.policy.refinements.frees_keys and is_deleted_and_shrunk(node):
-        outcome = decide(original, *(MISSING if v is MISSING else original for v in values[1:]))
+        return decide_three_way(original, upstream, original)
+    if node.record.policy.refinements.frees_keys and is_deleted_and_lost_entries(node):
+        outcome = decide_three_way(
+            original, *(MISSING if v is MISSING else original for v in values[1:])
+        )
         return outcome and outcome._replace(rule=Rule.FREE_KEYS)
     is_expanded = is_alias(node.sides.original) and not is_alias(node.sides.local)
     if (original is MISSING and upstream == local) or (is_expanded and original == local):
-        return decide(*values)
-    return decide(*node.sides, same=same_value)
+        return decide_three_way(*values)
+    return decide_three_way(*node.sides, same=same_value)
 
 
 def _emptied_collection_rule(node: Node, proposal: Proposal) -> Proposal | None:
@@ -57,7 +59,7 @@ def _emptied_collection_rule(node: Node, proposal: Proposal) -> Proposal | None:
     values = node.values
     if proposal.rule is not Rule.EDIT_EDIT and proposal.rule is not Rule.LIST_REPLACED:
         return None
-    is_emptied = [] in values or {} in values or (node.has_parts and NULL in values[1:])
+    is_emptied = [] in values or {} in values or (node.has_collection and NULL in values[1:])
     return Proposal(forced_collision(proposal.rule, "local")) if is_emptied else None
 
 
@@ -83,7 +85,7 @@ def _collide_on_hardcoded_name(node: Node, proposal: Proposal) -> Proposal | Non
     original, upstream, local = node.sides
     if proposal.rule is not Rule.LOCAL_ONLY or node.path[-1:] not in (("name",), ("namespace",)):
         return None
-    if not pattern_of(original) or pattern_of(upstream) or not pattern_of(local):
+    if not setter_pattern(original) or setter_pattern(upstream) or not setter_pattern(local):
         return None
     note = "upstream removed the setter; check references to its literal name"
     return Proposal(forced_collision(Rule.EDIT_EDIT, "local"), note=note)
@@ -97,8 +99,10 @@ def _collide_on_contested_item(node: Node, proposal: Proposal) -> Proposal | Non
 def _collide_if_in_use(node: Node, proposal: Proposal) -> Proposal | None:
     """Collide if one side removed a volume or port that the merged document still uses."""
     if node.is_volume:
-        return _propose_collision(node, proposal, why_mounted(node.sides, node.retained_mounts()))
-    return _propose_collision(node, proposal, why_port_used(node.sides, node.path))
+        return _propose_collision(
+            node, proposal, why_volume_needed(node.sides, node.retained_mounts())
+        )
+    return _propose_collision(node, proposal, why_port_needed(node.sides, node.path))
 
 
 def _propose_collision(node: Node, proposal: Proposal, reason: str) -> Proposal | None:
@@ -112,13 +116,13 @@ def _propose_collision(node: Node, proposal: Proposal, reason: str) -> Proposal 
     return Proposal(forced_collision(rule, "local"), proposal.combined, reason)
 
 
-def _undone_by_setter(node: Node, proposal: Proposal) -> Proposal | None:
+def _collide_if_setter_overwrites(node: Node, proposal: Proposal) -> Proposal | None:
     """Collide if rendering with a newly added setter would overwrite the merged value."""
     outcome, combined, _ = proposal
     if outcome is None:
         return None
     result = combined.value if combined else getattr(node.values, outcome.winner)
-    if not would_undo(node.sides, result, node.setters):
+    if not setter_would_undo_edit(node.sides, result, node.setters):
         return None
     return Proposal(
         forced_collision(Rule.EDIT_EDIT, "local"),
@@ -129,19 +133,19 @@ def _undone_by_setter(node: Node, proposal: Proposal) -> Proposal | None:
 VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str | None], ...]] = (
     (_emptied_collection_rule, None),
     (_report_renamed_item, None),
-    (scalars.new_setter_pattern, None),
-    (scalars.deleted_locally, None),
-    (scalars.deleted_upstream, None),
-    (scalars.config_keys, "merges_lines"),
+    (scalars.apply_new_setter_pattern, None),
+    (scalars.keep_local_deletion, None),
+    (scalars.apply_upstream_deletion, None),
+    (scalars.merge_config_by_key, "merges_lines"),
     (scalars.combine_edits, None),
-    (expressions.retyped_expression, None),
-    (expressions.templated_image_name, "splits_images"),
-    (scalars.shared_words, "marks_words"),
+    (expressions.collide_on_retyped_template, None),
+    (expressions.update_templated_image_tag, "splits_images"),
+    (scalars.label_word_collision, "marks_words"),
     (_collide_on_lost_setter, None),
     (_collide_on_hardcoded_name, "fills_setters"),
     (_collide_on_contested_item, None),
     (_collide_if_in_use, "follows_contents"),
-    (_undone_by_setter, None),
+    (_collide_if_setter_overwrites, None),
 )
 """Each rule, with the field of `Refinements` that enables it. Each sees the previous proposal."""
 
@@ -164,12 +168,12 @@ def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bo
     """Judge a proposal and record the decision. Return False if the local value is deleted."""
     (outcome, combined, note), sides, record = proposal, node.sides, node.record
     assert outcome is not None
-    case = record.case(node.path, sides.map(value_with_aliases))
+    case = record.make_case(node.path, sides.map(value_with_aliases))
     if record.policy.prefer_newer:  # a note means that the collision has a further cause
         case = case._replace(is_comparable=bool(combined or not note) and _has_same_owner(node))
     if proposal.rule is not Rule.KEYS and record.protects_key(node.path, node.values):
         restriction = PROTECTED
-    verdict = record.judge(outcome, case, restriction)
+    verdict = record.pick_winner(outcome, case, restriction)
     parts: tuple[Decision, ...] = ()
     duplicates: tuple[str, ...] = ()
     if combined and _accepts_combined_value(verdict, combined):
@@ -178,10 +182,10 @@ def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bo
         parts, duplicates = combined.parts, combined.duplicates
     is_free = isinstance(verdict.winner, FreeValue)
     is_kept = verdict.winner == "local" or (is_free and verdict.result == node.values.local)
-    content = in_local_style(content_of(verdict, sides.upstream), sides)
-    edits = () if is_kept else edits_for(content, sides.local, node.insertion_point)
+    content = apply_local_string_style(winning_content(verdict, sides.upstream), sides)
+    edits = () if is_kept else edits_to_set_value(content, sides.local, node.insertion_point)
     note = note or _lost_comments_note(node, verdict, content, is_kept=is_kept)
-    record.add(verdict, edits, note=note, parts=parts)
+    record.add_verdict(verdict, edits, note=note, parts=parts)
     for message in duplicates:
         record.warn_of_duplicate(node.path, message)
     return verdict.result is not MISSING or node.values.local is MISSING
@@ -221,16 +225,16 @@ def _lost_comments_note(
     if node.context.commented:
         if is_kept:
             note = lost_upstream_note(node.sides)
-        elif isinstance(local, Slot) and not is_manual and (content is None or node.has_parts):
+        elif isinstance(local, Slot) and not is_manual and (content is None or node.has_collection):
             note = lost_local_note(original, local, is_deleted=content is None)
     if not note and node.insertion_point is not None and isinstance(content, FromEntry):
         return unplaced_comments_note(content, node.record.documents.local, node.insertion_point)
     return note
 
 
-def content_of(verdict: Verdict, upstream: Slot | Missing) -> Content | None:
+def winning_content(verdict: Verdict, upstream: Slot | Missing) -> Content | None:
     """Return the content that replaces the local value; None deletes it."""
-    content = None if isinstance(upstream, Missing) else upstream.content()
+    content = None if isinstance(upstream, Missing) else upstream.as_edit_content()
     if not isinstance(verdict.winner, FreeValue):
         return content
     value = verdict.winner.value

@@ -15,8 +15,15 @@ from typing import Final
 
 from pkgupdate.matching.thresholds import MAJORITY, MAX_ITEM_PAIRS
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.text.diff import Piece, level_of
-from pkgupdate.merge.text.outline import Entry, code_of, is_config, is_listed, nesting, outline
+from pkgupdate.merge.text.diff import Piece, indent_level
+from pkgupdate.merge.text.outline import (
+    Entry,
+    closes_and_opens_block,
+    in_profile_table,
+    is_config_text,
+    parse_outline,
+    strip_comment,
+)
 from pkgupdate.merge.three_way import Winner
 from pkgupdate.regex import regex
 
@@ -35,7 +42,7 @@ class TextAdditions:
     def __init__(self, name: str, winner: Winner = "local") -> None:
         self._winner = winner
         self._name = name.rpartition("/")[2]
-        self._is_flat = is_listed("flat_name", self._name)
+        self._is_flat = in_profile_table("flat_name", self._name)
         self._texts: Sides[list[str]] = Sides([], [], [])
         self._pieces: list[Piece] = []
         self._unordered: list[list[Piece]] = []
@@ -44,10 +51,10 @@ class TextAdditions:
     def apply_addition_rule(self, pieces: list[Piece], texts: Sides[list[str]]) -> list[Piece]:
         """Return the pieces with the rule for additions applied, if the text is a config text."""
         is_edited = bool(texts.original)  # two texts that were written independently do not combine
-        if not is_edited or not all(is_config(self._name, lines) for lines in texts[1:]):
+        if not is_edited or not all(is_config_text(self._name, lines) for lines in texts[1:]):
             return pieces
         self._texts = texts
-        self._pieces = [*self._with_both_insertions(pieces)]
+        self._pieces = [*self._keep_both_insertions(pieces)]
         if self._settle_same_key_additions():
             self._duplicates.clear()
             self._settle_same_key_additions()
@@ -59,7 +66,7 @@ class TextAdditions:
         lines = [line for piece in self._pieces for line in piece.lines]
         has_branches = any(map(_TEMPLATE_STATEMENT.search, lines))
         is_joined = False
-        for ours, theirs in self._same_key_additions(outline(lines), owners):
+        for ours, theirs in self._same_key_additions(parse_outline(lines), owners):
             own, other = (_entry_pieces_with_comments(entry, owners) for entry in (ours, theirs))
             is_same = self._normalized_statement(lines, ours) == self._normalized_statement(
                 lines, theirs
@@ -79,11 +86,13 @@ class TextAdditions:
                 _join_duplicate_statements(own, other, None if is_same else self._winner)
         return is_joined
 
-    def report(self) -> tuple[str, tuple[str, ...]]:
+    def notes_and_warnings(self) -> tuple[str, tuple[str, ...]]:
         """Return a note about guessed orders, and a warning for each near duplicate."""
         starts = accumulate((len(piece.lines) for piece in self._pieces), initial=1)
         line = dict(zip(self._pieces, starts, strict=False))
-        kept = ([p for p in run if p.added_by and code_of(p.lines[0])] for run in self._unordered)
+        kept = (
+            [p for p in run if p.added_by and strip_comment(p.lines[0])] for run in self._unordered
+        )
         starts_of_runs = [str(line[run[0]]) for run in kept if run]
         places = ", ".join(starts_of_runs[:5]) + ", …" * (len(starts_of_runs) > 5)
         note = f"both sides added lines at one point; check the order at line {places}"
@@ -92,15 +101,15 @@ class TextAdditions:
             for key, ours, theirs in self._duplicates
         )
 
-    def _with_both_insertions(self, pieces: list[Piece]) -> Iterator[Piece]:
+    def _keep_both_insertions(self, pieces: list[Piece]) -> Iterator[Piece]:
         """Replace each collision of two self-contained insertions with both, local first."""
-        ends_statements = any(code_of(line).endswith(";") for line in self._texts.local)
+        ends_statements = any(strip_comment(line).endswith(";") for line in self._texts.local)
         above = ""
         for number, piece in enumerate(pieces):
             order: Sequence[str] = ()
             if (sides := piece.collision) and not sides.original and not above.endswith("\\"):
                 rest = chain.from_iterable(p.lines for p in islice(pieces, number + 1, None))
-                below = next(filter(code_of, rest), "[end]")
+                below = next(filter(strip_comment, rest), "[end]")
                 if all(_is_self_contained(side, below, ends_statements) for side in sides[1:]):
                     order = _safe_insertion_order(sides)
             for side in order:
@@ -109,13 +118,13 @@ class TextAdditions:
                 yield from run
             if not order:
                 yield piece
-            above = code_of(piece.lines[-1]) if piece.lines else above
+            above = strip_comment(piece.lines[-1]) if piece.lines else above
 
     def _same_key_additions(
         self, root: Entry, owners: list[Piece]
     ) -> Iterator[tuple[Entry, Entry]]:
         """Yield the local and upstream additions that have one parent and one key."""
-        for parent in root.walk():
+        for parent in root.self_and_descendants():
             added: dict[tuple[str, str], list[Entry]] = defaultdict(list)
             for entry in parent.children:
                 if entry.key and (side := owners[entry.start].added_by):
@@ -135,20 +144,22 @@ class TextAdditions:
         """Return what a statement says, without comments, spacing and the spelling of its key."""
         if self._is_flat:  # a `#` may be part of the value
             return _SEPARATOR.split("".join(lines[entry.start : entry.end]).strip(), maxsplit=1)
-        rest = " ".join(map(code_of, lines[entry.start + 1 : entry.end]))
+        rest = " ".join(map(strip_comment, lines[entry.start + 1 : entry.end]))
         return f"{entry.value} {rest}".split()
 
     @cached_property
     def _repeated_keys(self) -> set[str]:
         """The keys that some version already repeats within a section or block."""
-        parents = (parent for text in self._texts for parent in outline(text).walk())
+        parents = (
+            parent for text in self._texts for parent in parse_outline(text).self_and_descendants()
+        )
         counts = (Counter(map(self._normalize_key, parent.children)) for parent in parents)
         return {key for count in counts for key in count if count[key] > 1}
 
     def _key_may_repeat(self, entry: Entry) -> bool:
         key, directives = self._normalize_key(entry), ("repeated_directive", "ordered_directive")
         tables = ("repeated_option",) if entry.is_assignment else directives
-        is_known = any(is_listed(table, key) for table in tables)
+        is_known = any(in_profile_table(table, key) for table in tables)
         return not self._is_flat and (is_known or key in self._repeated_keys)
 
 
@@ -157,26 +168,30 @@ def _is_self_contained(lines: Sequence[str], below: str, ends_statements: bool) 
 
     ends_statements: the text ends each statement with a semicolon.
     """
-    code = [*filter(None, map(code_of, lines))]
+    code = [*filter(None, map(strip_comment, lines))]
     if not code:
         return True
-    steps = (step for closes, opens in map(nesting, code) for step in (-closes, opens))
+    steps = (
+        step for closes, opens in map(closes_and_opens_block, code) for step in (-closes, opens)
+    )
     depths = [*accumulate(steps)]
     last = code[-1][-1]
     is_complete = last in ";}" if ends_statements else last not in "\\,[("
-    keys = (e.key.replace("-", "_") for e in outline(lines).children if not e.is_assignment)
+    keys = (e.key.replace("-", "_") for e in parse_outline(lines).children if not e.is_assignment)
     return (
         is_complete
         and min(depths) == depths[-1] == 0
-        and level_of(below) <= min(map(level_of, filter(code_of, lines)))
+        and indent_level(below) <= min(map(indent_level, filter(strip_comment, lines)))
         and not any(map(_TEMPLATE_STATEMENT.search, lines))
-        and not any(is_listed(f"{t}_directive", key) for key in keys for t in ("ordered", "final"))
+        and not any(
+            in_profile_table(f"{t}_directive", key) for key in keys for t in ("ordered", "final")
+        )
     )
 
 
 def _safe_insertion_order(sides: Sides[tuple[str, ...]]) -> Sequence[str]:
     """Return an order of two insertions in which the second does not become part of the first."""
-    upstream, local = ([*map(level_of, filter(code_of, side))] for side in sides[1:])
+    upstream, local = ([*map(indent_level, filter(strip_comment, side))] for side in sides[1:])
     if not (upstream and local) or upstream[0] <= min(local):
         return "local", "upstream"
     return ("upstream", "local") if local[0] <= min(upstream) else ()
@@ -188,7 +203,7 @@ def _entry_pieces_with_comments(entry: Entry, owners: list[Piece]) -> list[Piece
     if any(p.added_by != side or p.collision for p in owners[start : entry.end]):
         return []
     while start and (above := owners[start - 1]).added_by == side and not above.collision:
-        if code_of(above.lines[0]) or above.lines[0].isspace():
+        if strip_comment(above.lines[0]) or above.lines[0].isspace():
             break
         start -= 1
     return owners[start : entry.end]
@@ -210,7 +225,7 @@ def _are_similar(one: Entry, other: Entry) -> bool:
     """Return whether two statements with a repeatable key are about the same thing."""
     if one.children and other.children:
         ours, theirs = ({(e.key.lower(), e.value) for e in b.children} for b in (one, other))
-        is_other = any(is_listed("block_identity", key) for key, _ in ours ^ theirs)
+        is_other = any(in_profile_table("block_identity", key) for key, _ in ours ^ theirs)
         return not is_other and len(ours & theirs) >= MAJORITY * min(len(ours), len(theirs))
     a, b = (_SUBJECT.match(entry.value) for entry in (one, other))
     return bool(a and b and a[1] == b[1])

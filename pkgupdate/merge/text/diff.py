@@ -46,22 +46,22 @@ class Piece:
     collision: Sides[tuple[str, ...]] | None = None
 
 
-def level_of(line: str) -> int:
+def indent_level(line: str) -> int:
     """Return the indentation of a line, or -1 for a `[section]` header."""
     return -1 if "[" in line and SECTION.fullmatch(line) else len(line) - len(line.lstrip())
 
 
-def edits_between(original: list[str], changed: list[str]) -> list[LineEdit]:
+def diff_line_edits(original: list[str], changed: list[str]) -> list[LineEdit]:
     """Return the edits from `original` to `changed`, in order."""
     pairs = _unchanged_lines(original, changed)
-    strays = doubtful = _in_other_blocks(original, changed, pairs)
+    strays = doubtful = _lines_matched_across_blocks(original, changed, pairs)
     if doubtful:
         parents = _parent_lines(original)
         headers = {original[parents[a]] for a in strays}
         pairs = _unchanged_lines(
             *(_tag_lines_with_headers(text, headers) for text in (original, changed))
         )
-        strays = _in_other_blocks(original, changed, pairs)
+        strays = _lines_matched_across_blocks(original, changed, pairs)
     edits: list[LineEdit] = []
     i = j = 0
     for a, b in [*(pair for pair in pairs if pair[0] not in strays), (len(original), len(changed))]:
@@ -74,7 +74,7 @@ def edits_between(original: list[str], changed: list[str]) -> list[LineEdit]:
     return edits
 
 
-def _in_other_blocks(original: list[str], changed: list[str], pairs: Pairs) -> set[int]:
+def _lines_matched_across_blocks(original: list[str], changed: list[str], pairs: Pairs) -> set[int]:
     """Return the original lines that were matched to an equal line of a different block.
 
     If a side changes `timeout 60` and appends a block with `timeout 60`, the shortest diff is one
@@ -134,16 +134,16 @@ def _parent_lines(lines: list[str]) -> dict[int, int]:
 def _level_in_block(line: str) -> int | None:
     """Return a line's level; None if its indentation says nothing, as in a comment or action."""
     is_free = line.lstrip().startswith(("#", ";", "{{")) or _is_closing_line(line)
-    return None if is_free else level_of(line)
+    return None if is_free else indent_level(line)
 
 
 def _split_at_block_end(original: list[str], edit: LineEdit) -> list[LineEdit]:
     """Split an edit of the end of a block from the blocks that it inserts below."""
-    level = min(map(level_of, filter(str.strip, original[edit.start : edit.end])), default=-1)
+    level = min(map(indent_level, filter(str.strip, original[edit.start : edit.end])), default=-1)
     lines = edit.lines
-    end = next((n for n, x in enumerate(lines) if x.strip() and level_of(x) < level), None)
+    end = next((n for n, x in enumerate(lines) if x.strip() and indent_level(x) < level), None)
     header = next((line for line in lines[end:] if not _is_closing_line(line)), "")
-    if end is None or (header and level_of(header) >= level):  # either block may be the new one
+    if end is None or (header and indent_level(header) >= level):  # either block may be the new one
         return [edit]
     return [edit._replace(lines=lines[:end]), LineEdit(edit.end, edit.end, lines[end:])]
 
@@ -156,7 +156,7 @@ def slide_edits(
     for number, edit in enumerate(edits):
         up, down = _slide_limits(original, edit)
         lowest = edits[number + 1].start - 1 if number + 1 < len(edits) else len(original)
-        # Joined with the edit above, it would hide from `slides_over` how far it moved.
+        # Joined with the edit above, it would hide from `can_slide_over_change` how far it moved.
         highest = min(found[-1].end + (placing == "high"), edit.start) if found else 0
         places = range(-min(up, edit.start - highest), min(down, max(lowest - edit.end, 0)) + 1)
         if placing == "block" and len(places) > 1:
@@ -212,7 +212,9 @@ def _count_nested_lines(lines: Sequence[str], block: list[str]) -> int:
     header = min(_parent_lines(block).values(), default=None) if lines else None
     if header is None or any(_level_in_block(line) is not None for line in block[:header]):
         return 0
-    nested = takewhile(lambda x: x.isspace() or level_of(x) > level_of(block[header]), lines)
+    nested = takewhile(
+        lambda x: x.isspace() or indent_level(x) > indent_level(block[header]), lines
+    )
     return max(
         (n for n, line in enumerate(nested, 1) if _level_in_block(line) is not None), default=0
     )
@@ -227,7 +229,7 @@ def _slide_penalty(original: list[str], edit: LineEdit) -> tuple[bool, int, bool
 def _start_penalty(line: str, above: str) -> tuple[bool, int, bool]:
     """Score a line as the start of a block; lower is better."""
     closes = _is_closing_line(line) and not line.rstrip().endswith(("{", "[", "("))
-    return closes, level_of(line), not _is_closing_line(above)
+    return closes, indent_level(line), not _is_closing_line(above)
 
 
 def _shift_edit(edit: LineEdit, by: int) -> LineEdit:
@@ -326,7 +328,7 @@ def track_lines(text: str, changed: str, line: int, number: int) -> str | None:
     before = lines_of(text)
     edits = [
         edit
-        for edit in slide_edits(before, edits_between(before, lines_of(changed)))
+        for edit in slide_edits(before, diff_line_edits(before, lines_of(changed)))
         if (edit.start < end and edit.end > start) or edit.start == edit.end == start == end
     ]
     if edits and (edits[0].start < start or edits[-1].end > end):
@@ -334,7 +336,7 @@ def track_lines(text: str, changed: str, line: int, number: int) -> str | None:
     return "".join(apply_line_edits(before, edits, start, end))
 
 
-def unplaced_lines(
+def ambiguously_placed_lines(
     original: str, upstream: str, local: str, *, belongs: Callable[[str], bool]
 ) -> frozenset[str]:
     """Return the new lines selected by `belongs` whose position is ambiguous, stripped.
@@ -356,7 +358,7 @@ def unplaced_lines(
     places = sorted(
         (*_slide_range(before, edit), side, edit)
         for side, text in enumerate((upstream, local))
-        for edit in slide_edits(before, edits_between(before, lines_of(text)))
+        for edit in slide_edits(before, diff_line_edits(before, lines_of(text)))
     )
     found: set[str] = set()
     near: list[tuple[int, int, LineEdit]] = []
@@ -381,7 +383,9 @@ def _adds_lines(edit: LineEdit) -> bool:
     return len(edit.lines) > edit.end - edit.start
 
 
-def slides_over(original: list[str], moved: Iterable[LineEdit], others: list[LineEdit]) -> bool:
+def can_slide_over_change(
+    original: list[str], moved: Iterable[LineEdit], others: list[LineEdit]
+) -> bool:
     """Return whether an insertion or deletion can slide over a line the other side changed.
 
     So can an entire block, over lines that the other side appended to a block.
@@ -423,12 +427,12 @@ def _slide_limits(original: list[str], edit: LineEdit) -> tuple[int, int]:
 
 
 def split_edit(original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
-    """Split an edit at the lines that `same_lines` matches within one block."""
+    """Split an edit at the lines that `match_rewritten_lines` matches within one block."""
     edit, *below = _split_at_block_end(original, edit)
     start, first = edit.start, 0
     before, after = original[start : edit.end], [*edit.lines]
-    pairs = same_lines(before, after)
-    strays = _in_other_blocks(before, after, pairs)
+    pairs = match_rewritten_lines(before, after)
+    strays = _lines_matched_across_blocks(before, after, pairs)
     old, new = _parent_lines(before), _parent_lines(after)
     for i, j in ((i, j) for i, j in pairs if i not in strays and (i in old) == (j in new)):
         line = edit.start + i
@@ -441,7 +445,7 @@ def split_edit(original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
     yield from below
 
 
-def same_lines(before: Sequence[str], after: Sequence[str]) -> Pairs:
+def match_rewritten_lines(before: Sequence[str], after: Sequence[str]) -> Pairs:
     """Match rewritten lines by key, or by position if all keep their distinct first words."""
     words = [_line_prefixes(_FIRST_WORD, lines) for lines in (before, after)]
     if words[0] == words[1] and len({*words[0]}) == len(before):

@@ -14,7 +14,7 @@ from itertools import chain
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
 
 from pkgupdate.document.values import MISSING, Missing
-from pkgupdate.lines import lines_of, newline_of
+from pkgupdate.lines import detect_newline, lines_of
 from pkgupdate.merge.decisions import FreeValue, Kind
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.sides import Sides
@@ -24,12 +24,12 @@ from pkgupdate.merge.text.diff import (
     Piece,
     align_insertions,
     apply_line_edits,
-    edits_between,
+    can_slide_over_change,
+    diff_line_edits,
     slide_edits,
-    slides_over,
     split_edit,
 )
-from pkgupdate.merge.three_way import Winner, decide, includes_changes
+from pkgupdate.merge.three_way import Winner, decide_three_way, includes_changes
 from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
@@ -49,7 +49,7 @@ class Hunk(NamedTuple):
     upstream: str
     local: str
 
-    def written(self, answer: FreeValue) -> str:
+    def format_answer(self, answer: FreeValue) -> str:
         """Return the user's text, with a final newline if the hunk has one."""
         text = "" if isinstance(answer.value, Missing) else str(answer.value)
         end = "\n" if (self.local or self.upstream).endswith("\n") else ""
@@ -62,9 +62,9 @@ class TextMerge(NamedTuple):
     text: str
     collisions: tuple[Hunk, ...]
 
-    def with_answers(self, winners: Iterable[Winner | FreeValue]) -> str:
+    def text_with_winners(self, winners: Iterable[Winner | FreeValue]) -> str:
         """Apply one winner per hunk to a merge in which local won."""
-        lines, newline = lines_of(self.text), newline_of(self.text)
+        lines, newline = lines_of(self.text), detect_newline(self.text)
         for hunk, winner in reversed(list(zip(self.collisions, winners, strict=True))):
             if winner == "local":
                 continue
@@ -94,12 +94,12 @@ def merge_lines(
     adds_beside: let an insertion combine with the other side's edit of an adjacent line.
     additions: settles what both sides added to a config text, and collects what to report.
     """
-    newline = newline_of(local)
+    newline = detect_newline(local)
     ends = [text.endswith("\n") for text in (original, upstream, local)]
     if original and upstream and local and not all(ends):
         merged = merge_lines(
             *(
-                text if end else text + (newline_of(text) if "\n" in text else newline)
+                text if end else text + (detect_newline(text) if "\n" in text else newline)
                 for text, end in zip((original, upstream, local), ends, strict=True)
             ),
             on_conflict=on_conflict,
@@ -115,7 +115,7 @@ def merge_lines(
         return merged._replace(text=merged.text.removesuffix("\n").removesuffix("\r"))
     converts = _has_other_line_endings(original, upstream, local)
     texts = Sides(original, upstream, local)
-    merged = _merge(
+    merged = _merge_text_lines(
         *texts.map(lambda text: lines_of(text.replace("\r\n", "\n") if converts else text)),
         on_conflict=on_conflict,
         markers=markers and _Markers(markers, labels, marker_size, "\n" if converts else newline),
@@ -127,12 +127,12 @@ def merge_lines(
 
 def _has_other_line_endings(original: str, upstream: str, local: str) -> bool:
     """Return whether local uses one line ending throughout, and another version differs."""
-    newline = newline_of(local)
+    newline = detect_newline(local)
     differs = any(t and ("\r\n" in t) != (newline == "\r\n") for t in (original, upstream))
     return differs and local.count("\n") == local.count(newline)
 
 
-def _merge(
+def _merge_text_lines(
     original: list[str],
     upstream: list[str],
     local: list[str],
@@ -145,7 +145,7 @@ def _merge(
     regions = _best_regions(original, upstream, local)
     if markers is None:
         regions = _balance_brackets(original, regions)
-    pieces = [*_merged_pieces(original, _merge_trailing_commas(regions), adds_beside)]
+    pieces = [*_merged_text_segments(original, _merge_trailing_commas(regions), adds_beside)]
     if additions:
         pieces = additions.apply_addition_rule(pieces, Sides(original, upstream, local))
     out: list[str] = []
@@ -159,7 +159,7 @@ def _merge(
             collisions.append(Hunk(line, *parts))
             piece.lines = getattr(sides, _hunk_winner(sides, on_conflict)[0])
         if sides and markers is not None:
-            out = markers.write(out, sides)
+            out = markers.write_conflict(out, sides)
         else:
             out += piece.lines
     merge = TextMerge("".join(out), tuple(collisions))
@@ -173,7 +173,7 @@ def _merge(
     return merge
 
 
-def _merged_pieces(
+def _merged_text_segments(
     original: list[str], regions: list[_Region], adds_beside: bool
 ) -> Iterator[Piece]:
     """Yield the entire merged text in pieces. A collision holds the local lines."""
@@ -182,7 +182,7 @@ def _merged_pieces(
         yield Piece(tuple(original[position:start]))
         position = end
         winner, collides = _hunk_winner(sides, OnConflict.RULES)
-        if collides and adds_beside and (both := with_additions(*sides)):
+        if collides and adds_beside and (both := surround_with_additions(*sides)):
             yield Piece(both)
         elif collides:
             yield Piece(sides.local, "local", sides)
@@ -201,7 +201,7 @@ def _keeps_json_valid(
     if not all(map(_is_json, sides.map("".join))):
         return True
     wins = on_conflict is OnConflict.LOCAL
-    other = merge.with_answers(["upstream"] * len(merge.collisions)) if wins else merge.text
+    other = merge.text_with_winners(["upstream"] * len(merge.collisions)) if wins else merge.text
     return _is_json(merge.text) and _is_json(other)
 
 
@@ -232,14 +232,14 @@ def _best_regions(original: list[str], upstream: list[str], local: list[str]) ->
     """Return the changed regions, sliding ambiguous edits if that avoids all collisions."""
     found: list[_Region] = []
     first: list[list[LineEdit]] = []
-    unplaced = [edits_between(original, side) for side in (upstream, local)]
+    unplaced = [diff_line_edits(original, side) for side in (upstream, local)]
     for placing in PLACINGS:
         edits = align_insertions(original, [slide_edits(original, s, placing) for s in unplaced])
         if edits == first:
             continue
         first = first or edits
         if any(
-            slides_over(original, set(now) - set(before), others)
+            can_slide_over_change(original, set(now) - set(before), others)
             for now, before, others in zip(edits, first, reversed(first), strict=True)
         ):
             continue
@@ -345,7 +345,7 @@ def _join_regions(one: _Region, other: _Region) -> _Region:
 
 def _hunk_winner(sides: Sides[tuple[str, ...]], on_conflict: OnConflict) -> tuple[Winner, bool]:
     """Return a hunk's winner and whether it collides. An empty side is a deletion."""
-    outcome = decide(*(side or MISSING for side in sides))
+    outcome = decide_three_way(*(side or MISSING for side in sides))
     if outcome is None:
         return "local", False
     if outcome.kind is Kind.COLLISION:
@@ -368,7 +368,7 @@ def _includes_change(
     return 0 < len(one) >= len(original) and other[: len(one)] == one
 
 
-def with_additions(
+def surround_with_additions(
     original: tuple[str, ...], one: tuple[str, ...], other: tuple[str, ...]
 ) -> tuple[str, ...]:
     """Surround one side's edit with the other's additions; empty if both edited the lines."""
@@ -420,7 +420,7 @@ class _Markers(NamedTuple):
     size: int
     newline: str
 
-    def write(self, out: list[str], sides: Sides[tuple[str, ...]]) -> list[str]:
+    def write_conflict(self, out: list[str], sides: Sides[tuple[str, ...]]) -> list[str]:
         """Append a hunk with conflict markers, leaving shared lines outside them."""
         head = tail = 0
         local, upstream = sides.local, sides.upstream

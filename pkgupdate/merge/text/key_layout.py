@@ -14,7 +14,7 @@ from pkgupdate.regex import regex
 _SETTING = regex(r"[\s#;!]*+(?:export +)?([\w.-]+) *=")
 
 
-def lay_out(files: Sides[ConfigFile], merged: Mapping[Name, Statement]) -> str:
+def render_config_text(files: Sides[ConfigFile], merged: Mapping[Name, Statement]) -> str:
     """Return the text that has exactly the `merged` assignments and headers."""
     parts: list[str] = []
     for name in _section_order(files):

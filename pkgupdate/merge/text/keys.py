@@ -14,17 +14,17 @@ from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, to_plain
 from pkgupdate.document.write.intent import apply_to_data
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import newline_of
+from pkgupdate.lines import detect_newline
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
-from pkgupdate.merge.duplicates import duplicate_warning, duplicates_in
+from pkgupdate.merge.duplicates import duplicate_warning, nested_duplicate_warnings
 from pkgupdate.merge.judge import Verdict
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.additions import TextAdditions
 from pkgupdate.merge.text.diff3 import merge_lines
-from pkgupdate.merge.text.key_layout import lay_out
-from pkgupdate.merge.text.outline import is_listed
-from pkgupdate.merge.three_way import Outcome, decide, forced_collision
+from pkgupdate.merge.text.key_layout import render_config_text
+from pkgupdate.merge.text.outline import in_profile_table
+from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
 from pkgupdate.regex import regex
 
 _VARIABLE = regex(r"\$\{?(\w+)")
@@ -52,7 +52,7 @@ def merge_keys(
     texts: Sides[str], format: str, judge: JudgeKey, merge_data: MergeData
 ) -> KeyMerge | None:
     """Merge three texts. Return None if one does not parse, or the result fails verification."""
-    newline = newline_of(texts.local or texts.upstream)
+    newline = detect_newline(texts.local or texts.upstream)
     incoming = (text.replace("\r\n", "\n").replace("\n", newline) for text in texts[:2])
     original, upstream, local = (parse_config(text, format) for text in (*incoming, texts.local))
     if not (original and upstream and local):
@@ -73,7 +73,8 @@ def _adds_repeated_option(files: Sides[ConfigFile], format: str) -> bool:
     """Return whether both sides added an INI option that may repeat, such as PHP's `extension`."""
     original, upstream, local = (file.values for file in files)
     return format == "ini" and any(
-        upstream[path] != local[path] and is_listed("repeated_option", path[-1].replace("-", "_"))
+        upstream[path] != local[path]
+        and in_profile_table("repeated_option", path[-1].replace("-", "_"))
         for path in (upstream.keys() & local.keys()) - original.keys()
     )
 
@@ -116,7 +117,7 @@ def _candidate_texts(
         by_lines = merge_lines(*texts)
         if not by_lines.collisions:
             yield by_lines.text
-    text = BOM * texts.local.startswith(BOM) + lay_out(files, merged)
+    text = BOM * texts.local.startswith(BOM) + render_config_text(files, merged)
     ends = texts.map(lambda text: not text or text.endswith("\n"))
     has_end = ends.upstream if ends.local == ends.original else ends.local
     yield text if has_end else text.removesuffix("\n").removesuffix("\r")
@@ -135,7 +136,7 @@ def _decide_all_keys(
     for path in files.local.values | files.upstream.values:
         values = Sides(*(file.values.get(path, MISSING) for file in files))
         sides = Sides(*(f.named[path] if path in f.values else None for f in files))
-        outcome, result = disputed.get(section_of[path]) or decide(*values), sides.local
+        outcome, result = disputed.get(section_of[path]) or decide_three_way(*values), sides.local
         if outcome and outcome.kind in (Kind.APPLIED, Kind.COLLISION):
             is_edited = outcome.rule is Rule.EDIT_EDIT
             combined = _merge_multiline_value(sides, format, merge_data) if is_edited else None
@@ -228,11 +229,11 @@ def _merge_multiline_value(
             on_conflict=OnConflict.LOCAL,
             additions=additions if has_statements else None,
         )
-        text = merge.with_answers(FreeValue(h.local + h.upstream) for h in merge.collisions)
+        text = merge.text_with_winners(FreeValue(h.local + h.upstream) for h in merge.collisions)
         if (is_array or not merge.collisions) and (
             statement := _with_raw_value(local, text, format)
         ):
-            by_lines = _Combination(statement, *additions.report())
+            by_lines = _Combination(statement, *additions.notes_and_warnings())
     if not is_array:
         return by_lines
     by_items = _combined_arrays(sides, local, merge_data)
@@ -259,7 +260,7 @@ def _combined_arrays(
         if isinstance(items, list) and not any(d.kind is Kind.COLLISION for d in decisions):
             statement = _with_raw_value(local, edit_array(local.raw, items), "toml")
             if statement and statement.value == items:
-                return _Combination(statement, "", duplicates_in(decisions))
+                return _Combination(statement, "", nested_duplicate_warnings(decisions))
     return None
 
 

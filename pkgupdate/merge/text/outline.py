@@ -14,7 +14,7 @@ from functools import lru_cache
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.merge.text.diff import SECTION, level_of
+from pkgupdate.merge.text.diff import SECTION, indent_level
 from pkgupdate.regex import regex
 
 _ASSIGNMENT: Final = regex(r"(?:export +)?(\w[\w.\-/\[\] \t]*+)(?:=|:(?=\s))\s*(.*)")
@@ -26,7 +26,7 @@ _OPTION: Final = regex(r"[\w.-]+ *=.*")
 _SENTENCE: Final = regex(r"[^\[=:][^=:]*? [^=:]*+")
 _COMMENT: Final = regex(r"^\s*(?:[#;!]|//).*|\s#.*")
 _BRACED: Final = -2
-"""The level of a block that only its closing line ends; lower than any `level_of`."""
+"""The level of a block that only its closing line ends; lower than any `indent_level`."""
 
 
 @dataclass(slots=True)
@@ -43,7 +43,7 @@ class Entry:
     is_assignment: bool = False
     children: list[Entry] = field(default_factory=list)
 
-    def walk(self) -> Iterable[Entry]:
+    def self_and_descendants(self) -> Iterable[Entry]:
         """Yield this entry and all that it contains."""
         pending = [self]
         while pending:
@@ -52,48 +52,53 @@ class Entry:
 
 
 @lru_cache(maxsize=1024)
-def is_listed(table: str, name: str) -> bool:
+def in_profile_table(table: str, name: str) -> bool:
     """Return whether a name matches a row of `profiles/config_texts.toml`."""
     return bool(re.fullmatch("|".join(profiles.names("config_texts", table)), name, re.IGNORECASE))
 
 
-def code_of(line: str) -> str:
+def strip_comment(line: str) -> str:
     """Return a line without its comment and surrounding whitespace."""
     return _COMMENT.sub("", line.removeprefix("\ufeff")).strip()
 
 
-def is_config(name: str, lines: Sequence[str]) -> bool:
+def is_config_text(name: str, lines: Sequence[str]) -> bool:
     """Return whether a file or string is a config text, as opposed to a script, prose or data."""
-    code = [*filter(None, map(code_of, lines))]
-    if not code or lines[0].startswith("#!") or code[0] in "[{" or is_listed("script_name", name):
+    code = [*filter(None, map(strip_comment, lines))]
+    if (
+        not code
+        or lines[0].startswith("#!")
+        or code[0] in "[{"
+        or in_profile_table("script_name", name)
+    ):
         return False
-    if is_listed("config_name", name) or _ZONE.fullmatch(code[0]):
+    if in_profile_table("config_name", name) or _ZONE.fullmatch(code[0]):
         return True
     if SECTION.fullmatch(code[0]):  # a sentence is neither indented nor an option
-        return not any(_SENTENCE.fullmatch(code_of(x)) for x in lines if not x[:1].isspace())
+        return not any(_SENTENCE.fullmatch(strip_comment(x)) for x in lines if not x[:1].isspace())
     if all(map(_NGINX.fullmatch, code)):  # shell and SQL may end each line with `;` too
         return any(line.endswith("{") or "_" in line.split()[0] for line in code)
     return all(map(_OPTION.fullmatch, code))
 
 
-def nesting(code: str) -> tuple[bool, bool]:
+def closes_and_opens_block(code: str) -> tuple[bool, bool]:
     """Return whether a line closes a block, and whether it opens one."""
     is_tag = code.startswith("<") and code.endswith(">") and "/" not in code[1] + code[-2]
     return code.startswith(("}", "</")), is_tag or code.endswith("{")
 
 
-def outline(lines: Sequence[str]) -> Entry:
+def parse_outline(lines: Sequence[str]) -> Entry:
     """Return an entry for the entire text."""
     root = Entry(0, len(lines))
     stack: list[tuple[Entry, int]] = [(root, _BRACED)]
     is_continued = False
     for number, line in enumerate(lines):
-        if not (code := code_of(line)):
+        if not (code := strip_comment(line)):
             continue
-        closes, opens = nesting(code)
+        closes, opens = closes_and_opens_block(code)
         if not (is_continued or closes):
             entry = _parse_entry(code, number)
-            level = level_of(line)
+            level = indent_level(line)
             while stack[-1][1] >= level or _are_siblings(stack[-1][0], entry):
                 stack.pop()
             stack[-1][0].children.append(entry)

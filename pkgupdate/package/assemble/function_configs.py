@@ -18,7 +18,7 @@ from pkgupdate.package.combine.stage import Draft
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import FileState
-from pkgupdate.references.fields import values
+from pkgupdate.references.fields import field_values
 
 
 def keep_function_configs(kptfiles: Iterable[str], loaded: Loaded, draft: Draft) -> None:
@@ -33,7 +33,7 @@ def keep_function_configs(kptfiles: Iterable[str], loaded: Loaded, draft: Draft)
         or d.rule in (Rule.CHOICE, Rule.PROTECTED, Rule.SCOPE)
     }
     for kptfile in kptfiles:
-        before = local.state(kptfile)
+        before = local.file_state(kptfile)
         for path in sorted(_config_paths(kptfile, draft.files.get(kptfile, before)) - decided):
             if draft.files.get(path, path in local.paths) or path in loaded.blocked:
                 continue
@@ -46,7 +46,7 @@ def keep_function_configs(kptfiles: Iterable[str], loaded: Loaded, draft: Draft)
             else:
                 continue
             note = f"a function in {kptfile} uses it as its configPath"
-            merge = FileMerger(loaded.sources, loaded.policy).choose(path, outcome, note)
+            merge = FileMerger(loaded.sources, loaded.policy).take_whole_file(path, outcome, note)
             draft.files[path] = merge.state
             draft.decisions[:] = [d for d in draft.decisions if d.file != path or d.new_path]
             draft.decisions.extend(merge.decisions)
@@ -57,5 +57,5 @@ def _config_paths(kptfile: str, state: FileState | None) -> set[str]:
         data = Document(lenient_text(state.content), name=kptfile).data if state else None
     except DocumentError:
         return set()
-    paths = values(data, "pipeline.*.*.configPath")
+    paths = field_values(data, "pipeline.*.*.configPath")
     return {normpath(path_in(dirname(kptfile), path)) for path in paths if isinstance(path, str)}

@@ -20,32 +20,32 @@ from pkgupdate.document.merge_comment import (
     read_merge_comment,
     strip_merge_comment,
 )
-from pkgupdate.document.stream import Stream, below_header, cut_header, without_marker
-from pkgupdate.document.write.joined_check import check_text, documents_after
+from pkgupdate.document.stream import Stream, prepend_header, split_header, strip_start_marker
+from pkgupdate.document.write.joined_check import check_text, expected_documents
 from pkgupdate.document.write.render import reads_as_json
-from pkgupdate.lines import lines_of, newline_of, with_line_ends_of
+from pkgupdate.lines import detect_newline, lines_of, match_line_endings
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.comments.attachment import became_json
 from pkgupdate.merge.comments.by_line import (
-    has_comments_to_place,
     has_unchanged_comments,
     has_unexplained_spacing,
-    with_comments_by_lines,
+    merge_comments_by_line,
+    needs_comment_line_merge,
 )
 from pkgupdate.merge.comments.by_node import merge_comment, removed_comments_note
-from pkgupdate.merge.comments.gaps import is_comment, is_content, line_counts
-from pkgupdate.merge.comments.reconcile import confirmed_decisions, line_merge_decisions
+from pkgupdate.merge.comments.gaps import is_comment, is_content_line, line_counts
+from pkgupdate.merge.comments.reconcile import drop_stale_decisions, line_merge_decisions
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, judge
+from pkgupdate.merge.judge import Case, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.combine.resources import Merged
 from pkgupdate.package.load.document_text import has_own_margins
-from pkgupdate.package.load.headers import comment_lines, own_comments_on_top
+from pkgupdate.package.load.headers import comment_lines, local_header_comments
 from pkgupdate.package.match.resources import Unit
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import PackageVersions
 from pkgupdate.regex import regex
 
@@ -58,7 +58,7 @@ def replace_documents(stream: Stream, texts: Mapping[int, str]) -> bytes:
     return text.encode("utf-8")
 
 
-def follow_files(
+def follow_file_renames(
     merged: Sequence[Merged], sources: PackageVersions, policy: Policy
 ) -> list[Merged]:
     """Move locally added documents along with a file that upstream renamed.
@@ -69,14 +69,17 @@ def follow_files(
     moved = Counter(
         (item.unit.local.path, item.path)
         for item in merged
-        if item.unit.original and item.unit.local and item.text is not None and not item.is_in_place
+        if item.unit.original
+        and item.unit.local
+        and item.text is not None
+        and not item.stays_in_file
     )
     renamed = {
         old: new
         for (old, new), count in moved.items()
         if count > MAJORITY * total[old]
         if old not in sources.upstream.paths and new not in sources.local.paths
-        if route_of(new) is Route.RESOURCES
+        if file_type(new) is Route.RESOURCES
     }
     return (
         [_follow_file_rename(item, renamed, policy) for item in merged] if renamed else list(merged)
@@ -91,7 +94,7 @@ def _follow_file_rename(item: Merged, renamed: Mapping[str, str], policy: Policy
     outcome = Outcome(Kind.APPLIED, Rule.MOVED, "upstream")
     place = Place(old, str(local.identity or ""))
     case = Case(place, subject=Subject.RESOURCE, values=Sides(old, new, old))
-    verdict = judge(outcome, policy, case)
+    verdict = pick_winner(outcome, policy, case)
     if verdict.winner != "upstream":
         return replace(item, decisions=[*item.decisions, verdict.decision()])
     return replace(item, path=new, decisions=[*item.decisions, verdict.decision(new_path=new)])
@@ -111,7 +114,7 @@ class Joined(NamedTuple):
     decisions: list[Decision]
 
 
-def lay_out(
+def assemble_files(
     merged: Sequence[Merged], sources: PackageVersions, policy: Policy, *, writes: bool
 ) -> dict[str, Joined | None]:
     """Build every file that gains or loses documents. None marks a deleted file.
@@ -128,16 +131,16 @@ def lay_out(
             by_path[path].append(item)
     files: dict[str, Joined | None] = {}
     for path, items in by_path.items():
-        local = sources.local.body(path)
+        local = sources.local.documents_without_header(path)
         joined = None
         if local is not None:
             joined = _render_changed_file(path, local, items, sources)
-        elif upstream := sources.upstream.body(path):
+        elif upstream := sources.upstream.documents_without_header(path):
             joined = _render_new_file(path, _with_local_line_endings(path, upstream, items), items)
         if joined:
             joined = _prepend_header(path, joined, items, sources, policy)
         if joined and (writes or not _has_same_comment_lines(path, sources)):
-            joined = _with_upstream_layout(path, joined, items, sources)
+            joined = _prefer_upstream_layout(path, joined, items, sources)
             joined = _place_comments(path, joined, items, sources, policy)
         files[path] = joined
     return files
@@ -149,20 +152,23 @@ def _with_local_header(item: Merged, occupied: set[str], sources: PackageVersion
     if not (original and upstream and local and item.text) or local.index or local.path in occupied:
         return item
     takes_header = upstream.index == 0 and item.path not in sources.local.paths
-    if takes_header or route_of(item.path) is not Route.RESOURCES:
+    if takes_header or file_type(item.path) is not Route.RESOURCES:
         return item
-    own = own_comments_on_top(sources, original.path, local.path)
+    own = local_header_comments(sources, original.path, local.path)
     lines = [line for line in comment_lines(sources.local.header(local.path)) if line in own]
-    body = without_marker(item.text)
-    comments = "".join(line + newline_of(body) for line in lines)
+    body = strip_start_marker(item.text)
+    comments = "".join(line + detect_newline(body) for line in lines)
     return replace(item, text=item.text.removesuffix(body) + comments + body)
 
 
-def _with_upstream_layout(
+def _prefer_upstream_layout(
     path: str, joined: Joined, items: Sequence[Merged], sources: PackageVersions
 ) -> Joined:
     """Use upstream's bytes if the file was unedited and only layout and order would differ."""
-    upstream, header = sources.upstream.body(path), sources.upstream.header(path)
+    upstream, header = (
+        sources.upstream.documents_without_header(path),
+        sources.upstream.header(path),
+    )
     if upstream is None or sources.original.entry(path) != sources.local.entry(path):
         return joined
     in_file = [item.unit for item in items if item.path == path]
@@ -171,7 +177,7 @@ def _with_upstream_layout(
     documents = (header.removeprefix(BOM), *(part.text for part in upstream.parts))
     if sorted(map(_content_lines, documents)) != sorted(map(_content_lines, joined.documents)):
         return joined
-    local = sources.local.body(path)
+    local = sources.local.documents_without_header(path)
     fetched = [*upstream.parts, *(local.parts if local else ())]
     marks = {None, *(read_merge_comment(part.text) for part in fetched)}
     if not marks.issuperset(map(read_merge_comment, joined.documents)):
@@ -186,7 +192,9 @@ def _place_comments(
     texts = sources.map(lambda source: source.text(path) or "")
     if not all(texts) or _is_upstream_copy(texts, joined.text):
         return joined
-    if has_unchanged_comments(*texts, joined.text) or not has_comments_to_place(texts, joined.text):
+    if has_unchanged_comments(*texts, joined.text) or not needs_comment_line_merge(
+        texts, joined.text
+    ):
         return joined
     decisions = [*joined.decisions, *(d for item in items for d in item.decisions)]
     undecided = [
@@ -194,7 +202,7 @@ def _place_comments(
         for item in items
         if item.unit.local and not item.decisions and not _has_new_comments(item.unit)
     ]
-    found = with_comments_by_lines(texts, joined.text, decisions, policy, undecided)
+    found = merge_comments_by_line(texts, joined.text, decisions, policy, undecided)
     if found and _drops_moved_comments(texts, joined.text, "".join(found)):
         found = None
     text = "".join(found or [joined.text])
@@ -202,7 +210,7 @@ def _place_comments(
     if found is None or reported is None:
         return joined._replace(decisions=[*joined.decisions, *(reported or ())])
     check_text(path, joined.text, joined.documents)  # the new text is verified by its data
-    own = [*confirmed_decisions(joined.decisions, texts.local, text), *reported]
+    own = [*drop_stale_decisions(joined.decisions, texts.local, text), *reported]
     return Joined(text, (found[0].removeprefix(BOM), *found[1:]), own)
 
 
@@ -215,10 +223,10 @@ def _is_upstream_copy(texts: Sides[str], merged: str) -> bool:
         return False
     if is_fetched_copy(merged, texts.upstream):
         return True
-    (header, body), (upstream_header, upstream_body) = map(cut_header, (merged, texts.upstream))
+    (header, body), (upstream_header, upstream_body) = map(split_header, (merged, texts.upstream))
     return (
         comment_lines(header) == comment_lines(upstream_header)
-        and is_fetched_copy(without_marker(body), without_marker(upstream_body))
+        and is_fetched_copy(strip_start_marker(body), strip_start_marker(upstream_body))
         and not has_unexplained_spacing(texts, merged)
     )
 
@@ -241,19 +249,19 @@ def _has_new_comments(unit: Unit) -> bool:
     if not original or not upstream:
         return False
     before, after = (
-        [*filter(is_comment, dropwhile(lambda line: not is_content(line), lines_of(text)))]
-        for text in (without_marker(resource.part.text) for resource in (original, upstream))
+        [*filter(is_comment, dropwhile(lambda line: not is_content_line(line), lines_of(text)))]
+        for text in (strip_start_marker(resource.part.text) for resource in (original, upstream))
     )
     return before != after
 
 
 def _content_lines(document: str) -> list[str]:
     """Return a document's lines without separators, merge comment and trailing whitespace."""
-    text = strip_merge_comment(without_marker(document.removeprefix(BOM)))
+    text = strip_merge_comment(strip_start_marker(document.removeprefix(BOM)))
     return [line.rstrip() for line in lines_of(text.strip())]
 
 
-def with_confirmed_comments(
+def correct_comment_decisions(
     merged: Sequence[Merged], files: Mapping[str, Joined | None], sources: PackageVersions
 ) -> list[Merged]:
     """Correct the decisions to describe the comments in the assembled `files`.
@@ -266,13 +274,13 @@ def with_confirmed_comments(
         file = files.get(item.path)
         if file and local and local.path == item.path:
             before = sources.local.text(item.path) or ""
-            found = confirmed_decisions(item.decisions, before, file.text)
+            found = drop_stale_decisions(item.decisions, before, file.text)
             return replace(item, decisions=found)
         is_gone = item.text is None and local is not None and files.get(local.path) is None
         if not is_gone or not item.decisions or not original or not local or local.index:
             return item
         last = item.decisions[-1]
-        own = own_comments_on_top(sources, original.path, local.path)
+        own = local_header_comments(sources, original.path, local.path)
         notes = "; ".join(filter(None, (last.note, removed_comments_note(own))))
         return replace(item, decisions=[*item.decisions[:-1], last._replace(note=notes)])
 
@@ -288,12 +296,12 @@ def _prepend_header(
     if _header_lost_its_document(path, items, sources):
         headers = headers.map(_without_first_document_comments)
     before, upstream_text = sources.original.text(places[0]), sources.upstream.text(places[1])
-    is_json = path not in sources.local.paths and route_of(path) is Route.JSON
+    is_json = path not in sources.local.paths and file_type(path) is Route.JSON
     if is_json and reads_as_json((upstream_text or "").removeprefix(BOM)):  # which has no comments
         return _join_below_header(headers.upstream, joined, [])
     own = headers.local if places[2] in sources.local.paths else headers.upstream
     if path not in sources.local.paths:
-        own = with_line_ends_of(joined.text, own)
+        own = match_line_endings(joined.text, own)
     if (
         upstream_text is None
         or places[2] not in sources.local.paths
@@ -309,7 +317,7 @@ def _prepend_header(
     if result == lines.local:
         return _join_below_header(own, joined, record.decisions)
     text = _render_header(result, headers, joined.text)
-    start = own.removesuffix(without_marker(own.removeprefix(BOM)))
+    start = own.removesuffix(strip_start_marker(own.removeprefix(BOM)))
     return _join_below_header(start + text, joined, record.decisions)
 
 
@@ -330,14 +338,14 @@ def _render_header(result: Sequence[str], headers: Sides[str], body: str) -> str
     if not result:
         return ""
     lines = headers.map(comment_lines)
-    texts = headers.map(lambda header: without_marker(header.removeprefix(BOM)))
+    texts = headers.map(lambda header: strip_start_marker(header.removeprefix(BOM)))
     text, gaps = texts.upstream, texts.map(_trailing_blank_lines)
     if result != lines.upstream:
         written = {line.strip(): line for text in texts for line in lines_of(text)}
         text = "".join(written.get(line, f"{line}\n") for line in result) + gaps.upstream
     if lines.local and gaps.local != gaps.original:
         text = text.removesuffix(gaps.upstream) + gaps.local
-    return text.replace("\r\n", "\n").replace("\n", newline_of(texts.local or body))
+    return text.replace("\r\n", "\n").replace("\n", detect_newline(texts.local or body))
 
 
 def _header_lost_its_document(path: str, items: list[Merged], sources: PackageVersions) -> bool:
@@ -346,7 +354,7 @@ def _header_lost_its_document(path: str, items: list[Merged], sources: PackageVe
     Heuristic: it does not if it is a licence, also heads other files, or was edited.
     """
     original = sources.original
-    before = original.body(path)
+    before = original.documents_without_header(path)
     if before is None or len(before.parts) > 1:
         return False
     subjects = [i for i in items if i.unit.original and i.unit.original.path == path]
@@ -363,7 +371,7 @@ def _header_lost_its_document(path: str, items: list[Merged], sources: PackageVe
         and not any(
             _first_document_comments(original.header(other)) == caption
             for other in original.paths
-            if other != path and route_of(other) is Route.RESOURCES
+            if other != path and file_type(other) is Route.RESOURCES
         )
     )
 
@@ -386,7 +394,7 @@ def _is_first_in_file(unit: Unit, path: str) -> bool:
 
 def _join_below_header(header: str, joined: Joined, decisions: list[Decision]) -> Joined:
     top, *documents = joined.documents or ("",)
-    text = below_header(header, joined.text.removeprefix(BOM))
+    text = prepend_header(header, joined.text.removeprefix(BOM))
     return Joined(text, (header.removeprefix(BOM) + top, *documents), decisions)
 
 
@@ -404,7 +412,7 @@ def _render_changed_file(
     for item in items:
         local = item.unit.local
         if local and local.path == path:
-            text = item.text if item.is_in_place else None
+            text = item.text if item.stays_in_file else None
             if text != local.part.text:
                 replacements[local.index] = text
             if item.decisions:  # without any, the local document has to stay
@@ -422,7 +430,7 @@ def _render_documents(
     decided: Mapping[int, str | None],
 ) -> Joined:
     documents = [part.text for part in stream.parts]
-    after = documents_after(documents, decided, additions, has_header=stream.has_header)
+    after = expected_documents(documents, decided, additions, has_header=stream.has_header)
     return Joined(stream.render(replacements, additions), after, [])
 
 
@@ -436,7 +444,7 @@ def _is_left_empty(
     """Return whether a file lost its last document and has no local comments left."""
     if None not in replacements.values():
         return False
-    upstream = sources.upstream.body(path)
+    upstream = sources.upstream.documents_without_header(path)
     if upstream and all(part.is_empty for part in upstream.parts):
         return False
     own = {i.unit.local.index for i in items if i.unit.local and i.unit.original is None}
@@ -448,7 +456,7 @@ def _is_left_empty(
 
 def _documents_to_insert(path: str, items: list[Merged]) -> list[tuple[int, str]]:
     """List the documents to insert, each with the index of its local predecessor."""
-    new = [item for item in items if item.path == path and item.text and not item.is_in_place]
+    new = [item for item in items if item.path == path and item.text and not item.stays_in_file]
     if not new:
         return []
     local_only = {
@@ -462,7 +470,7 @@ def _documents_to_insert(path: str, items: list[Merged]) -> list[tuple[int, str]
         upstream, local = item.unit.upstream, item.unit.local
         if not upstream or upstream.path != path:
             continue
-        if item.is_in_place and local and local.path == path:
+        if item.stays_in_file and local and local.path == path:
             after = local.index
             while after + 1 in local_only:
                 after += 1
@@ -479,8 +487,12 @@ def _with_local_line_endings(path: str, stream: Stream, items: list[Merged]) -> 
     """Give a new file the line endings that local chose for documents that move into it."""
     moved = (item.unit for item in items if item.path == path and item.text)
     for original, _, local in moved:
-        if original and local and newline_of(original.part.text) != newline_of(local.part.text):
-            text = with_line_ends_of(local.part.text, stream.text)
+        if (
+            original
+            and local
+            and detect_newline(original.part.text) != detect_newline(local.part.text)
+        ):
+            text = match_line_endings(local.part.text, stream.text)
             return Stream(text, name=path, has_header=False)
     return stream
 
@@ -498,7 +510,7 @@ def _render_new_file(path: str, stream: Stream, items: list[Merged]) -> Joined |
             continue
         kept_content = kept_content or not upstream.part.is_empty
         upstream_text = stream.parts[upstream.index].text
-        text = decided[upstream.index] = with_line_ends_of(upstream_text, item.text)
+        text = decided[upstream.index] = match_line_endings(upstream_text, item.text)
         if text != upstream_text:
             replacements[upstream.index] = text
     if replacements and not kept_content:

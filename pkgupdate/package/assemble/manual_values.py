@@ -25,8 +25,8 @@ from pkgupdate.document.write.render import dedented, reads_as_json
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue
 from pkgupdate.merge.slots import Slot
-from pkgupdate.package.load.locate import slot_at
-from pkgupdate.package.model.identity import identity_of
+from pkgupdate.package.load.locate import slot_at_path
+from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
@@ -34,7 +34,7 @@ from pkgupdate.package.write_check import check_write
 _WIDTH: Final = 2
 
 
-def written_at(text: str, decision: Decision, value: MaybeValue) -> str:
+def value_source_text(text: str, decision: Decision, value: MaybeValue) -> str:
     """Return the source text of a decision's value in a file, or an empty string."""
     try:
         slot = _locate_in_file(text, decision)
@@ -63,7 +63,7 @@ def write_manual_values(
                 continue
             path = moved.get((place.file, place.resource)) or place.file
             path = moved.get((place.file, ""), path)
-            state = results.get(path, local.state(path))
+            state = results.get(path, local.file_state(path))
             if state is None:
                 continue
             check_write(path, state)
@@ -85,7 +85,7 @@ def _candidate_documents(stream: Stream, decision: Decision) -> Iterator[tuple[i
     """Yield the documents that a decision may concern, with their indexes."""
     for number, part in enumerate(stream.parts):
         if not part.is_empty:
-            identity = str(identity_of(part.document.data) or "")
+            identity = str(parse_identity(part.document.data) or "")
             if decision.resource in ("", identity):  # decisions about a Kptfile name none
                 yield number, part.document
 
@@ -99,11 +99,11 @@ def _locate_in_file(text: str, decision: Decision) -> Slot | None:
 def _locate_in_document(document: Document, decision: Decision) -> Slot | None:
     """Locate a decision's value in a document, or in data embedded in one of its strings."""
     if decision.text is None:
-        return slot_at(document, decision.path)
-    around = slot_at(document, decision.text)
+        return slot_at_path(document, decision.path)
+    around = slot_at_path(document, decision.text)
     if around is None or not isinstance(around.node.data, str):
         return None
-    return slot_at(Document(around.node.data), decision.path[len(decision.text) :])
+    return slot_at_path(Document(around.node.data), decision.path[len(decision.text) :])
 
 
 def _insert_typed_text(
@@ -130,7 +130,7 @@ def _apply_slot_edits(
 ) -> str:
     """Apply edits to a document, or to the embedded document that holds the slot."""
     text = apply_edits(slot.document, edits)
-    around = slot_at(document, decision.text) if decision.text is not None else None
+    around = slot_at_path(document, decision.text) if decision.text is not None else None
     if around is None or around.collection is None:
         return text
     if reads_as_json(slot.document.text) and not reads_as_json(text):  # which has no comments
@@ -146,15 +146,15 @@ def _text_after_key(slot: Slot) -> str:
     if collection.flow:
         line = geometry.text[geometry.line_start(start) : start]
         column = len(line) - len(line.lstrip(" "))
-        beside = slot.document.comments(collection, index).line
+        beside = slot.document.entry_comments(collection, index).line
         text = f"{geometry.text[start:end]} {beside}"
     else:
-        column = geometry.column(geometry.start(collection, index))
+        column = geometry.column(geometry.entry_start(collection, index))
         end = geometry.entry_end(collection, index)
         if is_block(slot.node):
-            start = geometry.start(slot.node, 0)
+            start = geometry.entry_start(slot.node, 0)
             column = geometry.column(start)
-            if geometry.on_own_line(slot.node, 0):
+            if geometry.is_on_own_line(slot.node, 0):
                 start = geometry.line_end(geometry.first_line_end(collection, index))
         text = geometry.text[start:end]
     first, *rest = text.rstrip().replace("\r\n", "\n").split("\n")
@@ -170,10 +170,10 @@ def _fields_text(slot: Slot, value: MaybeValue) -> str:
     lines: list[str] = []
     for index, entry in enumerate(node.entries):
         if nodes.key_data(entry) in value:
-            start = geometry.start(node, index)
+            start = geometry.entry_start(node, index)
             column = geometry.column(start)
-            if geometry.on_own_line(node, index):
-                start = geometry.head(node, index)
+            if geometry.is_on_own_line(node, index):
+                start = geometry.head_comment_start(node, index)
             first, *rest = geometry.lines(start, geometry.entry_end(node, index))
             lines += [first.lstrip(" "), *dedented(rest, column)]
     return "".join(f"{line}\n" for line in lines)
@@ -195,7 +195,7 @@ def _field_edits(answer: FreeValue, slot: Slot) -> Iterator[Edit]:
         written = _text_after_key(Slot(document, root, index, entry.value))
         target = Slot(slot.document, into, place, into.entries[place].value)
         yield from _answer_edits(FreeValue(entry.value.data, written), target, target)
-        comments = document.comments(root, index)
+        comments = document.entry_comments(root, index)
         yield SetComment(into, place, "head", comments.head)
         if is_block(entry.value):
             yield SetComment(into, place, "line", (comments.line,) if comments.line else ())
@@ -211,13 +211,13 @@ def _answer_edits(answer: FreeValue, slot: Slot, before: Slot) -> Iterator[Edit]
     if content is None:
         return
     yield SetValue(collection, index, content)
-    new, source = content.document.comments(content.collection, 0), content.document.geometry
+    new, source = content.document.entry_comments(content.collection, 0), content.document.geometry
     below = source.lines(
         source.content_end(content.collection, 0), source.entry_end(content.collection, 0)
     )
     comments: dict[CommentPlace, tuple[str, ...]] = {"foot": tuple(map(str.strip, below))}
     if new.head:
-        comments["head"] = (*slot.document.comments(collection, index).head, *new.head)
+        comments["head"] = (*slot.document.entry_comments(collection, index).head, *new.head)
     if not is_block(root):
         comments["line"] = (new.line,) if new.line else ()
     geometry = slot.document.geometry
@@ -259,7 +259,7 @@ def _block_indent(value: Collection, before: Slot) -> int:
     """Return a block value's indentation: the local value's, else the document's."""
     if is_block(before.node) and isinstance(before.node, type(value)) and before.collection:
         geometry = before.document.geometry
-        outer = geometry.start(before.collection, before.position)
-        return geometry.column(geometry.start(before.node, 0)) - geometry.column(outer)
-    style = before.document.style.or_else(DEFAULT)
+        outer = geometry.entry_start(before.collection, before.position)
+        return geometry.column(geometry.entry_start(before.node, 0)) - geometry.column(outer)
+    style = before.document.style.with_fallback(DEFAULT)
     return (style.map_in_map if isinstance(value, nodes.Mapping) else style.list_in_map) or 0

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from pkgupdate.document.values import MISSING
 from pkgupdate.errors import PackageError
 from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, Verdict, judge
+from pkgupdate.merge.judge import Case, Verdict, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import forced_collision
@@ -26,14 +26,14 @@ class Clash(NamedTuple):
     ours: frozenset[str]
     new: frozenset[str]
 
-    def judge(self, policy: Policy) -> Verdict:
+    def pick_winner(self, policy: Policy) -> Verdict:
         """Decide the clash. Local wins by default."""
         is_local_file = self.path in self.ours
         kinds = ("directory", "file") if is_local_file else ("file", "directory")
         case = Case(Place(min(self.ours)), subject=Subject.FILE, values=Sides(MISSING, *kinds))
-        return judge(forced_collision(Rule.EDIT_EDIT, "local"), policy, case)
+        return pick_winner(forced_collision(Rule.EDIT_EDIT, "local"), policy, case)
 
-    def note(self, verdict: Verdict) -> str:
+    def describe_verdict(self, verdict: Verdict) -> str:
         """Describe which files the verdict removes or omits."""
         upstream, local = verdict.case.values[1:]
         is_taken = verdict.winner == "upstream"
@@ -61,12 +61,12 @@ def settle_clashes(loaded: Loaded, files: Mapping[str, FileState | None]) -> lis
     written = {path for path, state in files.items() if state}
     decisions = []
     for clash in find_clashes((local - files.keys()) | written, written - local):
-        verdict = clash.judge(loaded.policy)
-        decisions.append(verdict.decision(note=clash.note(verdict)))
+        verdict = clash.pick_winner(loaded.policy)
+        decisions.append(verdict.decision(note=clash.describe_verdict(verdict)))
         if verdict.winner == "upstream":
             assert clash.ours.isdisjoint(loaded.deleted), "a clash could not be resolved"
             loaded.deleted += clash.ours
-            loaded.sources.local.hide(clash.ours.__contains__)
+            loaded.sources.local.hide_files(clash.ours.__contains__)
             loaded.finder = LocalFinder(loaded.sources, loaded.ignore)
         else:
             assert not loaded.blocked >= clash.new, "a clash could not be resolved"

@@ -20,7 +20,7 @@ from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, SetValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
-from pkgupdate.merge.judge import Case, judge, note_decision
+from pkgupdate.merge.judge import Case, note_decision, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
@@ -32,8 +32,8 @@ from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.directories import Successors
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.identity import identity_of_part
-from pkgupdate.package.model.sources import folders_of, new_path, old_path
+from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.model.sources import new_path, old_path, parent_folders
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
 from pkgupdate.references.files import NamedFile, find_file_references, relative_path
@@ -52,11 +52,16 @@ class Side:
         self._own = own
         self._other = other
 
-    def entry(self, entry: NamedFile, path: str) -> tuple[str, NamedFile] | None:
+    def find_entry(self, entry: NamedFile, path: str) -> tuple[str, NamedFile] | None:
         """Find an entry of the merged kustomization in this version, with its file's path."""
         if path not in self.source.paths:
-            origins = self._other.origins(path)
-            found = (p for origin in origins for places in self._own.places(origin) for p in places)
+            origins = self._other.candidate_old_paths(path)
+            found = (
+                p
+                for origin in origins
+                for places in self._own.candidate_new_paths(origin)
+                for p in places
+            )
             path = next((p for p in found if p in self.source.paths), path)
         with suppress(DocumentError):
             for part in Stream(self.source.text(path) or "", name=path).parts:
@@ -68,21 +73,21 @@ class Side:
                         return path, each
         return None
 
-    def target_of(self, entry: NamedFile, path: str) -> str | None:
+    def entry_target(self, entry: NamedFile, path: str) -> str | None:
         """Return the path that an entry references in this version, if both exist there."""
-        found = self.entry(entry, path)
+        found = self.find_entry(entry, path)
         if found is None:
             return None
         former = old_path(found[0], self.renamed)
         named = new_path(entry.package_relative_path(former), self.renamed)
-        return named if self._own.has(named) else None
+        return named if self._own.has_path(named) else None
 
-    def places(self, path: str) -> Iterator[Sequence[str]]:
+    def candidate_paths(self, path: str) -> Iterator[Sequence[str]]:
         """Yield the possible new paths, most likely first; several at once for a split file."""
-        if self._own.has(path):
+        if self._own.has_path(path):
             yield [path]
-            for origin in self._own.origins(path):
-                yield from self._other.places(origin)
+            for origin in self._own.candidate_old_paths(path):
+                yield from self._other.candidate_new_paths(origin)
 
 
 def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> Iterator[Decision]:
@@ -98,14 +103,14 @@ def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> It
     for path in sorted(
         p for p in (files if has_moved else results) if is_kustomization(p) or is_kptfile(p)
     ):
-        state = results.get(path) or ours.state(path)
+        state = results.get(path) or ours.file_state(path)
         if path not in files or state is None:
             continue
         stream = Stream(decode(state.content) or "", name=path)
         texts: dict[int, str] = {}
         for number, part in enumerate(stream.parts):
             with suppress(DocumentError):
-                found = [*targets.follow(part, path, loaded.policy)]
+                found = [*targets.decide_moved_targets(part, path, loaded.policy)]
                 if any(decision.edits for decision in found):
                     documents = Sides(None, None, part.document)
                     texts[number], found = apply_decisions(documents, found)
@@ -125,10 +130,10 @@ class _Targets:
         self._renamed = renamed
         self._local = local
         self._sides = (local, upstream)
-        self._folders = folders_of(files)
+        self._folders = parent_folders(files)
         self._built = {posixpath.dirname(path) for path in files if is_kustomization(path)}
 
-    def follow(self, part: Part, path: str, policy: Policy) -> Iterator[Decision]:
+    def decide_moved_targets(self, part: Part, path: str, policy: Policy) -> Iterator[Decision]:
         """Decide each entry of a kustomization whose target moved or vanished."""
         entries = [*find_file_references(part.document.root)]
         if is_kptfile(path):
@@ -140,8 +145,8 @@ class _Targets:
                 continue
             if note and is_kptfile(path):  # `keep_function_configs` restores the file
                 continue
-            file, ours = self._local.entry(entry, path) or (path, entry)
-            case = Case(Place(file, str(identity_of_part(part) or "")), ours.path)
+            file, ours = self._local.find_entry(entry, path) or (path, entry)
+            case = Case(Place(file, str(document_identity(part) or "")), ours.path)
             if text in (entry.text, None):
                 yield note_decision(
                     case, Rule.FILE_MOVED if text else Rule.DELETE_EDIT, note
@@ -152,7 +157,7 @@ class _Targets:
             new = MISSING if is_twice or text is None else text
             listed.add((id(entry.collection), text))
             case = case._replace(values=Sides(entry.text, new, entry.text))
-            verdict = judge(Outcome(Kind.APPLIED, Rule.FILE_MOVED, "upstream"), policy, case)
+            verdict = pick_winner(Outcome(Kind.APPLIED, Rule.FILE_MOVED, "upstream"), policy, case)
             edits: tuple[Edit, ...] = ()
             if isinstance(verdict.result, Missing):
                 edits = (DeleteEntry(entry.collection, entry.position),)
@@ -167,13 +172,16 @@ class _Targets:
         target = entry.package_relative_path(path)
         if self._is_valid_target(target, entry):
             note = self._load_restriction_reason(entry.name, target)
-            is_known = note and any(side.target_of(entry, path) for side in self._sides)
+            is_known = note and any(side.entry_target(entry, path) for side in self._sides)
             return entry.text, "" if is_known else note
         found = self._new_targets(entry, path)
         if found is None:
             return entry.text, ""
         if len(found) != 1:
-            if self._local.entry(entry, path) and self._local.target_of(entry, path) is None:
+            if (
+                self._local.find_entry(entry, path)
+                and self._local.entry_target(entry, path) is None
+            ):
                 return entry.text, ""  # it dangled before the update
             parts = f"; its content is in {', '.join(found)} now" if found else ""
             return None, f"references `{entry.name}`, which no longer exists{parts}"
@@ -187,11 +195,11 @@ class _Targets:
 
     def _new_targets(self, entry: NamedFile, path: str) -> Sequence[str] | None:
         """Return the new paths of an entry's target; None if it never had one."""
-        named = ((side, side.target_of(entry, path)) for side in self._sides)
+        named = ((side, side.entry_target(entry, path)) for side in self._sides)
         # An entry in neither version was written by the merge, before a directory moved.
         own = (self._local, entry.package_relative_path(path))
         side, target = next((s, t) for s, t in chain(named, [own]) if t is not None)
-        places = [*side.places(target)]
+        places = [*side.candidate_paths(target)]
         found = (p for p in places if any(self._is_valid_target(each, entry) for each in p))
         return next(found, ()) if places else None
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import encode_like, lenient_text
+from pkgupdate.document.encoding import encode_like_previous, lenient_text
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import FreeValue, Rule
 from pkgupdate.merge.sides import Sides
@@ -20,15 +20,15 @@ from pkgupdate.package.model.file_types import (
     NotMergeable,
     Reason,
     Route,
+    file_type,
     is_kustomization,
-    route_of,
 )
-from pkgupdate.package.model.sources import PackageVersions, folders_of, path_in
+from pkgupdate.package.model.sources import PackageVersions, parent_folders, path_in
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.write_check import check_write
 
 
-def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
+def assemble_package(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
     """Lay out the resources, then make the edits that span files. Raises NotMergeable."""
     policy, local, writes = loaded.policy, loaded.sources.local, loaded.options.writes
     if draft.resources:
@@ -37,12 +37,12 @@ def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
         _follow_directory_renames(loaded, draft)
         if writes:
             _update_file_references(loaded, matched, draft)
-    kptfiles = {path_in(folder, KPTFILE) for folder in folders_of(loaded.changed)}
+    kptfiles = {path_in(folder, KPTFILE) for folder in parent_folders(loaded.changed)}
     for path in sorted(kptfiles & local.paths):
         _merge_moved_setters(path, loaded, draft)
     for path in draft.files.keys() & local.paths if policy.protected else ():
-        if route_of(path) is not Route.KPTFILE and policy.is_protected("", path, ()):
-            draft.files[path] = local.state(path)  # a protected file keeps its layout too
+        if file_type(path) is not Route.KPTFILE and policy.is_protected("", path, ()):
+            draft.files[path] = local.file_state(path)  # a protected file keeps its layout too
     if writes and any(isinstance(choice, FreeValue) for choice in policy.choices.values()):
         from pkgupdate.package.assemble.manual_values import write_manual_values
 
@@ -76,26 +76,31 @@ def _pipelines_at_risk(sources: PackageVersions, draft: Draft) -> list[str]:
     lost = (p for p in local.paths | upstream.paths if not draft.files.get(p, p in local.paths))
     return [
         path
-        for path in sorted(path_in(folder, KPTFILE) for folder in folders_of(lost))
-        if (state := draft.files.get(path, local.state(path))) and b"configPath" in state.content
+        for path in sorted(path_in(folder, KPTFILE) for folder in parent_folders(lost))
+        if (state := draft.files.get(path, local.file_state(path)))
+        and b"configPath" in state.content
     ]
 
 
 def _lay_out_resources(loaded: Loaded, draft: Draft) -> None:
-    from pkgupdate.package.assemble.layout import follow_files, lay_out, with_confirmed_comments
+    from pkgupdate.package.assemble.layout import (
+        assemble_files,
+        correct_comment_decisions,
+        follow_file_renames,
+    )
 
     sources, policy, merged = loaded.sources, loaded.policy, draft.resources
     if policy.refinements.follows_files:
-        merged = follow_files(merged, sources, policy)
-    files = lay_out(merged, sources, policy, writes=loaded.options.writes)
-    draft.resources[:] = with_confirmed_comments(merged, files, sources)
+        merged = follow_file_renames(merged, sources, policy)
+    files = assemble_files(merged, sources, policy, writes=loaded.options.writes)
+    draft.resources[:] = correct_comment_decisions(merged, files, sources)
     draft.decisions.extend(decision for item in draft.resources for decision in item.decisions)
     for path, file in files.items():
         if file is None:
             draft.files[path] = None
             continue
         content = file.text.encode()
-        if route_of(path) is Route.JSON:
+        if file_type(path) is Route.JSON:
             _require_valid_json(path, content, sources)
         kind, decisions = FileMerger(sources, policy).merge_mode(path)
         draft.decisions.extend((*file.decisions, *decisions))
@@ -104,7 +109,7 @@ def _lay_out_resources(loaded: Loaded, draft: Draft) -> None:
 
 def _require_valid_json(path: str, content: bytes, sources: PackageVersions) -> None:
     """Raise NotMergeable if merging, rather than one of the sides, produced invalid JSON."""
-    original, upstream, local = sources.map(lambda source: source.state(path))
+    original, upstream, local = sources.map(lambda source: source.file_state(path))
     if local:
         is_merged = original != upstream or content != local.content
     else:
@@ -127,7 +132,7 @@ def _follow_directory_renames(loaded: Loaded, draft: Draft) -> None:
     local, files = loaded.sources.local, draft.files
     for move in find_additions_to_move(loaded):
         old, new = move.paths.local, move.path
-        state = files.get(old, local.state(old))
+        state = files.get(old, local.file_state(old))
         if state is None or files.get(new) or new in local.paths or new in loaded.blocked:
             continue
         if move.guess and not loaded.policy.guesses:
@@ -148,7 +153,7 @@ def _merge_moved_setters(kptfile: str, loaded: Loaded, draft: Draft) -> None:
     if moved is None:
         return
     path = moved.place.file
-    state = draft.files.get(path, loaded.sources.local.state(path) if moved.by_local else None)
+    state = draft.files.get(path, loaded.sources.local.file_state(path) if moved.by_local else None)
     if state is None:
         return
     check_write(path, state)
@@ -168,7 +173,7 @@ def file_changes(sources: PackageVersions, draft: Draft) -> list[FileChange]:
     for path, state in sorted(draft.files.items()):
         old = path if path in sources.local.paths else moved_from.get(path, path)
         after = state and _with_local_encoding(old, path, state, sources)
-        if (before := sources.local.state_before(path)) != after:
+        if (before := sources.local.unfiltered_file_state(path)) != after:
             changes.append(FileChange(path, before, after))
     return sorted(changes, key=lambda change: change.after is not None)
 
@@ -178,11 +183,11 @@ def _with_local_encoding(
 ) -> FileState:
     """Give a merged file the encoding of the local file `old`, unless it is taken whole."""
     original, upstream, local = sources
-    before = local.state_before(old)
-    content = encode_like(before.content, state.content) if before else state.content
+    before = local.unfiltered_file_state(old)
+    content = encode_like_previous(before.content, state.content) if before else state.content
     if content is state.content or state.kind is FileKind.LINK:
         return state
-    if original.entry(old) == local.entry(old) and state == upstream.state(path):
+    if original.entry(old) == local.entry(old) and state == upstream.file_state(path):
         return state
     check_write(path, state)
     return FileState.whole(state.kind, content)

@@ -6,19 +6,19 @@ from collections.abc import Hashable, Iterator
 
 from pkgupdate.document.alignment import align
 from pkgupdate.document.encoding import lenient_text
-from pkgupdate.document.stream import Part, Stream, cut_header
+from pkgupdate.document.stream import Part, Stream, split_header
 from pkgupdate.document.template import UnsafeTemplate
-from pkgupdate.document.template_tags import tags_in
-from pkgupdate.document.write.template import Restored, restore
+from pkgupdate.document.template_tags import count_tags
+from pkgupdate.document.write.template import Restored, rebuild_template
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.package.combine.stage import Draft
-from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.model.file_types import NotMergeable, Reason
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
 
@@ -33,14 +33,14 @@ def restore_templates(loaded: Loaded, draft: Draft) -> Draft:
             continue
         target = _template_destination(path, loaded, draft)
         state = files[target]
-        if state == loaded.local.state(path):
+        if state == loaded.local.file_state(path):
             continue
         check_write(target, state)
         try:
             result = _restore_template(path, target, loaded, draft) if state else Restored("")
         except (UnsafeTemplate, DocumentError) as error:
             raise _line_merge_fallback(path, draft) from error
-        before, after, policy = tags_in(template.source), tags_in(result.text), loaded.policy
+        before, after, policy = count_tags(template.source), count_tags(result.text), loaded.policy
         may_overwrite = policy.choices or policy.rules or policy.on_conflict is OnConflict.UPSTREAM
         if before - after and not (may_overwrite and (state or not template.hidden)):
             raise _line_merge_fallback(path, draft)
@@ -76,9 +76,9 @@ def _restore_template(path: str, target: str, loaded: Loaded, draft: Draft) -> R
     if loaded.local.text(path) != template.yaml:  # a `List` was converted
         raise UnsafeTemplate
     results = {r.index: m.text for m in draft.resources if (r := m.unit.local) and r.path == path}
-    texts = [results.get(r.index, r.part.text) for r in resources_of(loaded.local, path)]
+    texts = [results.get(r.index, r.part.text) for r in file_documents(loaded.local, path)]
     survivors = {i: Part(text, path, 1) for i, text in enumerate(texts) if text is not None}
-    header, body = cut_header(merged)
+    header, body = split_header(merged)
     parts, indexes = Stream(body, has_header=False).parts, [*survivors]
     pairs = {
         j: indexes[i]
@@ -93,11 +93,11 @@ def _restore_template(path: str, target: str, loaded: Loaded, draft: Draft) -> R
             kept[after := pairs[j]] = part.text
         else:
             added.append((after, part.text))
-    return restore(template, header, kept, added)
+    return rebuild_template(template, header, kept, added)
 
 
 def _document_key(part: Part) -> Hashable:
-    return identity_of_part(part) or repr(part.document.data)
+    return document_identity(part) or repr(part.document.data)
 
 
 def _template_warnings(path: str, result: Restored, tags: list[str]) -> Iterator[Decision]:

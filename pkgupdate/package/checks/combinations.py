@@ -14,14 +14,20 @@ from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.paths import Path
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import evaluate_condition, get, rule_field_paths, select, values
+from pkgupdate.references.fields import (
+    evaluate_condition,
+    field_values,
+    find_fields,
+    rule_field_paths,
+    value_at_path,
+)
 from pkgupdate.references.index import Manifest, labels_at_path
 from pkgupdate.schema.quantity import parse_quantity
 
 
 def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
     """Report violations in the result that neither the local nor the upstream version has."""
-    custom = ({**row, "unions": [row["fields"]]} for row in ctx.rows("unions"))
+    custom = ({**row, "unions": [row["fields"]]} for row in ctx.policy_table_rows("unions"))
     rows = [*profiles.rows("validation", "rules"), *custom]
 
     def violations_of_side(index: int) -> list[tuple[Path, str]]:
@@ -29,9 +35,9 @@ def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
 
     done = {}
     if sum(len(new.text) for new, _ in ctx.blended_resources) >= MIN_PARALLEL_CHARACTERS:
-        from pkgupdate.package.workers import processes, shared_out
+        from pkgupdate.package.workers import map_in_workers, worker_count
 
-        done = shared_out(violations_of_side, range(len(ctx.blended_resources)), processes())
+        done = map_in_workers(violations_of_side, range(len(ctx.blended_resources)), worker_count())
     for index, (new, sides) in enumerate(ctx.blended_resources):
         found = done[index] if index in done else violations_of_side(index)
         if not found or is_patch(new, ctx.result):
@@ -63,7 +69,7 @@ def _find_violations(manifest: Manifest, rows: Sequence[Row]) -> Iterator[tuple[
                 x
                 for at, data in parents
                 for p in rule_field_paths(row)
-                for x in select(data, p, at)
+                for x in find_fields(data, p, at)
             ]
         elif manifest.is_built_in or "group" in row or "table" in row:
             found = list(manifest.values_matching_rule(row))
@@ -74,10 +80,10 @@ def _find_violations(manifest: Manifest, rows: Sequence[Row]) -> Iterator[tuple[
                 evaluate_condition(data, c) for c in row.get("when", ())
             ):
                 types.setdefault(row.get("type", ""), []).append((path, data))
-                yield from ((path, message) for message in _apply(row, data))
+                yield from ((path, message) for message in _evaluate_rule(row, data))
 
 
-def _apply(row: Row, data: Any) -> Iterator[str]:
+def _evaluate_rule(row: Row, data: Any) -> Iterator[str]:
     for group in (*row.get("unions", ()), *row.get("choices", ())):
         present = [field for field in group if evaluate_condition(data, field)]
         if len(present) > 1:
@@ -109,7 +115,7 @@ def _quote_path(path: str) -> str:
 def _describe_condition(data: Any, condition: str) -> str:
     """Describe the field that a condition is about."""
     path, _, wanted = condition.lstrip("!").partition("=")
-    found = [str(v).lower() if isinstance(v, bool) else v for v in values(data, path)]
+    found = [str(v).lower() if isinstance(v, bool) else v for v in field_values(data, path)]
     value = next((v for v in found if v in wanted.split("|")), found[0] if found else "unset")
     return f"{_quote_path(path)} is {'set' if isinstance(value, dict | list) else value}"
 
@@ -121,18 +127,20 @@ def _quantity_exceeds(low: Any, high: Any) -> bool:
 
 def _field_or_default(data: Any, field: str) -> Any:
     path, has_default, default = field.partition("=")
-    return default if (value := get(data, path)) is None and has_default else value
+    return default if (value := value_at_path(data, path)) is None and has_default else value
 
 
 def _check_value_order(data: Any, fields: Any) -> Iterator[str]:
     high, name = _field_or_default(data, fields[1]), fields[1].partition("=")[0]
-    for low in values(data, fields[0]):
+    for low in field_values(data, fields[0]):
         if _quantity_exceeds(low, high):
             yield f"{_quote_path(fields[0])} ({low}) exceeds `{name}` ({high})"
 
 
 def _check_unique_items(data: Any, rule: Any) -> Iterator[str]:
-    items = (item for item in values(data, *rule["items"]) if get(item, rule["keys"][0]))
+    items = (
+        item for item in field_values(data, *rule["items"]) if value_at_path(item, rule["keys"][0])
+    )
     counts = Counter(
         tuple(str(_field_or_default(item, key)) for key in rule["keys"]) for item in items
     )
@@ -142,8 +150,8 @@ def _check_unique_items(data: Any, rule: Any) -> Iterator[str]:
 
 
 def _check_membership(data: Any, rule: Any) -> Iterator[str]:
-    used = values(data, rule["use"])
-    defined = values(data, *rule["of"]) if used else []
+    used = field_values(data, rule["use"])
+    defined = field_values(data, *rule["of"]) if used else []
     for name in used:
         if name not in defined:
             field, allowed = _quote_path(rule["use"]), _quote_path(rule["of"][0])
@@ -172,22 +180,24 @@ def _check_pod_resources(pod: Any) -> Iterator[str]:
         limit, request = f"resources.limits.{name}", f"resources.requests.{name}"
         yield from _check_value_order(pod, (f"containers.*.{limit}", limit))
         total = sum(
-            parse_quantity(amount) or 0 for amount in values(pod, f"containers.*.{request}")
+            parse_quantity(amount) or 0 for amount in field_values(pod, f"containers.*.{request}")
         )
-        if total > (parse_quantity(get(pod, request)) or total):
+        if total > (parse_quantity(value_at_path(pod, request)) or total):
             yield f"the containers request more {name} than the pod"
 
 
 def _check_host_network(pod: Any) -> Iterator[str]:
     if not evaluate_condition(pod, "hostNetwork"):
         return
-    for port in values(pod, "containers.*.ports.*"):
-        if (host := get(port, "hostPort")) and host != get(port, "containerPort"):
+    for port in field_values(pod, "containers.*.ports.*"):
+        if (host := value_at_path(port, "hostPort")) and host != value_at_path(
+            port, "containerPort"
+        ):
             yield f"with `hostNetwork`, hostPort {host} must equal its containerPort"
 
 
 def _check_sysctls(pod: Any) -> Iterator[str]:
-    for name in values(pod, "securityContext.sysctls.*.name"):
+    for name in field_values(pod, "securityContext.sysctls.*.name"):
         for row in profiles.rows("validation", "sysctls"):
             if str(name).startswith(tuple(row["prefixes"])) and evaluate_condition(
                 pod, row["not_with"]
@@ -196,16 +206,16 @@ def _check_sysctls(pod: Any) -> Iterator[str]:
 
 
 def _check_devices(container: Any) -> Iterator[str]:
-    mounted = values(container, "volumeMounts.*.name", "volumeMounts.*.mountPath")
-    for used in values(container, "volumeDevices.*.name", "volumeDevices.*.devicePath"):
+    mounted = field_values(container, "volumeMounts.*.name", "volumeMounts.*.mountPath")
+    for used in field_values(container, "volumeDevices.*.name", "volumeDevices.*.devicePath"):
         if used in mounted:
             yield f"{used} is in both `volumeMounts` and `volumeDevices`"
 
 
 def _check_block_volumes(pod: Any) -> Iterator[str]:
-    devices = values(pod, "*.*.volumeDevices.*.name")
-    for volume in values(pod, "volumes.*"):
-        if get(volume, "name") in devices and not values(
+    devices = field_values(pod, "*.*.volumeDevices.*.name")
+    for volume in field_values(pod, "volumes.*"):
+        if value_at_path(volume, "name") in devices and not field_values(
             volume, "persistentVolumeClaim", "ephemeral"
         ):
             yield f"`volumeDevices` uses the volume {volume['name']}, which is not a claim"
@@ -218,10 +228,12 @@ def _check_selector(spec: Any) -> Iterator[str]:
         for key, value in labels_at_path(spec, "selector.matchLabels")
         if labels.get(key) != value
     ]
-    for term in values(spec, "selector.matchExpressions.*"):
-        key, operator = str(get(term, "key")), get(term, "operator")
+    for term in field_values(spec, "selector.matchExpressions.*"):
+        key, operator = str(value_at_path(term, "key")), value_at_path(term, "operator")
         found = (
-            labels.get(key) in values(term, "values.*") if get(term, "values") else key in labels
+            labels.get(key) in field_values(term, "values.*")
+            if value_at_path(term, "values")
+            else key in labels
         )
         if found != (operator in ("In", "Exists")):
             unmet.append(key)
@@ -231,7 +243,7 @@ def _check_selector(spec: Any) -> Iterator[str]:
 
 def _check_progress_deadline(spec: Any) -> Iterator[str]:
     ready, deadline = (
-        get(spec, "minReadySeconds"),
+        value_at_path(spec, "minReadySeconds"),
         _field_or_default(spec, "progressDeadlineSeconds=600"),
     )
     if _quantity_exceeds(ready, deadline) or str(ready) == str(deadline):
@@ -239,8 +251,8 @@ def _check_progress_deadline(spec: Any) -> Iterator[str]:
 
 
 def _check_port_names(spec: Any) -> Iterator[str]:
-    ports = values(spec, "ports.*")
-    if len(ports) > 1 and not all(get(port, "name") for port in ports):
+    ports = field_values(spec, "ports.*")
+    if len(ports) > 1 and not all(value_at_path(port, "name") for port in ports):
         yield "with several `ports`, each needs a name"
 
 

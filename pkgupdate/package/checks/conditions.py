@@ -8,8 +8,8 @@ from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.document.merge_comment import is_fetched_copy
-from pkgupdate.document.template import indent_of, is_trivia
-from pkgupdate.document.template_tags import TAG, nesting
+from pkgupdate.document.template import indent_width, is_blank_or_comment
+from pkgupdate.document.template_tags import TAG, count_closed_and_open_blocks
 from pkgupdate.lines import lines_of
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
@@ -36,10 +36,10 @@ def partly_updated_entries(ctx: CheckContext) -> Iterator[Finding]:
         upstream, result = ctx.sources.upstream.text(path) or "", lenient_text(after.content)
         if is_fetched_copy(result, upstream):
             continue
-        if not _blocks(old := lines_of(lenient_text(before.content))):
+        if not _conditional_blocks(old := lines_of(lenient_text(before.content))):
             continue
         stale = ", ".join(str(start + 1) for start in _unchanged_copies(old, lines_of(result)))
-        if stale and not _blocks(lines_of(upstream)):
+        if stale and not _conditional_blocks(lines_of(upstream)):
             problem = "upstream's change reached only one branch of several with the same entry"
             yield Finding(Place(path), f"{problem}; unchanged at line {stale}")
 
@@ -48,11 +48,11 @@ def _has_template_tags(content: bytes) -> bool:
     return b"{{" in content or b"{%" in content
 
 
-def _blocks(lines: list[str]) -> list[_Block]:
+def _conditional_blocks(lines: list[str]) -> list[_Block]:
     found: list[_Block] = []
     opened: list[_Block] = []
     for number, line in enumerate(lines):
-        closes, opens = nesting(line) if "{" in line else (0, 0)
+        closes, opens = count_closed_and_open_blocks(line) if "{" in line else (0, 0)
         del opened[max(len(opened) - closes, 0) :]
         if opens:
             found.append(_Block(number, []))
@@ -64,12 +64,12 @@ def _blocks(lines: list[str]) -> list[_Block]:
 
 
 def _is_yaml(line: str) -> bool:
-    return not is_trivia(TAG.sub("", line)) and not line.startswith("---")
+    return not is_blank_or_comment(TAG.sub("", line)) and not line.startswith("---")
 
 
 def _unchanged_copies(old: list[str], new: list[str]) -> list[int]:
     """Return where the unchanged blocks start that define the same entry as a changed block."""
-    before, after = _blocks(old), _blocks(new)
+    before, after = _conditional_blocks(old), _conditional_blocks(new)
     changed, unchanged = set(), defaultdict(list)
     for was, now in zip(before, after, strict=True) if len(before) == len(after) else ():
         if was.lines != now.lines:
@@ -89,11 +89,12 @@ def _first_entry_of_block(block: _Block, lines: list[str]) -> tuple[object, ...]
     parents = (
         i
         for i in reversed(range(block.start))
-        if lines[i].startswith("---") or (_is_yaml(lines[i]) and _depth(lines[i]) < _depth(first))
+        if lines[i].startswith("---")
+        or (_is_yaml(lines[i]) and _indent_depth(lines[i]) < _indent_depth(first))
     )
     return entry[0].rstrip(), next(parents, -1)
 
 
-def _depth(line: str) -> int:
+def _indent_depth(line: str) -> int:
     """Return a line's indentation. An item is deeper than a key in the same column."""
-    return indent_of(line) + line.lstrip().startswith("- ")
+    return indent_width(line) + line.lstrip().startswith("- ")

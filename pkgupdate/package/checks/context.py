@@ -16,16 +16,16 @@ from pkgupdate.document.stream import Part, Stream
 from pkgupdate.merge.decisions import Decision, Place
 from pkgupdate.package.checks.excerpts import (
     abridge_manifest,
-    excerpt,
+    excerpt_at_path,
     list_items,
     without_routine_fields,
 )
 from pkgupdate.package.checks.resources import ResourceChanges, resource_changes
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.paths import Path
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import values
+from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.regex import regex
 
@@ -84,7 +84,7 @@ class CheckContext:
     def __post_init__(self) -> None:
         abridge, documents = (
             cache(abridge_manifest),
-            cache(split),
+            cache(split_manifests),
         )  # versions share most of their files
 
         def make_index(paths: Set[str], read: Callable[[str], str | None]) -> ReferenceIndex:
@@ -108,7 +108,7 @@ class CheckContext:
         return decode(state.content) or "" if (state := self.results[path]) else ""
 
     @cached_property
-    def changed(self) -> Sequence[str]:
+    def changed_files(self) -> Sequence[str]:
         """The text files that the update adds, edits or deletes."""
         return [p for p in sorted(self.results) if self.local.text(p) != self.result.text(p)]
 
@@ -121,19 +121,19 @@ class CheckContext:
         )
 
     @cached_property
-    def combined(self) -> Sequence[str]:
+    def files_differing_from_upstream(self) -> Sequence[str]:
         """The changed files whose result differs from upstream's in more than merge comments."""
         return [
             path
-            for path in self.changed
+            for path in self.changed_files
             if (text := self.result.text(path))
             if not is_fetched_copy(text, self.upstream.text(path))
         ]
 
     @cached_property
-    def resources(self) -> ResourceChanges:
+    def changed_resources(self) -> ResourceChanges:
         """The resources that the update changes."""
-        after = self.result.only(c.path for c in self.changes if not self.is_ignored(c.path))
+        after = self.result.for_files(c.path for c in self.changes if not self.is_ignored(c.path))
         return resource_changes(self.before.manifests, after.manifests)
 
     @cached_property
@@ -141,15 +141,15 @@ class CheckContext:
         """The written resources that changed in more than metadata, images and replicas."""
         return [
             (old, new)
-            for old, new in self.resources.written
+            for old, new in self.changed_resources.added_and_edited
             if not old or without_routine_fields(old.text) != without_routine_fields(new.text)
         ]
 
     @cached_property
     def blended_resources(self) -> Sequence[tuple[Manifest, Sequence[Manifest]]]:
         """The resources that differ from both sides, each with its versions on those sides."""
-        combined, found = set(self.combined), []
-        upstream = self.upstream.only(
+        combined, found = set(self.files_differing_from_upstream), []
+        upstream = self.upstream.for_files(
             {*self.results, *(r.path for m in self.merged if (r := m.unit.upstream))}
         )
         in_upstream, in_local = _version_finder(upstream), _version_finder(self.before)
@@ -163,11 +163,11 @@ class CheckContext:
                     found.append((new, sides + ([old] if old else in_local(new))))
         return found
 
-    def rows(self, table: str) -> list[Row]:
+    def policy_table_rows(self, table: str) -> list[Row]:
         """Return the profile rows that the policy adds to a table."""
         return [row for row in self.policy.check_rows if row["table"] == table]
 
-    def removes(self, pattern: Pattern[str], paths: Iterable[str]) -> bool:
+    def removes_pattern(self, pattern: Pattern[str], paths: Iterable[str]) -> bool:
         """Return whether the update removes a match of the pattern from one of the files."""
         return any(
             Counter(pattern.findall(self.local.text(path)))
@@ -194,25 +194,29 @@ def _version_finder(index: ReferenceIndex) -> Callable[[Manifest], list[Manifest
     )
 
 
-def split(path: str, text: str) -> Sequence[Manifest]:
+def split_manifests(path: str, text: str) -> Sequence[Manifest]:
     """Return the documents of a YAML file. A `List` is followed by its items."""
     found = []
     for part in Stream(text, name=path).parts:
         blocks = list_items(part.text) if _LIST.search(part.text) else None
-        head = Part(part.text.replace(excerpt(part.text, "items"), ""), path, 1) if blocks else part
-        manifest = Manifest(part, identity_of_part(head))
+        head = (
+            Part(part.text.replace(excerpt_at_path(part.text, "items"), ""), path, 1)
+            if blocks
+            else part
+        )
+        manifest = Manifest(part, document_identity(head))
         found.append(manifest)
         if manifest.kind.endswith("List"):
-            items = blocks or map(json.dumps, values(manifest.data, "items.*"))
+            items = blocks or map(json.dumps, field_values(manifest.data, "items.*"))
             for item in (Part(source, path, part.first_line) for source in items):
-                found.append(Manifest(item, identity_of_part(item)))
+                found.append(Manifest(item, document_identity(item)))
                 found[-1].is_list_item = True
     return found
 
 
 def kustomization_index(index: ReferenceIndex) -> ReferenceIndex:
     """Restrict an index to kustomization files."""
-    return index.only(filter(is_kustomization, index.paths))
+    return index.for_files(filter(is_kustomization, index.paths))
 
 
 def place_of(manifest: Manifest) -> Place:

@@ -10,12 +10,12 @@ from typing import Any, Final
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Part
-from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split_manifests
 from pkgupdate.package.checks.excerpts import abridge_manifest, without_descriptions
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.paths import Path
-from pkgupdate.references.fields import get, select, values
+from pkgupdate.references.fields import field_values, find_fields, value_at_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
@@ -35,7 +35,7 @@ Violations = dict[tuple[Path, str], str]
 def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
     """Report violations and pruned fields that are new after the update."""
     paths = {change.path for change in ctx.changes}
-    written = {new for _, new in ctx.resources.written if not new.is_built_in}
+    written = {new for _, new in ctx.changed_resources.added_and_edited if not new.is_built_in}
     old = _crds_by_name(paths, lambda path: ctx.sources.local.text(path) or "")
     new = _crds_by_name(paths, ctx.full_text)
     if written:  # a CRD that was edited or protected locally may refuse upstream's new fields
@@ -44,7 +44,7 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
     changed = {name for name, crd in new.items() if name not in old or old[name].text != crd.text}
     groups = {name.partition(".")[2] for name in changed}
     candidates = ctx.result.manifests if changed else ()
-    earlier = {after: before for before, after in ctx.resources.edited}
+    earlier = {after: before for before, after in ctx.changed_resources.edited}
     for resource in sorted(
         {*(m for m in candidates if m.group in groups), *written}, key=lambda m: (m.file, m.id)
     ):
@@ -67,7 +67,7 @@ def _crds_by_name(paths: set[str], text_of: Callable[[str], str]) -> dict[str, M
 
 @lru_cache(maxsize=64)  # several builds have the same CRDs
 def _find_crds(path: str, text: str) -> list[Manifest]:
-    return [m for m in split(path, text) if m.kind == CRD and "openAPIV3Schema" in m.text]
+    return [m for m in split_manifests(path, text) if m.kind == CRD and "openAPIV3Schema" in m.text]
 
 
 @lru_cache(maxsize=128)
@@ -86,21 +86,24 @@ def _defines_resource(crd: Manifest, resource: Manifest) -> bool:
     return (
         crd.name.partition(".")[2] == resource.group
         and resource.kind in _mentioned_kinds(crd)
-        and get(_parse_crd(crd), "spec.names.kind") == resource.kind
+        and value_at_path(_parse_crd(crd), "spec.names.kind") == resource.kind
     )
 
 
 def _find_violations(resource: Manifest, crd: Manifest) -> Violations:
-    data, version = kubernetes_data(resource.value), str(get(resource.data, "apiVersion"))
+    data, version = kubernetes_data(resource.value), str(value_at_path(resource.data, "apiVersion"))
     definition = _parse_crd(crd)
-    served = [v for v in values(definition, "spec.versions.*") if get(v, "served")]
-    entry = next((v for v in served if version.endswith(f"/{get(v, 'name')}")), None)
-    if not isinstance(data, dict) or get(definition, "apiVersion") != "apiextensions.k8s.io/v1":
+    served = [v for v in field_values(definition, "spec.versions.*") if value_at_path(v, "served")]
+    entry = next((v for v in served if version.endswith(f"/{value_at_path(v, 'name')}")), None)
+    if (
+        not isinstance(data, dict)
+        or value_at_path(definition, "apiVersion") != "apiextensions.k8s.io/v1"
+    ):
         return {}
     if entry is None:
         return {(("apiVersion",), version): f"the CRD does not serve {version}"} if served else {}
-    schema = get(entry, "schema.openAPIV3Schema")
-    if get(entry, "subresources.status") is not None:
+    schema = value_at_path(entry, "schema.openAPIV3Schema")
+    if value_at_path(entry, "subresources.status") is not None:
         data.pop("status", None)
     found: Violations = {}
     stored = _prune_and_default(data, schema, (), found) if isinstance(schema, dict) else None
@@ -120,12 +123,16 @@ def _prune_and_default(value: Any, schema: Any, at: Path, found: Violations) -> 
     if not isinstance(schema, dict):
         return value
     if isinstance(value, list):
-        items = select(value, "*", at)
+        items = find_fields(value, "*", at)
         return [_prune_and_default(item, schema.get("items"), path, found) for path, item in items]
     if not isinstance(value, dict) or schema.get("type") not in (None, "object"):
         return value
-    fields = {str(path[-1]): field for path, field in select(schema, "properties.*")}
-    result = {key: get(f, "default") for key, f in fields.items() if get(f, "default") is not None}
+    fields = {str(path[-1]): field for path, field in find_fields(schema, "properties.*")}
+    result = {
+        key: value_at_path(f, "default")
+        for key, f in fields.items()
+        if value_at_path(f, "default") is not None
+    }
     is_resource = not at or schema.get("x-kubernetes-embedded-resource")
     for key, child in value.items():
         field = fields.get(key, schema.get("additionalProperties") or None)
@@ -133,7 +140,7 @@ def _prune_and_default(value: Any, schema: Any, at: Path, found: Violations) -> 
             result[key] = child
         elif field is None and not schema.get("x-kubernetes-preserve-unknown-fields"):
             found[(*at, key), "unknown"] = _UNKNOWN
-        elif child is not None or get(field, "nullable"):
+        elif child is not None or value_at_path(field, "nullable"):
             result[key] = _prune_and_default(child, field, (*at, key), found)
     return result
 
@@ -142,7 +149,9 @@ def _path_with_item_names(data: Any, steps: list[str | int]) -> Path:
     """Address list items by name, so that a violation is the same after its item moves."""
     path: Path = ()
     for step in steps:
-        path = list(select(data, "*", path))[step][0] if isinstance(step, int) else (*path, step)
+        path = (
+            list(find_fields(data, "*", path))[step][0] if isinstance(step, int) else (*path, step)
+        )
         data = data[step]
     return path
 

@@ -42,30 +42,32 @@ class _Resolver:
     @cached_property
     def labels_by_owner(self) -> dict[str, dict[str, str]]:
         """The labels of each resource's first target."""
-        return {target.owner.id: dict(target.labels) for target in reversed(self.index.targets)}
+        return {
+            target.owner.id: dict(target.labels) for target in reversed(self.index.port_targets)
+        }
 
-    def targets(self, ref: Reference) -> list[PortTarget]:
+    def find_targets(self, ref: Reference) -> list[PortTarget]:
         return self.index.resolve(ref._replace(labels=ref.labels - self._added))
 
-    def resolves(self, ref: Reference) -> bool:
-        return any(not ref.port or ref.port in target.ports for target in self.targets(ref))
+    def has_target(self, ref: Reference) -> bool:
+        return any(not ref.port or ref.port in target.ports for target in self.find_targets(ref))
 
 
-def ports_and_selectors(ctx: CheckContext) -> Iterator[Finding]:
+def dangling_ports_and_selectors(ctx: CheckContext) -> Iterator[Finding]:
     """Report ports and label selectors that lose their target, unless they dangle upstream too."""
-    paths = [path for path in ctx.changed if _may_affect_references(ctx.local.text(path))]
+    paths = [path for path in ctx.changed_files if _may_affect_references(ctx.local.text(path))]
     if not _removes_ports(ctx, paths) and not _removes_selected_labels(ctx, paths):
         return
     before, after, upstream = map(_Resolver, (ctx.local, ctx.result, ctx.upstream))
     for ref, owner in ctx.result.references.items():
-        if after.resolves(ref) or not before.resolves(ref):
+        if after.has_target(ref) or not before.has_target(ref):
             continue
-        if ref in ctx.upstream.references and not upstream.resolves(ref):
+        if ref in ctx.upstream.references and not upstream.has_target(ref):
             continue
         if not ref.port:
-            message = _dangling_selector_message(ref, before.targets(ref)[0], after)
+            message = _dangling_selector_message(ref, before.find_targets(ref)[0], after)
             yield Finding(place_of(owner), message, ref.path)
-        elif (targets := after.targets(ref)) or ref.name:  # otherwise the selector is reported
+        elif (targets := after.find_targets(ref)) or ref.name:  # otherwise the selector is reported
             yield Finding(place_of(owner), _dangling_port_message(ref, targets), ref.path)
 
 
@@ -76,10 +78,14 @@ def _may_affect_references(text: str) -> bool:
 
 
 def _removes_ports(ctx: CheckContext, paths: list[str]) -> bool:
-    if not ctx.removes(_PORT, paths):
+    if not ctx.removes_pattern(_PORT, paths):
         return False
     before, after = (
-        {(t.kind, t.owner.id, port) for t in index.only(paths).targets for port in t.ports}
+        {
+            (t.kind, t.owner.id, port)
+            for t in index.for_files(paths).port_targets
+            for port in t.ports
+        }
         for index in (ctx.local, ctx.result)
     )
     return not before <= after

@@ -10,9 +10,9 @@ from typing import Final, TypeAlias
 
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.patches import patches_in
+from pkgupdate.package.checks.patches import find_patches
 from pkgupdate.paths import Path
-from pkgupdate.references.fields import get, values
+from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.references.items import ReferencedItem, defined_items, item_references, item_types
 from pkgupdate.regex import regex
@@ -27,7 +27,7 @@ _Items: TypeAlias = dict[Place, tuple[list[tuple[Path, ReferencedItem]], set[Ref
 """The references and the definitions of each document."""
 
 
-def items(ctx: CheckContext) -> Iterator[Finding]:
+def dangling_item_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report a dangling reference within a document if it resolves on every side that has it."""
 
     def resolution_results(side: _Items, place: Place, item: ReferencedItem) -> set[bool]:
@@ -41,11 +41,13 @@ def items(ctx: CheckContext) -> Iterator[Finding]:
 
     dangling = [
         (place, path, item)
-        for place, (references, defined) in _index_items(ctx.result.only(ctx.combined)).items()
+        for place, (references, defined) in _index_items(
+            ctx.result.for_files(ctx.files_differing_from_upstream)
+        ).items()
         for path, item in references
         if item not in defined
     ]
-    local = _index_items(ctx.local.only(ctx.results)) if dangling else {}
+    local = _index_items(ctx.local.for_files(ctx.results)) if dangling else {}
     upstream = cache(lambda: _index_items(ctx.upstream))
     for place, path, item in dangling:
         locally = resolution_results(local, place, item)
@@ -80,17 +82,19 @@ def _checked_items() -> tuple[Set[str], re.Pattern[str]]:
 
 def dangling_container_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report local patches and autoscalers whose container the update removes or renames."""
-    if not ctx.removes(_NAME, (p for p in ctx.changed if _MENTIONS_CONTAINER in ctx.local.text(p))):
+    if not ctx.removes_pattern(
+        _NAME, (p for p in ctx.changed_files if _MENTIONS_CONTAINER in ctx.local.text(p))
+    ):
         return
     before, after = (
-        _containers_by_workload(side.only(ctx.results).manifests)
+        _containers_by_workload(side.for_files(ctx.results).manifests)
         for side in (ctx.local, ctx.result)
     )
     removed = {(w, name) for w in before.keys() & after.keys() for name in before[w] - after[w]}
     if not removed:
         return
     upstream = {*_container_references(ctx.upstream)}
-    for reference in dict.fromkeys(_container_references(ctx.result.only(ctx.local.paths))):
+    for reference in dict.fromkeys(_container_references(ctx.result.for_files(ctx.local.paths))):
         place, path, workload, name = reference
         if (workload, name) in removed and reference not in upstream:
             yield Finding(place, f"{' '.join(workload)} no longer has container {name}", path)
@@ -110,14 +114,17 @@ def _containers_by_workload(manifests: Iterable[Manifest]) -> Mapping[_Workload,
 
 
 def _container_references(index: ReferenceIndex) -> Iterator[tuple[Place, Path, _Workload, str]]:
-    for patch, target in patches_in(index):
+    for patch, target in find_patches(index):
         for (kind, name), names in _containers_by_workload([patch]).items():
-            workload = str(get(target, "kind") or kind), str(get(target, "name") or name)
+            workload = (
+                str(value_at_path(target, "kind") or kind),
+                str(value_at_path(target, "name") or name),
+            )
             yield from ((Place(patch.file), (), workload, name) for name in sorted(names))
     for manifest in filter(_mentions_containers, index.manifests):
         references = [ref for ref in item_references(manifest.value) if ref[1].kind == _CONTAINER]
-        for found in values(manifest.data, "**") if references else ():
-            workload = get(found, "kind"), get(found, "name")
+        for found in field_values(manifest.data, "**") if references else ():
+            workload = value_at_path(found, "kind"), value_at_path(found, "name")
             if all(isinstance(part, str) for part in workload):
                 yield from (
                     (place_of(manifest), at, workload, item.name) for at, item in references

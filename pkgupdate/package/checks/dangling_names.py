@@ -7,10 +7,10 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.dangling import ports_and_selectors
+from pkgupdate.package.checks.dangling import dangling_ports_and_selectors
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.paths import Path
-from pkgupdate.references.fields import get, select
+from pkgupdate.references.fields import find_fields, value_at_path
 from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, find_references
 from pkgupdate.references.mentions import scalar_tokens
 from pkgupdate.regex import regex
@@ -20,13 +20,15 @@ _NAME: Final = regex(r"(?:[nN]ame|secret|configmap|serviceAccount)\W*:.*")
 _VARIABLE: Final = regex(r"\$\$|\$\(([\w.-]+)\)")
 
 
-def _references_from(ctx: CheckContext, owner: Manifest) -> Iterator[Reference]:
-    for row in (*profiles.rows("references", "reference"), *ctx.rows("references")):
+def _outgoing_references(ctx: CheckContext, owner: Manifest) -> Iterator[Reference]:
+    for row in (*profiles.rows("references", "reference"), *ctx.policy_table_rows("references")):
         if "selector" not in row:
             yield from find_references(owner, row)
 
 
-def _references_to(ctx: CheckContext, names: Set[str]) -> Iterator[tuple[Manifest, Reference]]:
+def _incoming_references(
+    ctx: CheckContext, names: Set[str]
+) -> Iterator[tuple[Manifest, Reference]]:
     """Yield the result's references to any of the names. Parses only documents that mention one."""
     for owner in ctx.result.restrict_to_files_with_words(names).manifests:
         if not (
@@ -34,7 +36,9 @@ def _references_to(ctx: CheckContext, names: Set[str]) -> Iterator[tuple[Manifes
             or ctx.is_ignored(owner.file)
             or names.isdisjoint(scalar_tokens(owner.text))
         ):
-            yield from ((owner, ref) for ref in _references_from(ctx, owner) if ref.name in names)
+            yield from (
+                (owner, ref) for ref in _outgoing_references(ctx, owner) if ref.name in names
+            )
 
 
 def _target_exists(ref: Reference, index: ReferenceIndex) -> bool:
@@ -49,12 +53,14 @@ def _target_exists(ref: Reference, index: ReferenceIndex) -> bool:
     )
 
 
-def removed_resources(ctx: CheckContext) -> Iterator[Finding]:
+def references_to_removed_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report references to resources that the update removes or renames."""
-    generated = ctx.before.generated_resources - ctx.result.only(ctx.changed).generated_resources
-    names = {old.name for old in ctx.resources.removed} | {name for _, name in generated}
-    for owner, ref in _references_to(ctx, names):
-        if ref.key or (ref.port and (ports_and_selectors, owner.file) in ctx.reported):
+    generated = (
+        ctx.before.generated_resources - ctx.result.for_files(ctx.changed_files).generated_resources
+    )
+    names = {old.name for old in ctx.changed_resources.removed} | {name for _, name in generated}
+    for owner, ref in _incoming_references(ctx, names):
+        if ref.key or (ref.port and (dangling_ports_and_selectors, owner.file) in ctx.reported):
             continue
         if _target_exists(ref, ctx.before) and not _target_exists(ref, ctx.result):
             yield Finding(
@@ -64,16 +70,16 @@ def removed_resources(ctx: CheckContext) -> Iterator[Finding]:
             )
 
 
-def removed_keys(ctx: CheckContext) -> Iterator[Finding]:
+def references_to_removed_keys(ctx: CheckContext) -> Iterator[Finding]:
     """Report references to keys that the update removes from a ConfigMap or Secret."""
     names = {
         new.name
-        for old, new in ctx.resources.edited
+        for old, new in ctx.changed_resources.edited
         if new.kind in ("ConfigMap", "Secret")
         if set(_KEY.findall(old.text)) - set(_KEY.findall(new.text))
         and _data_keys([old]) - _data_keys([new])
     }
-    for owner, ref in _references_to(ctx, names):
+    for owner, ref in _incoming_references(ctx, names):
         if (
             ref.key
             and _referenced_key_exists(ref, ctx.before)
@@ -88,14 +94,16 @@ def removed_keys(ctx: CheckContext) -> Iterator[Finding]:
 
 def _data_keys(manifests: Iterable[Manifest]) -> set[object]:
     fields = ("data.*", "stringData.*", "binaryData.*")
-    return {path[-1] for m in manifests for field in fields for path, _ in select(m.data, field)}
+    return {
+        path[-1] for m in manifests for field in fields for path, _ in find_fields(m.data, field)
+    }
 
 
 def _referenced_key_exists(ref: Reference, index: ReferenceIndex) -> bool:
     return ref.key in _data_keys(index.find_by_name(ref.kind, ref.name, ref.namespace))
 
 
-def new_references(ctx: CheckContext) -> Iterator[Finding]:
+def new_dangling_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report references that upstream adds to a resource that was removed or renamed locally."""
     added = [
         found
@@ -107,7 +115,7 @@ def new_references(ctx: CheckContext) -> Iterator[Finding]:
         return
     names = {ref.name for _, ref in added}
     before, after = (
-        s.only(ctx.customized_files).restrict_to_files_with_words(names)
+        s.for_files(ctx.customized_files).restrict_to_files_with_words(names)
         for s in (ctx.original, ctx.local)
     )
     for owner, ref in added:
@@ -125,11 +133,17 @@ def new_references(ctx: CheckContext) -> Iterator[Finding]:
 def _added_references(
     ctx: CheckContext, old: Manifest | None, new: Manifest
 ) -> Iterator[tuple[Manifest, Reference]]:
-    if old and not ctx.rows("references") and _NAME.findall(old.text) == _NAME.findall(new.text):
+    if (
+        old
+        and not ctx.policy_table_rows("references")
+        and _NAME.findall(old.text) == _NAME.findall(new.text)
+    ):
         return
-    known = {(ref.kind, ref.name) for ref in _references_from(ctx, old)} if old else set()
+    known = {(ref.kind, ref.name) for ref in _outgoing_references(ctx, old)} if old else set()
     yield from (
-        (new, r) for r in _references_from(ctx, new) if not r.key and (r.kind, r.name) not in known
+        (new, r)
+        for r in _outgoing_references(ctx, new)
+        if not r.key and (r.kind, r.name) not in known
     )
 
 
@@ -149,15 +163,19 @@ def unexpanded_variables(ctx: CheckContext) -> Iterator[Finding]:
 
 def _unexpanded_references(manifest: Manifest) -> Iterator[tuple[Path, str, str]]:
     for field in ("**.containers.*", "**.initContainers.*"):
-        for at, container in select(manifest.data, field):
-            env = list(select(container, "env.*", at))
-            names = [get(entry, "name") for _, entry in env]
-            uses = [(path, get(entry, "value"), n) for n, (path, entry) in enumerate(env)]
-            uses += (((*at, key), get(container, key), len(env)) for key in ("command", "args"))
-            uses += ((*m, len(env)) for m in select(container, "volumeMounts.*.subPathExpr", at))
+        for at, container in find_fields(manifest.data, field):
+            env = list(find_fields(container, "env.*", at))
+            names = [value_at_path(entry, "name") for _, entry in env]
+            uses = [(path, value_at_path(entry, "value"), n) for n, (path, entry) in enumerate(env)]
+            uses += (
+                ((*at, key), value_at_path(container, key), len(env)) for key in ("command", "args")
+            )
+            uses += (
+                (*m, len(env)) for m in find_fields(container, "volumeMounts.*.subPathExpr", at)
+            )
             for path, text, position in uses:
                 for name in filter(None, _VARIABLE.findall(str(text))):
                     if name in names and names.index(name) >= position:
                         yield path, name, "is defined only later"
-                    elif name not in names and not get(container, "envFrom"):
+                    elif name not in names and not value_at_path(container, "envFrom"):
                         yield path, name, "is no longer defined"

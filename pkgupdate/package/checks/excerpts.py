@@ -29,7 +29,7 @@ def _block_end(text: str, start: int, indent: int) -> int:
     return end.start() if end else len(text)
 
 
-def excerpt(text: str, path: str) -> str:
+def excerpt_at_path(text: str, path: str) -> str:
     """Return a part of the text that determines the value at a path."""
     if _has_alias(text):
         return text
@@ -64,7 +64,7 @@ def _text_below_key(text: str, key: str) -> str | None:
 
 def list_items(text: str) -> list[str] | None:
     """Return the items of a `List` as documents; None if that takes a parser."""
-    block = excerpt(text, "items")
+    block = excerpt_at_path(text, "items")
     if block is text or not (first := re.match(r"\r?\n( *)- \w", block)):
         return None
     items = block.rstrip().split(f"\n{first[1]}- ")[1:]

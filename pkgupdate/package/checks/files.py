@@ -9,9 +9,9 @@ from pkgupdate.matching.scores import similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding
-from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.match.paths import are_variants
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import old_path
 
 
@@ -20,7 +20,7 @@ def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
     original, upstream, local = ctx.sources
     if local.paths <= original.paths:
         return
-    files = {path for path in local.paths if route_of(path) is Route.RESOURCES}
+    files = {path for path in local.paths if file_type(path) is Route.RESOURCES}
     new = files - original.paths - upstream.paths
     updated = {d.file for d in ctx.decisions if d.kind is Kind.APPLIED}
     moved = {
@@ -53,13 +53,13 @@ def _variant_keys(path: str) -> Iterator[tuple[str, str]]:
 def _is_new_variant_copy(ctx: CheckContext, path: str, other: str) -> bool:
     """Return whether `other` is a new variant with a similar resource of the same name."""
     if not are_variants(path, other) or any(
-        other in paths for paths in ctx.local_successors().files.values()
+        other in paths for paths in ctx.local_successors().successor_files.values()
     ):
         return False
     features, others = (
         {
-            r.identity and r.identity.renamed("", r.identity.name): r.features
-            for r in resources_of(ctx.sources.local, file)
+            r.identity and r.identity.with_name("", r.identity.name): r.features
+            for r in file_documents(ctx.sources.local, file)
             if not r.part.is_empty
         }
         for file in (path, other)

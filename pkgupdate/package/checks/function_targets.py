@@ -9,11 +9,11 @@ from typing import Any, Final
 from pkgupdate import profiles
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Place
-from pkgupdate.package.checks.context import CheckContext, Finding, split
+from pkgupdate.package.checks.context import CheckContext, Finding, split_manifests
 from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.paths import Path
-from pkgupdate.references.fields import get, select, values
+from pkgupdate.references.fields import field_values, find_fields, value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at_path
 from pkgupdate.references.mentions import mentions_name
@@ -32,7 +32,7 @@ def unmatched_functions(ctx: CheckContext) -> Iterator[Finding]:
                 if _selects_any_resource(
                     ctx.before, folder, selector
                 ) and not _selects_any_resource(ctx.result, folder, selector):
-                    what = " ".join(map(str, values(selector, "kind", "name"))) or "resource"
+                    what = " ".join(map(str, field_values(selector, "kind", "name"))) or "resource"
                     yield Finding(Place(file), f"matches no {what} after this update", at)
             for at, text in _target_fields(data, "searched"):
                 for name in _ITEM_NAME.findall(str(text)) or [str(text)]:
@@ -43,18 +43,20 @@ def unmatched_functions(ctx: CheckContext) -> Iterator[Finding]:
 
 def _pipeline_documents(ctx: CheckContext, kptfile: str) -> Iterator[tuple[str, Any]]:
     """Yield a Kptfile and the function configs that it references."""
-    for manifest in split(kptfile, ctx.result.text(kptfile))[:1]:
+    for manifest in split_manifests(kptfile, ctx.result.text(kptfile))[:1]:
         yield kptfile, manifest.data
-        for name in dict.fromkeys(map(str, values(manifest.data, "pipeline.*.*.configPath"))):
+        for name in dict.fromkeys(map(str, field_values(manifest.data, "pipeline.*.*.configPath"))):
             path = join_path(posixpath.dirname(kptfile), name)
             yield from ((path, config.data) for config in ctx.result.documents(path))
 
 
 def _target_fields(data: Any, field: str) -> Iterator[tuple[Path, Any]]:
     for row in profiles.rows("functions", "target"):
-        for at, owner in select(data, row.get("at", "")):
-            if row.get("image", "") in str(get(owner, "image")):
-                yield from (found for p in row.get(field, ()) for found in select(owner, p, at))
+        for at, owner in find_fields(data, row.get("at", "")):
+            if row.get("image", "") in str(value_at_path(owner, "image")):
+                yield from (
+                    found for p in row.get(field, ()) for found in find_fields(owner, p, at)
+                )
 
 
 def _selects_any_resource(index: ReferenceIndex, folder: str, selector: Any) -> bool:
@@ -64,10 +66,12 @@ def _selects_any_resource(index: ReferenceIndex, folder: str, selector: Any) -> 
 def _is_selected(resource: Manifest, selector: Any) -> bool:
     """Compare identifiers and labels. Earlier functions may set the namespace, so it is ignored."""
     own = {"kind": resource.kind, "name": resource.name, "group": resource.group}
-    if not resource.kind or any(get(selector, k) not in (None, "", v) for k, v in own.items()):
+    if not resource.kind or any(
+        value_at_path(selector, k) not in (None, "", v) for k, v in own.items()
+    ):
         return False
-    if wanted := get(selector, "apiVersion") or get(selector, "version"):
-        version = str(get(resource.data, "apiVersion"))
+    if wanted := value_at_path(selector, "apiVersion") or value_at_path(selector, "version"):
+        version = str(value_at_path(resource.data, "apiVersion"))
         if wanted not in (version, version.rpartition("/")[2]):
             return False
     return all(

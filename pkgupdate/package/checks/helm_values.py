@@ -8,7 +8,7 @@ from typing import Any, Final, TypeAlias
 
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
-from pkgupdate.package.model.sources import folders_of, is_below, path_in
+from pkgupdate.package.model.sources import is_below, parent_folders, path_in
 from pkgupdate.paths import format_path
 from pkgupdate.references.index import ReferenceIndex
 from pkgupdate.regex import regex
@@ -27,7 +27,7 @@ def _leaf_values(data: Any, path: _Keys = ()) -> Iterator[tuple[_Keys, Any]]:
 
 
 def _file_values(index: ReferenceIndex, file: str) -> Mapping[_Keys, Any]:
-    documents = (m.data for m in index.only([file]).manifests if not m.kind)
+    documents = (m.data for m in index.for_files([file]).manifests if not m.kind)
     return dict(leaf for data in documents for leaf in _leaf_values(data))
 
 
@@ -36,7 +36,7 @@ def moved_values(ctx: CheckContext) -> Iterator[Finding]:
 
     Heuristic: exactly one new key has the old default, and one key name contains the other.
     """
-    for file in ctx.combined:
+    for file in ctx.files_differing_from_upstream:
         if not (original := _file_values(ctx.original, file)):
             continue
         upstream = _file_values(ctx.upstream, file)
@@ -65,11 +65,11 @@ def _are_key_names_related(one: _Keys, other: _Keys) -> bool:
 
 def unused_values(ctx: CheckContext) -> Iterator[Finding]:
     """Report local values that a chart's defaults and templates both stop mentioning."""
-    for chart in sorted(folders_of(ctx.results)):
+    for chart in sorted(parent_folders(ctx.results)):
         if (defaults := path_in(chart, _DEFAULTS)) not in ctx.upstream.paths:
             continue
         used, still_used = (
-            _keys_used_by_templates(side.only(ctx.changed), chart)
+            _keys_used_by_templates(side.for_files(ctx.changed_files), chart)
             for side in (ctx.local, ctx.result)
         )
         if defaults not in ctx.results and used <= still_used:

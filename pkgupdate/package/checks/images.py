@@ -11,9 +11,9 @@ from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.document.values import Missing
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
-from pkgupdate.package.model.file_types import Route, is_kustomization, route_of
+from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
 from pkgupdate.paths import Keyed
-from pkgupdate.references.fields import values
+from pkgupdate.references.fields import field_values
 from pkgupdate.references.image_fields import (
     container_images,
     count_images,
@@ -31,12 +31,12 @@ def stale_overrides(ctx: CheckContext) -> Iterator[Finding]:
     paths = kustomization_index(ctx.result).paths
     if not paths:
         return
-    removed = _workload_images(ctx.local.only(ctx.changed)) - _workload_images(
-        ctx.result.only(ctx.changed)
+    removed = _workload_images(ctx.local.for_files(ctx.changed_files)) - _workload_images(
+        ctx.result.for_files(ctx.changed_files)
     )
     paths = paths if removed else paths & ctx.results.keys()
     local, upstream, result = (
-        _image_overrides(side.only(paths)) for side in (ctx.local, ctx.upstream, ctx.result)
+        _image_overrides(side.for_files(paths)) for side in (ctx.local, ctx.upstream, ctx.result)
     )
     new = [key for key, entry in result.items() if local.get(key) != entry]
     own = [k for k, v in result.items() if local.get(k) == v != upstream.get(k) and k[1] in removed]
@@ -46,8 +46,8 @@ def stale_overrides(ctx: CheckContext) -> Iterator[Finding]:
 
 def unused_overrides(ctx: CheckContext) -> Iterator[Finding]:
     """Report local `images` entries whose image is removed without an obvious successor."""
-    removed = _workload_images(ctx.local.only(ctx.changed)) - _workload_images(
-        ctx.result.only(ctx.changed)
+    removed = _workload_images(ctx.local.for_files(ctx.changed_files)) - _workload_images(
+        ctx.result.for_files(ctx.changed_files)
     )
     if not removed:
         return
@@ -89,7 +89,7 @@ def _image_overrides(index: ReferenceIndex) -> Mapping[tuple[Place, str], Any]:
         (place_of(manifest), name): entry
         for manifest in kustomization_index(index).manifests
         if "images" in manifest.text
-        for entry in values(manifest.value, "images.*")
+        for entry in field_values(manifest.value, "images.*")
         if is_kustomize_images_entry(entry) and isinstance(name := entry.get("name"), str)
     }
 
@@ -110,7 +110,7 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
     The merge cannot know whether the mirror has the image, so it leaves upstream's name in place.
     """
     referenced = cache(_file_images)  # most files are the same in several versions
-    paths = {path for path in ctx.changed if (stale_overrides, path) not in ctx.reported}
+    paths = {path for path in ctx.changed_files if (stale_overrides, path) not in ctx.reported}
     files = defaultdict(list)
     for path in sorted(paths):
         for image in referenced(path, ctx.result.text(path)) - referenced(
@@ -151,14 +151,17 @@ def _find_unmirrored_images(
     """Yield images with reasons, given the images of the original, local and result."""
     original, local, result = (a | b for a, b in zip(pods, functions, strict=True))
     of_pods, of_functions = (
-        _Mirror.between(*(kind[:2] if kind[0] else (original, local))) for kind in (pods, functions)
+        _Mirror.from_images(*(kind[:2] if kind[0] else (original, local)))
+        for kind in (pods, functions)
     )
     moved = {*map(_image_base_name, (original & local) - result)}
     for image in sorted(result - local):
         mirror = of_pods if image in pods[-1] else of_functions
         if image in original and (replacement := _closest_image(image, local - original)):
             yield image, f"upstream's image; the local package used {replacement}"
-        elif _image_base_name(image) not in moved and mirror.replaces(_registry_host(image)):
+        elif _image_base_name(image) not in moved and mirror.mirrors_registry(
+            _registry_host(image)
+        ):
             yield image, f"new; other images come from {', '.join(sorted(mirror.registries))}"
 
 
@@ -175,7 +178,7 @@ class _Mirror(NamedTuple):
     left: Counter[str]
 
     @classmethod
-    def between(cls, original: Set[str], local: Set[str]) -> Self:
+    def from_images(cls, original: Set[str], local: Set[str]) -> Self:
         """Match original and local images by their final path component."""
         upstreams, own = {*map(_registry_host, original)}, local - original
         mirrors = {name for name in own if _registry_host(name) not in upstreams}
@@ -191,7 +194,7 @@ class _Mirror(NamedTuple):
             Counter(map(_registry_host, original & local)),
         )
 
-    def replaces(self, registry: str) -> bool:
+    def mirrors_registry(self, registry: str) -> bool:
         """Return whether most of a registry's images (of all, for a new registry) are mirrored."""
         replaced, left = self.replaced[registry], self.left[registry]
         if not replaced and not left:
@@ -216,7 +219,7 @@ def _effective_images(
     paths = [path for path in index.paths if _file_route(path) is route]
     images = {i for p in paths if not is_kustomization(p) for i in referenced(p, index.text(p))}
     renamed: dict[str, str] = {}
-    renaming = index.only(path for path in paths if "newName" in index.text(path))
+    renaming = index.for_files(path for path in paths if "newName" in index.text(path))
     for (_, name), entry in _image_overrides(renaming).items():
         new = full_name(str(entry.get("newName", name)))
         if new != full_name(name) or new not in renamed:
@@ -244,4 +247,4 @@ def _image_base_name(image: str) -> str:
 
 
 def _file_route(path: str) -> Route:
-    return route_of(without_template_suffix(path))
+    return file_type(without_template_suffix(path))

@@ -8,12 +8,12 @@ from typing import Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.excerpts import excerpt
+from pkgupdate.package.checks.excerpts import excerpt_at_path
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.model.sources import ancestors, path_in
-from pkgupdate.paths import Path, covers, parse_pattern
+from pkgupdate.paths import Path, covers_path, parse_pattern
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import evaluate_condition, get, select, values
+from pkgupdate.references.fields import evaluate_condition, field_values, find_fields, value_at_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.schema.quantity import parse_quantity
 
@@ -21,10 +21,10 @@ MAX_EXPIRED_TTL: Final = 3600
 """Heuristic: a Job with at most this `ttlSecondsAfterFinished` is gone by the next update."""
 
 
-def immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
+def changed_immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
     """Report immutable fields that differ between the local version and the result."""
-    built_in, custom = profiles.rows("lifecycle", "immutable"), ctx.rows("immutable")
-    for old, new in ctx.resources.edited:
+    built_in, custom = profiles.rows("lifecycle", "immutable"), ctx.policy_table_rows("immutable")
+    for old, new in ctx.changed_resources.edited:
         for row in (*(built_in if new.is_built_in else ()), *custom):
             if new.kind in row["kinds"] and old.has_keys_required_by_rule(row):
                 for path, message in _immutable_field_changes(old, new, row):
@@ -41,7 +41,7 @@ def _is_recreated(ctx: CheckContext, old: Manifest, new: Manifest) -> bool:
             for condition in profiles.names("lifecycle", table)
         )
 
-    ttl = get(old.data, "spec.ttlSecondsAfterFinished") if old.kind == "Job" else None
+    ttl = value_at_path(old.data, "spec.ttlSecondsAfterFinished") if old.kind == "Job" else None
     if has_listed_condition("recreated") or (isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL):
         return True
     if has_listed_condition(
@@ -55,16 +55,16 @@ def _is_recreated(ctx: CheckContext, old: Manifest, new: Manifest) -> bool:
 def _immutable_field_changes(old: Manifest, new: Manifest, row: Row) -> Iterator[tuple[Path, str]]:
     for mode in ("fields", "settable", "removable", "grow_only"):
         for field in row.get(mode, ()):
-            if "stringData" not in old.text + new.text and excerpt(old.text, field) == excerpt(
-                new.text, field
-            ):
+            if "stringData" not in old.text + new.text and excerpt_at_path(
+                old.text, field
+            ) == excerpt_at_path(new.text, field):
                 continue
             if not _row_applies(old, new, row):
                 return
             before, after = (
                 {
                     at: _remove_defaults(value, at, row)
-                    for at, value in select(_fold_string_data(side), field)
+                    for at, value in find_fields(_fold_string_data(side), field)
                 }
                 for side in (old, new)
             )
@@ -102,8 +102,8 @@ def _fold_string_data(manifest: Manifest) -> Any:
     """Return the data with a Secret's `stringData` folded into `data`, as the server does."""
     if manifest.kind != "Secret":
         return manifest.data
-    data = {path[-1]: value for path, value in select(manifest.data, "data.*")}
-    for path, value in select(manifest.data, "stringData.*"):
+    data = {path[-1]: value for path, value in find_fields(manifest.data, "data.*")}
+    for path, value in find_fields(manifest.data, "stringData.*"):
         data[path[-1]] = b64encode(str(value).encode(errors="replace")).decode()
     return manifest.data | {"data": data}
 
@@ -116,7 +116,7 @@ def _remove_defaults(value: Any, path: Path, row: Row) -> Any:
     if key in profiles.names("lifecycle", "significant_when_empty"):
         return value
     if value in ("", profiles.rows("lifecycle", "defaults")[0]["values"].get(key)) or any(
-        covers(parse_pattern(pattern), path) for pattern in row.get("except", ())
+        covers_path(parse_pattern(pattern), path) for pattern in row.get("except", ())
     ):
         return None
     if isinstance(value, list):
@@ -137,7 +137,7 @@ def _normalized_map(value: dict[str, Any], path: Path, row: Row) -> dict[str, An
 def destructive_removals(ctx: CheckContext) -> Iterator[Finding]:
     """Report removed or renamed resources that hold data."""
     effects = profiles.rows("lifecycle", "destructive")[0]["effects"]
-    for old in ctx.resources.removed:
+    for old in ctx.changed_resources.removed:
         if old.kind in effects and old.is_built_in and not is_patch(old, ctx.local):
             remaining = ctx.result.find_by_name(old.kind, old.name, old.cluster_key[2])
             if all(
@@ -149,12 +149,12 @@ def destructive_removals(ctx: CheckContext) -> Iterator[Finding]:
                 )
 
 
-def dropped_versions(ctx: CheckContext) -> Iterator[Finding]:
+def dropped_crd_versions(ctx: CheckContext) -> Iterator[Finding]:
     """Report CRD versions that are no longer served."""
-    for old, new in ctx.resources.edited:
+    for old, new in ctx.changed_resources.edited:
         if (
             new.kind == "CustomResourceDefinition"
-            and excerpt(old.text, "spec") != excerpt(new.text, "spec")
+            and excerpt_at_path(old.text, "spec") != excerpt_at_path(new.text, "spec")
             and new.data
         ):
             for version in sorted(_served_versions(old.data) - _served_versions(new.data)):
@@ -168,6 +168,10 @@ def dropped_versions(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def _served_versions(crd: Any) -> set[str]:
-    if versions := values(crd, "spec.versions.*"):
-        return {str(get(version, "name")) for version in versions if get(version, "served")}
-    return set(map(str, values(crd, "spec.version")))
+    if versions := field_values(crd, "spec.versions.*"):
+        return {
+            str(value_at_path(version, "name"))
+            for version in versions
+            if value_at_path(version, "served")
+        }
+    return set(map(str, field_values(crd, "spec.version")))

@@ -8,7 +8,7 @@ from typing import Final
 
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.model.sources import folders_of, path_in
+from pkgupdate.package.model.sources import parent_folders, path_in
 from pkgupdate.references.index import ReferenceIndex
 from pkgupdate.regex import regex
 
@@ -45,7 +45,7 @@ def _uses_of_vacated_namespaces(ctx: CheckContext) -> Iterator[tuple[Finding, bo
     """Yield each new use of a vacated namespace, and whether it is in a `namespace` field."""
     uses = [
         (new, use)
-        for old, new in ctx.resources.written
+        for old, new in ctx.changed_resources.added_and_edited
         for use in _count_namespace_mentions(new.text)
         - _count_namespace_mentions(old.text if old else "")
     ]
@@ -71,7 +71,7 @@ def _namespace_replacements(ctx: CheckContext) -> dict[str, str]:
     Heuristic: more of its resources moved to one other namespace than stayed.
     """
     before, after = (
-        {m.key for m in side.only(ctx.customized_files).manifests if m.namespace}
+        {m.key for m in side.for_files(ctx.customized_files).manifests if m.namespace}
         for side in (ctx.original, ctx.local)
     )
     added = {(kind, name): namespace for _, kind, namespace, name in sorted(after - before)}
@@ -90,10 +90,10 @@ def _namespace_replacements(ctx: CheckContext) -> dict[str, str]:
 
 def _pipeline_sets_namespace(file: str, index: ReferenceIndex) -> bool:
     """Return whether an enclosing pipeline sets the namespace."""
-    return any("set-namespace" in index.text(path_in(f, KPTFILE)) for f in folders_of([file]))
+    return any("set-namespace" in index.text(path_in(f, KPTFILE)) for f in parent_folders([file]))
 
 
 def _kustomization_sets_namespace(file: str, index: ReferenceIndex) -> bool:
     """Return whether an enclosing kustomization sets the namespace."""
-    texts = (index.text(path_in(f, "kustomization.yaml")) for f in folders_of([file]))
+    texts = (index.text(path_in(f, "kustomization.yaml")) for f in parent_folders([file]))
     return any("\nnamespace:" in f"\n{text}" for text in texts)

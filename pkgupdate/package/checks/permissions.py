@@ -16,7 +16,7 @@ from pkgupdate.document.stream import Part
 from pkgupdate.merge.decisions import Kind, Place
 from pkgupdate.merge.match.same_item import is_subnet
 from pkgupdate.package.checks.context import CheckContext, Finding
-from pkgupdate.references.fields import get
+from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.index import Manifest
 
 _ALL: Final = "*"
@@ -34,7 +34,10 @@ def changed_permissions(ctx: CheckContext) -> Iterator[Finding]:
     """Compare the permissions of each role, binding and policy that both sides edited."""
     for merged in ctx.merged:
         local, versions = merged.unit.local, [r for r in merged.unit if r]
-        if not (local and local.identity and merged.text) or len({r.core for r in versions}) < 3:
+        if (
+            not (local and local.identity and merged.text)
+            or len({r.bare_text for r in versions}) < 3
+        ):
             continue
         for row in profiles.rows("permissions", "grant"):
             if local.identity.kind in row["kinds"]:
@@ -85,10 +88,10 @@ def _exclusive_permissions(
 
 
 def _granted_permissions(data: Any, locations: profiles.Row) -> Iterator[_Permission]:
-    if get(data, "spec.action") not in (None, "ALLOW"):
+    if value_at_path(data, "spec.action") not in (None, "ALLOW"):
         return
     for path, fields in locations.items():
-        rules = get(data, path)
+        rules = value_at_path(data, path)
         direction = path.rpartition(".")[2] if len(locations) > 1 else ""
         for rule in rules if isinstance(rules, list) else [rules]:
             if isinstance(rule, dict):

@@ -40,7 +40,7 @@ def possible_successors(ctx: CheckContext) -> Iterator[Finding]:
                     yield Finding(Place(decision.file, decision.resource), message, (), decision)
 
 
-def returning_files(ctx: CheckContext) -> Iterator[Finding]:
+def readded_deleted_files(ctx: CheckContext) -> Iterator[Finding]:
     """Report non-KRM YAML that was deleted locally and that upstream may have renamed."""
     deleted = [
         r for r in _unmatched_resources(ctx, "original") if not r.identity and not r.part.is_empty
@@ -53,13 +53,13 @@ def returning_files(ctx: CheckContext) -> Iterator[Finding]:
             )
 
 
-def returning_resources(ctx: CheckContext) -> Iterator[Finding]:
+def readded_deleted_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report new resources that resemble one that was deleted locally and removed upstream.
 
     Heuristic: the same kind and similar content, and a related name or the same file.
     """
     deleted = _group_by_kind(_unmatched_resources(ctx, "original"))
-    added = {(new.file, new.id) for new in ctx.resources.added} if deleted else set()
+    added = {(new.file, new.id) for new in ctx.changed_resources.added} if deleted else set()
     upstream = (
         [*_unmatched_resources(ctx, "upstream"), *ctx.finder.added_upstream()] if added else []
     )
@@ -175,8 +175,8 @@ def renamed_on_both_sides(ctx: CheckContext) -> Iterator[Finding]:
     )
     if gone.keys().isdisjoint(new):
         return
-    known = {resource.identity for resource in ctx.finder.all_original()}
-    local = _group_by_kind(ctx.finder.all_local())
+    known = {resource.identity for resource in ctx.finder.original_resources()}
+    local = _group_by_kind(ctx.finder.local_resources())
     for kind in gone.keys() & new.keys() & local.keys():
         own = [resource for resource in local[kind] if resource.identity not in known]
         others = [resource.features for resource in local[kind] if resource.identity in known]

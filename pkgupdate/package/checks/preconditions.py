@@ -8,16 +8,16 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.package.checks.context import CheckContext, kustomization_index
-from pkgupdate.package.checks.excerpts import excerpt
+from pkgupdate.package.checks.excerpts import excerpt_at_path
 
 Precondition = Callable[[CheckContext], bool]
 
 
-def changes(*words: str) -> Precondition:
+def changes_file_with_word(*words: str) -> Precondition:
     """Require a changed file that contains one of the words, before or after the update."""
     return lambda ctx: any(
         word in side.text(path)
-        for path in ctx.changed
+        for path in ctx.changed_files
         for side in (ctx.local, ctx.result)
         for word in words
     )
@@ -28,16 +28,16 @@ def adds_word_to_customized_package(*words: str) -> Precondition:
     return lambda ctx: (
         any(
             new.text.count(word) > (old.text.count(word) if old else 0)
-            for old, new in ctx.resources.written
+            for old, new in ctx.changed_resources.added_and_edited
             for word in words
         )
         and bool(ctx.customized_files)
     )
 
 
-def edits(*kinds: str) -> Precondition:
+def edits_kind(*kinds: str) -> Precondition:
     """Require an edited resource of one of the kinds."""
-    return lambda ctx: any(new.kind in kinds for _, new in ctx.resources.edited)
+    return lambda ctx: any(new.kind in kinds for _, new in ctx.changed_resources.edited)
 
 
 def kustomization_contains(word: str) -> Precondition:
@@ -49,12 +49,12 @@ def kustomization_contains(word: str) -> Precondition:
 
 def changes_files(ctx: CheckContext) -> bool:
     """Require a changed text file."""
-    return bool(ctx.changed)
+    return bool(ctx.changed_files)
 
 
-def combines_files(ctx: CheckContext) -> bool:
+def merges_both_sides_of_file(ctx: CheckContext) -> bool:
     """Require a changed file that also differs from upstream's version."""
-    return bool(ctx.combined)
+    return bool(ctx.files_differing_from_upstream)
 
 
 def restructures_resources(ctx: CheckContext) -> bool:
@@ -62,43 +62,43 @@ def restructures_resources(ctx: CheckContext) -> bool:
     return bool(ctx.restructured_resources)
 
 
-def blends_resources(ctx: CheckContext) -> bool:
+def mixes_both_sides_of_resource(ctx: CheckContext) -> bool:
     """Require a resource that differs from both sides."""
     return bool(ctx.blended_resources)
 
 
 def edits_resources(ctx: CheckContext) -> bool:
     """Require an edited resource."""
-    return bool(ctx.resources.edited)
+    return bool(ctx.changed_resources.edited)
 
 
 def removes_resources(ctx: CheckContext) -> bool:
     """Require a removed resource."""
-    return bool(ctx.resources.removed)
+    return bool(ctx.changed_resources.removed)
 
 
 def removes_resources_or_generators(ctx: CheckContext) -> bool:
     """Require a removed resource, or a changed file with a kustomize generator."""
-    return removes_resources(ctx) or changes("Generator:")(ctx)
+    return removes_resources(ctx) or changes_file_with_word("Generator:")(ctx)
 
 
 def touches_values(ctx: CheckContext) -> bool:
     """Require a change to non-KRM YAML or to a template that reads Helm values."""
-    has_non_krm = any(not m.kind for m in ctx.local.only(ctx.results).manifests)
-    return has_non_krm or changes(".Values")(ctx)
+    has_non_krm = any(not m.kind for m in ctx.local.for_files(ctx.results).manifests)
+    return has_non_krm or changes_file_with_word(".Values")(ctx)
 
 
 def changes_kustomization(ctx: CheckContext) -> bool:
     """Require a changed kustomization."""
-    return bool(kustomization_index(ctx.local.only(ctx.changed)).paths)
+    return bool(kustomization_index(ctx.local.for_files(ctx.changed_files)).paths)
 
 
 def merges_resources(ctx: CheckContext) -> bool:
     """Require a resource that differs in all three versions."""
-    return any(len({r.core for r in merged.unit if r}) == 3 for merged in ctx.merged)
+    return any(len({r.bare_text for r in merged.unit if r}) == 3 for merged in ctx.merged)
 
 
-def has_deleted_edits(ctx: CheckContext) -> bool:
+def has_delete_edit_conflict(ctx: CheckContext) -> bool:
     """Require something that one side deleted and the other edited."""
     return any(d.rule in (Rule.DELETE_EDIT, Rule.EDIT_DELETE) for d in ctx.decisions)
 
@@ -108,7 +108,7 @@ def has_collisions(ctx: CheckContext) -> bool:
     return any(decision.kind is Kind.COLLISION for decision in ctx.decisions)
 
 
-def has_guesses(ctx: CheckContext) -> bool:
+def has_heuristic_matches(ctx: CheckContext) -> bool:
     """Require a decision that rests on a heuristic match."""
     return any(part.matched_by for d in ctx.decisions for part in (d, *d.parts))
 
@@ -135,8 +135,8 @@ def has_config_refs(ctx: CheckContext) -> bool:
     return any("configRef" in ctx.result.text(p) for p in filter(is_kptfile, ctx.result.paths))
 
 
-def always(_: CheckContext) -> bool:
-    """Require nothing, for a detector that is cheap or reads the parts that `changed` ignores."""
+def no_precondition(_: CheckContext) -> bool:
+    """Require nothing, for a detector that is cheap or reads what `changed_files` ignores."""
     return True
 
 
@@ -148,18 +148,18 @@ def adds_files(ctx: CheckContext) -> bool:
 def has_own_pipeline(ctx: CheckContext) -> bool:
     """Require a changed file, and a pipeline that has config files or differs from upstream's."""
     pipelines = (
-        [excerpt(side.text(path), "pipeline") for side in (ctx.result, ctx.upstream)]
+        [excerpt_at_path(side.text(path), "pipeline") for side in (ctx.result, ctx.upstream)]
         for path in filter(is_kptfile, ctx.result.paths)
         if "pipeline" in ctx.result.text(path)
     )
-    return bool(ctx.changed) and any(
+    return bool(ctx.changed_files) and any(
         own != other or "configPath" in own for own, other in pipelines
     )
 
 
 def involves_crds(ctx: CheckContext) -> bool:
     """Require a written custom resource, or a changed file with a CRD schema."""
-    return any(not new.is_built_in for _, new in ctx.resources.written) or any(
+    return any(not new.is_built_in for _, new in ctx.changed_resources.added_and_edited) or any(
         "openAPIV3Schema" in ctx.full_text(change.path) for change in ctx.changes
     )
 

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split
-from pkgupdate.references.fields import get
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split_manifests
+from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
@@ -20,14 +20,14 @@ _API_VERSION: Final = regex(r"""(?m)^\W*apiVersion["']?: *["']?([\w./]+beta\d)""
 
 def removed_apis(ctx: CheckContext) -> Iterator[Finding]:
     """Report resources that are added with, or switched to, an API version that was removed."""
-    for old, new in ctx.resources.written:
+    for old, new in ctx.changed_resources.added_and_edited:
         version = _API_VERSION.search(new.text) if new.is_built_in else None
         if not version or (old and version[1] in _API_VERSION.findall(old.text)):
             continue
         for row in profiles.rows("removed_apis", "removed"):
             kinds = row["versions"].get(version[1], ())
             if new.kind in kinds and not any(
-                m.kind == new.kind and version[1] in m.text for m in ctx.resources.removed
+                m.kind == new.kind and version[1] in m.text for m in ctx.changed_resources.removed
             ):
                 message = f"Kubernetes {row['release']} removed {new.kind} from {version[1]}"
                 yield Finding(place_of(new), message, ("apiVersion",))
@@ -54,7 +54,7 @@ def _may_exceed_annotation_limit(text: str) -> bool:
 
 def oversized_in_file(path: str, text: str) -> Iterator[Manifest]:
     """Yield the resources of a file that are too large for client-side apply."""
-    for resource in split(path, text) if _may_exceed_annotation_limit(text) else ():
+    for resource in split_manifests(path, text) if _may_exceed_annotation_limit(text) else ():
         if not resource.name or "ServerSideApply=true" in resource.text:
             continue
         # Parsing is slow, so the text without comments and indentation decides the clear cases.
@@ -72,5 +72,5 @@ def oversized_in_file(path: str, text: str) -> Iterator[Manifest]:
 def _applied_annotations_size(resource: Manifest) -> int:
     """Return the size of the annotations after `kubectl apply`. Go escapes `<`, `>` and `&`."""
     text = json.dumps(resource.data, separators=(",", ":"), ensure_ascii=False)
-    own = len(str(get(resource.data, "metadata.annotations") or ""))
+    own = len(str(value_at_path(resource.data, "metadata.annotations") or ""))
     return len(text.encode(errors="replace")) + 5 * sum(map(text.count, "<>&")) + own

@@ -84,32 +84,39 @@ _NAMESPACE = Note("fills_setters", Rule.DERIVED)
 
 CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "immutable-field": [
-        Probe(lifecycle.immutable_fields, when.edits_resources),
-        Probe(kustomize_output.selector_labels, when.changes("commonLabels", "includeSelectors")),
+        Probe(lifecycle.changed_immutable_fields, when.edits_resources),
+        Probe(
+            kustomize_output.changed_selector_labels,
+            when.changes_file_with_word("commonLabels", "includeSelectors"),
+        ),
     ],
     "destructive-removal": [
         Probe(lifecycle.destructive_removals, when.removes_resources_or_generators),
-        Probe(lifecycle.dropped_versions, when.edits("CustomResourceDefinition")),
+        Probe(lifecycle.dropped_crd_versions, when.edits_kind("CustomResourceDefinition")),
         Probe(kustomize_output.unlisted_resources, when.changes_kustomization),
     ],
-    "invalid-combination": [Probe(combinations.invalid_combinations, when.blends_resources)],
+    "invalid-combination": [
+        Probe(combinations.invalid_combinations, when.mixes_both_sides_of_resource)
+    ],
     "schema-violation": [Probe(_check_schemas, when.involves_crds, is_slow=when.has_large_crds)],
-    "removed-api": [Probe(refusals.removed_apis, when.changes("beta"))],
-    "too-large-to-apply": [Probe(refusals.oversized_resources, when.always)],
+    "removed-api": [Probe(refusals.removed_apis, when.changes_file_with_word("beta"))],
+    "too-large-to-apply": [Probe(refusals.oversized_resources, when.no_precondition)],
     "dangling-reference": [
-        Probe(dangling.ports_and_selectors, when.changes("spec"), _DANGLING),
-        Probe(dangling_items.items, when.combines_files, _DANGLING),
+        Probe(
+            dangling.dangling_ports_and_selectors, when.changes_file_with_word("spec"), _DANGLING
+        ),
+        Probe(dangling_items.dangling_item_references, when.merges_both_sides_of_file, _DANGLING),
         Probe(
             dangling_items.dangling_container_references,
-            when.changes("container", "Container"),
+            when.changes_file_with_word("container", "Container"),
             _DANGLING,
         ),
-        Probe(dangling_names.removed_resources, when.removes_resources_or_generators),
-        Probe(dangling_names.removed_keys, when.edits("ConfigMap", "Secret")),
-        Probe(dangling_names.new_references, when.restructures_resources),
-        Probe(dangling_names.unexpanded_variables, when.blends_resources),
+        Probe(dangling_names.references_to_removed_resources, when.removes_resources_or_generators),
+        Probe(dangling_names.references_to_removed_keys, when.edits_kind("ConfigMap", "Secret")),
+        Probe(dangling_names.new_dangling_references, when.restructures_resources),
+        Probe(dangling_names.unexpanded_variables, when.mixes_both_sides_of_resource),
         Probe(functions.invalid_pipelines, when.may_break_pipeline),
-        Probe(functions.removed_configs, when.has_config_refs),
+        Probe(functions.dangling_config_refs, when.has_config_refs),
     ],
     "stale-namespace": [
         Probe(
@@ -118,33 +125,33 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         )
     ],
     "stale-override": [
-        Probe(images.stale_overrides, when.changes("image"), _IMAGE),
+        Probe(images.stale_overrides, when.changes_file_with_word("image"), _IMAGE),
         Probe(images.unused_overrides, when.kustomization_contains("images")),
         Probe(patches.shifted_indexes, when.kustomization_contains("target")),
-        Probe(patches.removed_targets, when.removes_resources),
+        Probe(patches.patches_without_target, when.removes_resources),
         Probe(helm_values.moved_values, when.touches_values),
         Probe(helm_values.unused_values, when.touches_values),
-        Probe(patches.replica_counts, when.removes_resources),
+        Probe(patches.dangling_replica_overrides, when.removes_resources),
         Probe(_check_function_targets, when.has_own_pipeline),
     ],
     "delete-hook": [],  # these two come from rendering a source
     "generated-value": [],
     "deleted-returns": [
-        Probe(possible_renames.returning_files, when.has_unmatched_resources, _RENAME),
-        Probe(possible_renames.returning_resources, when.has_unmatched_resources),
+        Probe(possible_renames.readded_deleted_files, when.has_unmatched_resources, _RENAME),
+        Probe(possible_renames.readded_deleted_resources, when.has_unmatched_resources),
     ],
     "broken-file": [
         Probe(syntax.duplicate_keys, when.changes_files),
-        Probe(syntax.unbalanced_templates, when.changes("{{")),
+        Probe(syntax.unbalanced_templates, when.changes_file_with_word("{{")),
     ],
     # Restoring a template reports the other causes.
     "local-template": [Probe(conditions.partly_updated_entries, when.changes_files)],
     "permissions": [Probe(permissions.changed_permissions, when.merges_resources, _ACCESS)],
-    "heuristic-match": [Probe(guesses.heuristic_matches, when.has_guesses)],
+    "heuristic-match": [Probe(guesses.heuristic_matches, when.has_heuristic_matches)],
     "possible-rename": [
         Probe(possible_renames.renamed_on_both_sides, when.has_unmatched_resources, _RENAME),
         Probe(possible_renames.possible_successors, when.has_unmatched_resources),
-        Probe(successors.superseded_resources, when.has_deleted_edits),
+        Probe(successors.superseded_resources, when.has_delete_edit_conflict),
     ],
     "possible-duplicate": [],  # the merge itself reports these
     "stale-copy": [Probe(files.stale_copies, when.has_local_files, _COPY)],
@@ -152,12 +159,12 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "unlisted-file": [
         Probe(unlisted.unlisted_files, when.has_local_files, _UNLISTED),
         Probe(unlisted.unlisted_additions, when.adds_files),
-        Probe(unlisted.left_out_by_upstream, when.adds_files),
+        Probe(unlisted.manifests_omitted_by_upstream, when.adds_files),
     ],
-    "version-downgrade": [Probe(versions.downgrades, when.has_collisions)],
+    "version-downgrade": [Probe(versions.version_downgrades, when.has_collisions)],
     "render-pending": [
-        Probe(functions.pending_setters, when.changes_files, _SETTERS),
-        Probe(functions.pending_namespace, when.changes("name"), _NAMESPACE),
+        Probe(functions.unapplied_setters, when.changes_files, _SETTERS),
+        Probe(functions.unapplied_namespace, when.changes_file_with_word("name"), _NAMESPACE),
         Probe(namespaces.placeholder_namespaces, when.adds_word_to_customized_package("namespace")),
     ],
 }

@@ -20,7 +20,7 @@ class ResourceChanges(NamedTuple):
     removed: Sequence[Manifest]
 
     @property
-    def written(self) -> list[tuple[Manifest | None, Manifest]]:
+    def added_and_edited(self) -> list[tuple[Manifest | None, Manifest]]:
         """The added and edited resources, each after its previous version."""
         return [*self.edited, *((None, new) for new in self.added)]
 

@@ -8,11 +8,11 @@ from functools import partial
 
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.judge import Case, note_decision
-from pkgupdate.merge.warnings import MergeWarning, is_ignored_everywhere, under_policy
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, is_ignored_everywhere
 from pkgupdate.package.changes import PackageMerge, Stats
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.checks.registry import CHECKS, Probe
-from pkgupdate.package.load.links import outside_links
+from pkgupdate.package.load.links import report_outside_links
 
 
 def _detect(probe: Probe, ctx: CheckContext) -> list[Finding]:
@@ -60,9 +60,9 @@ def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
             decision = note_decision(case, note.rule, message)._replace(check=check)
             (leading if note.leads else trailing).append(decision)
     own = (d._replace(note=notes[id(d)]) if id(d) in notes else d for d in ctx.decisions)
-    decisions = [*leading, *own, *trailing, *outside_links(ctx.changes)]
+    decisions = [*leading, *own, *trailing, *report_outside_links(ctx.changes)]
     decisions.sort(key=lambda decision: (decision.file, decision.resource))
     stats.documents_parsed = sum(source.documents_parsed for source in ctx.sources)
     return PackageMerge(
-        list(ctx.changes), decisions, stats, warnings=under_policy(warnings, ctx.policy)
+        list(ctx.changes), decisions, stats, warnings=apply_warning_rules(warnings, ctx.policy)
     )

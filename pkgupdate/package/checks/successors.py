@@ -59,12 +59,12 @@ def _find_successors(
     if not decision.path:
         return [new for new in candidates if _is_successor(old, new)]
     # A part that moved keeps its field names, but not necessarily its position.
-    part = _by_last_field(string_features(value_features(decision.original)))
+    part = _key_by_last_field(string_features(value_features(decision.original)))
     return [
         new
         for new in candidates
         if _resource_kind(new) == _resource_kind(old)
-        if len(part & _by_last_field(_content_features(new)))
+        if len(part & _key_by_last_field(_content_features(new)))
         >= max(MIN_SHARED, MIN_SHARE * len(part))
     ]
 
@@ -98,10 +98,10 @@ def _successor_finding(new: Resource, decision: Decision, is_local: bool) -> Fin
 
 
 def _content_features(resource: Resource) -> Set[Feature]:
-    return {feature for feature in resource.strings if feature[0][:1] not in _LOCATION}
+    return {feature for feature in resource.key_strings if feature[0][:1] not in _LOCATION}
 
 
-def _by_last_field(features: Set[Feature]) -> Set[Feature]:
+def _key_by_last_field(features: Set[Feature]) -> Set[Feature]:
     return {(path[-1:], text) for path, text in features}
 
 

@@ -10,7 +10,7 @@ from typing import Final
 
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Place
-from pkgupdate.package.checks.context import CheckContext, Finding, split
+from pkgupdate.package.checks.context import CheckContext, Finding, split_manifests
 from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
@@ -40,7 +40,7 @@ def _new_duplicates_in_documents(ctx: CheckContext) -> Iterator[Finding]:
     """Report keys that a file repeats more often than before, once per document."""
     suspects = {
         m.file
-        for m in ctx.result.only(ctx.changed).manifests
+        for m in ctx.result.for_files(ctx.changed_files).manifests
         if _may_repeat_key(m.text) and not ctx.is_ignored(m.file)
     }
     if not suspects:
@@ -49,10 +49,12 @@ def _new_duplicates_in_documents(ctx: CheckContext) -> Iterator[Finding]:
         m
         for p in ctx.before.paths
         if ctx.before.documents(p)
-        for m in split(p, ctx.sources.local.text(p) or "")
+        for m in split_manifests(p, ctx.sources.local.text(p) or "")
     )
     known = Counter((m.kind, key) for m in before for key, _ in _find_duplicate_keys(m))
-    for manifest in (m for path in sorted(suspects) for m in split(path, ctx.full_text(path))):
+    for manifest in (
+        m for path in sorted(suspects) for m in split_manifests(path, ctx.full_text(path))
+    ):
         new = []
         for key, line in _find_duplicate_keys(manifest):
             known[manifest.kind, key] -= 1
@@ -109,7 +111,7 @@ def _may_repeat_block_key(text: str) -> bool:
 
 def _new_duplicates_in_templates(ctx: CheckContext, reported: set[str]) -> Iterator[Finding]:
     """Report keys that a merged template repeats in one map more often than either side does."""
-    for path in ctx.changed:
+    for path in ctx.changed_files:
         if not path.endswith(_TEMPLATES) or "{{" not in ctx.result.text(path):
             continue
         sides = [source.text(path) or "" for source in ctx.sources[1:]]
@@ -147,7 +149,7 @@ def _template_duplicates(text: str) -> Iterator[tuple[str, int]]:
 
 def unbalanced_templates(ctx: CheckContext) -> Iterator[Finding]:
     """Report Go templates whose blocks were balanced before the update."""
-    for path in ctx.changed:
+    for path in ctx.changed_files:
         if (
             path.endswith(_TEMPLATES)
             and "{{" in ctx.result.text(path)

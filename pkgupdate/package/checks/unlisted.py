@@ -9,7 +9,7 @@ from typing import Final
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index
 from pkgupdate.package.checks.resources import is_deployed
-from pkgupdate.package.model.file_types import Route, is_kustomization, route_of
+from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.references.files import referenced_files
 from pkgupdate.references.index import ReferenceIndex
@@ -17,7 +17,7 @@ from pkgupdate.references.index import ReferenceIndex
 NOT_LISTED: Final = "no local kustomization lists the new file {}, so it is not built"
 
 
-def listed_by(index: ReferenceIndex) -> set[str]:
+def listed_paths(index: ReferenceIndex) -> set[str]:
     """Return the paths that the kustomizations of an index reference."""
     return {
         name
@@ -26,15 +26,17 @@ def listed_by(index: ReferenceIndex) -> set[str]:
     }
 
 
-def newly_unlisted(ctx: CheckContext) -> set[str]:
+def newly_unlisted_paths(ctx: CheckContext) -> set[str]:
     """Return the paths that a kustomization lists before the update, and none does after it."""
-    dropped = listed_by(ctx.local.only(ctx.changed)) - listed_by(ctx.result.only(ctx.changed))
-    return dropped and dropped - listed_by(ctx.result)
+    dropped = listed_paths(ctx.local.for_files(ctx.changed_files)) - listed_paths(
+        ctx.result.for_files(ctx.changed_files)
+    )
+    return dropped and dropped - listed_paths(ctx.result)
 
 
 def unlisted_files(ctx: CheckContext) -> Iterator[Finding]:
     """Report files that exist only locally and that no kustomization lists after the update."""
-    unlisted = newly_unlisted(ctx)
+    unlisted = newly_unlisted_paths(ctx)
     for path in sorted(ctx.local.paths & ctx.result.paths - ctx.upstream.paths):
         if path in unlisted or (is_kustomization(path) and path.rpartition("/")[0] in unlisted):
             yield Finding(
@@ -47,7 +49,7 @@ def unlisted_additions(ctx: CheckContext) -> Iterator[Finding]:
     own = kustomization_index(ctx.result).paths - ctx.upstream.paths
     if not own:
         return
-    listed, upstreams = listed_by(ctx.result.only(own)), listed_by(ctx.upstream)
+    listed, upstreams = listed_paths(ctx.result.for_files(own)), listed_paths(ctx.upstream)
     managed = {posixpath.dirname(path) for path in kustomization_index(ctx.upstream).paths}
     added = [
         path
@@ -55,11 +57,11 @@ def unlisted_additions(ctx: CheckContext) -> Iterator[Finding]:
         if (folder := posixpath.dirname(path)) not in listed and _is_manifest(ctx, path)
         if path in upstreams or folder not in managed  # otherwise upstream omits it too
     ]
-    for path in never_listed(added, ctx.local.paths, listed):
+    for path in new_files_not_listed(added, ctx.local.paths, listed):
         yield Finding(Place(path), NOT_LISTED.format(path))
 
 
-def left_out_by_upstream(ctx: CheckContext) -> Iterator[Finding]:
+def manifests_omitted_by_upstream(ctx: CheckContext) -> Iterator[Finding]:
     """Report local manifests in a folder that gets its first kustomization from upstream."""
     old, new = (
         {posixpath.dirname(path) for path in kustomization_index(side).paths}
@@ -67,8 +69,8 @@ def left_out_by_upstream(ctx: CheckContext) -> Iterator[Finding]:
     )
     own = ctx.local.paths & ctx.result.paths - ctx.original.paths - ctx.upstream.paths
     paths = {path for path in own if posixpath.dirname(path) in new - old}
-    listed = listed_by(ctx.result) if paths else set()
-    for path in never_listed(sorted(paths - listed), ctx.original.paths, listed):
+    listed = listed_paths(ctx.result) if paths else set()
+    for path in new_files_not_listed(sorted(paths - listed), ctx.original.paths, listed):
         if _is_manifest(ctx, path):
             yield Finding(Place(path), "upstream's new kustomization does not list this file")
 
@@ -78,14 +80,16 @@ def _is_manifest(ctx: CheckContext, path: str) -> bool:
     return any(is_deployed(m) and m.group != "pkgupdate.dev" for m in documents)
 
 
-def never_listed(added: Iterable[str], existing: Iterable[str], listed: Set[str]) -> Iterator[str]:
+def new_files_not_listed(
+    added: Iterable[str], existing: Iterable[str], listed: Set[str]
+) -> Iterator[str]:
     """Yield the new files that were meant to be listed.
 
     Heuristic: at least half of the YAML files are listed in the nearest folder that has any.
     """
     by_folder: dict[str, list[bool]] = {}
     for path in existing:
-        if route_of(path) is Route.RESOURCES and not is_kustomization(path):
+        if file_type(path) is Route.RESOURCES and not is_kustomization(path):
             by_folder.setdefault(posixpath.dirname(path), []).append(path in listed)
     for path in added:
         siblings = next((by_folder[f] for f in (*ancestors(path), "") if f in by_folder), [False])

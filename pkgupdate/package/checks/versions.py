@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pkgupdate.merge.decisions import Place
-from pkgupdate.merge.versions import downgrades_in
+from pkgupdate.merge.versions import find_downgrades
 from pkgupdate.package.checks.context import CheckContext, Finding
 
 
-def downgrades(ctx: CheckContext) -> Iterator[Finding]:
+def version_downgrades(ctx: CheckContext) -> Iterator[Finding]:
     """Yield each downgrade that the user did not choose. The collision shows the values."""
-    for d in downgrades_in(ctx.decisions):
+    for d in find_downgrades(ctx.decisions):
         message = "upstream's version won the collision, but is lower than the local one"
         yield Finding(Place(d.file, d.resource), message, d.path)

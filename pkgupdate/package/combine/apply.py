@@ -11,14 +11,14 @@ from collections.abc import Hashable
 from typing import Final
 
 from pkgupdate.document.document import BOM, Document
-from pkgupdate.document.write.apply import apply_edits, reads_as_edited
+from pkgupdate.document.write.apply import apply_edits, verifies_against_edits
 from pkgupdate.document.write.edits import Edit
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Place, Rule
-from pkgupdate.merge.judge import Case, judge
+from pkgupdate.merge.judge import Case, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import freeze
+from pkgupdate.merge.slots import to_hashable
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import forced_collision
 
@@ -41,7 +41,9 @@ def apply_decisions(
     except DocumentError as error:
         texts = documents.map(lambda document: document.text if document else "")
         lines = merge_lines(*texts)
-        if not lines.collisions and reads_as_edited(local, _collect_edits(decisions), lines.text):
+        if not lines.collisions and verifies_against_edits(
+            local, _collect_edits(decisions), lines.text
+        ):
             return BOM * local.bom + lines.text, bare
         written = _applicable_decisions(
             local, [decision for decision in decisions if decision.edits]
@@ -82,7 +84,7 @@ def _data_and_comments(text: str) -> tuple[Hashable, Counter[str]] | None:
         document = Document(text)
     except DocumentError:
         return None
-    return freeze(document.data), Counter(comment for _, comment in document.all_comments)
+    return to_hashable(document.data), Counter(comment for _, comment in document.all_comments)
 
 
 def _collect_edits(decisions: list[Decision]) -> list[Edit]:
@@ -109,7 +111,7 @@ def _as_unwritable_collision(decision: Decision) -> Decision:
         Sides(decision.original, decision.upstream, decision.local),
     )
     note = f"{decision.note}; {_NOTE}" if decision.note else _NOTE
-    verdict = judge(forced_collision(Rule.NOT_YAML, "local"), Policy(), case)
+    verdict = pick_winner(forced_collision(Rule.NOT_YAML, "local"), Policy(), case)
     return verdict.decision(note=note)._replace(
         function=decision.function, is_secret=decision.is_secret
     )

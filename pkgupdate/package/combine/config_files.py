@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from pkgupdate.document.config_files import format_of
+from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
 from pkgupdate.merge.duplicates import UNNAMED
-from pkgupdate.merge.judge import Case, Verdict, judge, judge_key
+from pkgupdate.merge.judge import Case, Verdict, pick_config_key_winner, pick_winner
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
@@ -22,19 +22,21 @@ from pkgupdate.secrets import hide_secrets
 
 def merge_config_file(texts: Sides[str], file: Case, policy: Policy) -> KeyMerge | None:
     """Merge by key; return None if the file has to be merged by line or decided as a whole."""
-    whole = judge(Outcome(Kind.APPLIED, Rule.KEYS, "upstream"), policy, file)
+    whole = pick_winner(Outcome(Kind.APPLIED, Rule.KEYS, "upstream"), policy, file)
     if whole.rule is not Rule.KEYS:
         return None
 
     def judge_key_outcome(outcome: Outcome, key: Path, values: Sides[MaybeValue]) -> Verdict:
         if outcome.kind is Kind.COLLISION:  # as in any text file; it may hold credentials
             outcome = outcome._replace(winner="local")
-        return judge_key(outcome, policy, Case(file.place, key, values=values))
+        return pick_config_key_winner(outcome, policy, Case(file.place, key, values=values))
 
     def merge_data(documents: Sides[Document | None], policy: Policy) -> list[Decision]:
         return merge_documents(documents, Place(""), Schema(is_known=False), policy)
 
-    merged = merge_keys(texts, format_of(file.place.file), judge_key_outcome, merge_data)
+    merged = merge_keys(
+        texts, config_format_by_name(file.place.file), judge_key_outcome, merge_data
+    )
     if merged is None:
         return None
     decisions = [decision._replace(is_secret=_is_secret(decision)) for decision in merged.decisions]

@@ -7,19 +7,26 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.document.config_files import format_of
+from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.encoding import decode, decoding_problem, lenient_text
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.duplicates import duplicate_warning
-from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, applied_parts, judge
+from pkgupdate.merge.judge import (
+    Allowed,
+    Case,
+    Restriction,
+    Verdict,
+    clean_change_decisions,
+    pick_winner,
+)
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import Outcome, decide, forced_collision
+from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
 from pkgupdate.package.load.normalize import has_fetch_metadata, is_file_unchanged
-from pkgupdate.package.model.file_types import Content, Route, content_of, route_of
+from pkgupdate.package.model.file_types import Content, Route, content_type, file_type
 from pkgupdate.package.model.sources import PackageVersions
 from pkgupdate.package.tree import FileEntry, FileKind, FileState, fingerprint
 
@@ -42,7 +49,7 @@ class FileMerger:
         self._sources = sources
         self._policy = policy
 
-    def merge(self, paths: Sides[str], *, path: str = "", note: str = "") -> FileMerge:
+    def merge_file(self, paths: Sides[str], *, path: str = "", note: str = "") -> FileMerge:
         """Merge one file.
 
         paths: its path in each version.
@@ -50,57 +57,65 @@ class FileMerger:
         note: why a YAML file is merged as text; reported if lines had to be merged.
         """
         file = self._load_file(paths, path, note)
-        before = self._sources.local.state(paths.local)
+        before = self._sources.local.file_state(paths.local)
         original, upstream, local = (entry or MISSING for entry in file.entries)
-        if self._is_as_fetched(file):
+        if self._is_unedited(file):
             local = original
-        outcome = decide(original, upstream, local)
+        outcome = decide_three_way(original, upstream, local)
         if outcome is None or outcome.kind is Kind.KEPT:
             return FileMerge(file.path, before)
-        if before and format_of(paths.local) and (merge := self._merge_by_key(file, outcome)):
+        if (
+            before
+            and config_format_by_name(paths.local)
+            and (merge := self._merge_by_key(file, outcome))
+        ):
             return merge
         if outcome.rule is Rule.EDIT_EDIT:
             assert before is not None
             return self._merge_edited_on_both_sides(file, before, outcome)
-        return self._take_winner(file, judge(outcome, self._policy, file.case))
+        return self._take_winner(file, pick_winner(outcome, self._policy, file.file_case))
 
-    def withhold(self, paths: Sides[str], note: str) -> FileMerge:
+    def keep_local_file(self, paths: Sides[str], note: str) -> FileMerge:
         """Keep the local file, because a protection cannot be enforced within it."""
         file = self._load_file(paths)
-        outcome = decide(*(entry or MISSING for entry in file.entries))
+        outcome = decide_three_way(*(entry or MISSING for entry in file.entries))
         if outcome is None or outcome.kind in (Kind.KEPT, Kind.AGREED):
-            return self.merge(paths)
+            return self.merge_file(paths)
         closed = Restriction(Allowed.NOTHING, Rule.PROTECTED)
-        return self._take_winner(file, judge(outcome, self._policy, file.case, closed), note)
+        return self._take_winner(
+            file, pick_winner(outcome, self._policy, file.file_case, closed), note
+        )
 
     def _merge_by_key(self, file: _File, outcome: Outcome) -> FileMerge | None:
         """Merge a config file by key, if both sides edited it or a key may be protected."""
         policy, is_edited = self._policy, outcome.rule is Rule.EDIT_EDIT
         if not file.entries.upstream or not (is_edited or policy.protected):
             return None
-        states = Sides(*(s.state(p) for s, p in zip(self._sources, file.paths, strict=True)))
+        states = Sides(*(s.file_state(p) for s, p in zip(self._sources, file.paths, strict=True)))
         texts = states.map(lambda state: lenient_text(state.content) if state else "")
-        is_guarded = policy.protects_inside(file.case.place, (), texts)
-        is_text = all(s.kind.is_file and content_of(s.content) is Content.TEXT for s in states if s)
+        is_guarded = policy.protects_inside(file.file_case.place, (), texts)
+        is_text = all(
+            s.kind.is_file and content_type(s.content) is Content.TEXT for s in states if s
+        )
         if is_text and (is_guarded or is_edited) and policy.refinements.merges_lines:
             from pkgupdate.package.combine.config_files import merge_config_file
 
-            if merged := merge_config_file(texts, file.case, policy):
+            if merged := merge_config_file(texts, file.file_case, policy):
                 kind, modes = self._merge_file_mode(file)
                 state = FileState.whole(kind, merged.text.encode())
                 return FileMerge(file.path, state, [*modes, *merged.decisions])
         if is_guarded and outcome.kind is not Kind.AGREED:
-            return self.withhold(
+            return self.keep_local_file(
                 file.paths, "a key is protected, and the file was not merged by key"
             )
         return None
 
-    def _is_as_fetched(self, file: _File) -> bool:
+    def _is_unedited(self, file: _File) -> bool:
         """Return whether the local file differs only by kpt's fetch marks."""
         original, _, local = file.entries
         if original is None or local is None or original == local or len(set(file.paths)) > 1:
             return False
-        if route_of(file.path) is not Route.RESOURCES:
+        if file_type(file.path) is not Route.RESOURCES:
             return False
         text = decode(self._sources.local.read(file.path))
         return (
@@ -109,10 +124,10 @@ class FileMerger:
             and is_file_unchanged(file.path, self._sources)
         )
 
-    def choose(self, path: str, outcome: Outcome, note: str = "") -> FileMerge:
+    def take_whole_file(self, path: str, outcome: Outcome, note: str = "") -> FileMerge:
         """Take one side's whole file, given the three-way outcome."""
         file = self._load_file(Sides(path, path, path))
-        return self._take_winner(file, judge(outcome, self._policy, file.case), note)
+        return self._take_winner(file, pick_winner(outcome, self._policy, file.file_case), note)
 
     def merge_mode(self, path: str) -> tuple[FileKind, list[Decision]]:
         """Merge only the mode of a file."""
@@ -130,10 +145,10 @@ class FileMerger:
     def _take_winner(self, file: _File, verdict: Verdict, note: str = "") -> FileMerge:
         """Return the winning side's file."""
         if verdict.winner != "upstream":
-            state = self._sources.local.state(file.paths.local)
+            state = self._sources.local.file_state(file.paths.local)
             return FileMerge(file.path, state, [verdict.decision(note=note)])
-        state = self._sources.upstream.state(file.paths.upstream)
-        if state and content_of(state.content) is Content.LFS_POINTER:
+        state = self._sources.upstream.file_state(file.paths.upstream)
+        if state and content_type(state.content) is Content.LFS_POINTER:
             pointer = "this is a Git LFS pointer; its content is not fetched"
             note = f"{note}; {pointer}" if note else pointer
         return FileMerge(file.path, state, [verdict.decision(note=note)])
@@ -153,50 +168,51 @@ class FileMerger:
         assert upstream and local
         outcome = outcome._replace(rule=Rule.LINK)
         if upstream.kind is local.kind:
-            return self._take_winner(file, judge(outcome, self._policy, file.case))
-        verdict = judge(outcome._replace(winner="local"), self._policy, file.case)
+            return self._take_winner(file, pick_winner(outcome, self._policy, file.file_case))
+        verdict = pick_winner(outcome._replace(winner="local"), self._policy, file.file_case)
         stays = "; the local one stays" if verdict.winner == "local" else ""
         return self._take_winner(file, verdict, f"one side has a symlink, the other a file{stays}")
 
     def _merge_file_mode(self, file: _File) -> tuple[FileKind, list[Decision]]:
         kinds = file.entries.map(lambda entry: entry.kind if entry else MISSING)
         assert isinstance(kinds.local, FileKind) and isinstance(kinds.upstream, FileKind)
-        outcome = decide(*kinds)
+        outcome = decide_three_way(*kinds)
         is_plain = kinds.original is MISSING and kinds.upstream == kinds.local
         if outcome is None or is_plain:
             return kinds.local, []
         values: Sides[MaybeValue] = file.entries.map(lambda e: e.kind.value if e else MISSING)
         case = Case(Place(file.paths.local), subject=Subject.MODE, values=values)
-        verdict = judge(outcome, self._policy, case)
+        verdict = pick_winner(outcome, self._policy, case)
         return kinds.upstream if verdict.winner == "upstream" else kinds.local, [verdict.decision()]
 
     def _merge_content(self, file: _File, local: FileState, decisions: list[Decision]) -> FileState:
         oids = file.entries.map(lambda entry: entry.oid if entry else MISSING)
-        outcome = decide(*oids)
+        outcome = decide_three_way(*oids)
         if outcome is None or outcome.kind in (Kind.KEPT, Kind.AGREED):
             return local
-        upstream = self._sources.upstream.state(file.paths.upstream)
+        upstream = self._sources.upstream.file_state(file.paths.upstream)
         assert upstream is not None
         note = ""
         if outcome.kind is Kind.COLLISION:
-            original = self._sources.original.state(file.paths.original)
+            original = self._sources.original.file_state(file.paths.original)
             contents = (original.content if original else b"", upstream.content, local.content)
-            kinds = {content_of(content) for content in contents}
+            kinds = {content_type(content) for content in contents}
             if kinds == {Content.TEXT}:
                 texts = Sides(*(decode(content) or "" for content in contents))
                 return self._merge_by_lines(file, texts, upstream, local, outcome, decisions)
             outcome = outcome._replace(rule=Rule.BINARY, winner="local")
             what = next(words for kind, words in _NO_LINES.items() if kind in kinds)
             if what == "binary" and (
-                format_of(file.path) or route_of(file.path) is not Route.PLAIN
+                config_format_by_name(file.path) or file_type(file.path) is not Route.PLAIN
             ):
                 invalid = next(content for content in contents[::-1] if decode(content) is None)
                 what += f" ({decoding_problem(invalid)[1]})"
             note = (
                 f"the file is {what} and was changed on both sides; the local one stays"
-                f" (upstream's: git show {file.case.values.upstream}, or --on-conflict upstream)"
+                f" (upstream's: git show {file.file_case.values.upstream},"
+                " or --on-conflict upstream)"
             )
-        verdict = judge(outcome, self._policy, file.case)
+        verdict = pick_winner(outcome, self._policy, file.file_case)
         is_taken = verdict.winner == "upstream"
         decisions.append(verdict.decision(note="" if is_taken else note))
         return upstream if is_taken else local
@@ -224,12 +240,12 @@ class FileMerger:
         additions = TextAdditions(file.path)
         merge_texts = partial(merge_lines, *texts, on_conflict=OnConflict.LOCAL)
         merge = merge_texts(markers="merge" if has_markers else None, additions=additions)
-        order_note, duplicates = additions.report()
+        order_note, duplicates = additions.notes_and_warnings()
         outcome = outcome._replace(rule=Rule.TEXT)
         if not merge.collisions:
             is_changed = merge.text != texts.local
             outcome = outcome._replace(kind=Kind.APPLIED if is_changed else Kind.AGREED)
-        whole = judge(outcome, policy, file.case)
+        whole = pick_winner(outcome, policy, file.file_case)
         if whole.rule is not Rule.TEXT:
             decisions.append(whole.decision())
             return upstream if whole.winner == "upstream" else local
@@ -237,20 +253,20 @@ class FileMerger:
         verdicts = [_judge_hunk(file, hunk, policy, hides_values) for hunk in merge.collisions]
         text = merge.text
         if not has_markers:
-            text = merge.with_answers(verdict.winner for verdict in verdicts)
+            text = merge.text_with_winners(verdict.winner for verdict in verdicts)
         if not (has_markers and verdicts) and (why := _broken_syntax_note(file, texts, text)):
-            whole = judge(forced_collision(Rule.NOT_YAML, "local"), policy, file.case)
+            whole = pick_winner(forced_collision(Rule.NOT_YAML, "local"), policy, file.file_case)
             decisions.append(whole.decision(note=f"{why}; its lines cannot be merged"))
             return upstream if whole.winner == "upstream" else local
         note = "; ".join(filter(None, (file.note, order_note)))
         if verdicts:
             unmarked = merge_texts(additions=TextAdditions(file.path)) if has_markers else merge
-            applied = applied_parts(Place(file.paths.local), texts.local, unmarked.text)
+            applied = clean_change_decisions(Place(file.paths.local), texts.local, unmarked.text)
             decisions += _hunk_decisions(verdicts, note, has_markers)
             decisions += (d._replace(is_secret=hides_values, text=()) for d in applied)
         else:
             decisions.append(whole.decision(result=fingerprint(merge.text), note=note))
-        decisions += (duplicate_warning(Case(file.case.place), text) for text in duplicates)
+        decisions += (duplicate_warning(Case(file.file_case.place), text) for text in duplicates)
         return FileState.whole(local.kind, text.encode())
 
 
@@ -262,7 +278,7 @@ def _hunk_decisions(verdicts: list[Verdict], first_note: str, has_markers: bool)
 
 def _broken_syntax_note(file: _File, texts: Sides[str], merged: str) -> str:
     """Return a note if a line merge made valid files invalid."""
-    if format := format_of(file.path):
+    if format := config_format_by_name(file.path):
         from pkgupdate.merge.text.keys import breaks_format
 
         return "the two sides' keys are incompatible" * breaks_format(texts, merged, format)
@@ -278,7 +294,7 @@ class _File(NamedTuple):
     note: str
 
     @property
-    def case(self) -> Case:
+    def file_case(self) -> Case:
         """The case for deciding the whole file."""
         values: Sides[MaybeValue] = self.entries.map(lambda e: e.oid[:12] if e else MISSING)
         return Case(Place(self.paths.local), subject=Subject.FILE, values=values)
@@ -310,7 +326,7 @@ def _judge_hunk(file: _File, hunk: Hunk, policy: Policy, hides_values: bool) -> 
     values = Sides(
         reported_value(hunk.original), reported_value(hunk.upstream), reported_value(hunk.local)
     )
-    outcome = decide(*values)
+    outcome = decide_three_way(*values)
     assert outcome is not None
     case = Case(Place(file.paths.local), (hunk.line,), Subject.FILE, values)
-    return judge(outcome._replace(rule=Rule.TEXT, winner="local"), policy, case)
+    return pick_winner(outcome._replace(rule=Rule.TEXT, winner="local"), policy, case)

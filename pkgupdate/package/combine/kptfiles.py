@@ -10,13 +10,13 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.merge import kptfile_merge_decisions
 from pkgupdate.kptfile.rewrite import copy_fields
-from pkgupdate.merge.comments.by_line import with_comments_by_lines
-from pkgupdate.merge.comments.reconcile import confirmed_decisions, line_merge_decisions
+from pkgupdate.merge.comments.by_line import merge_comments_by_line
+from pkgupdate.merge.comments.reconcile import drop_stale_decisions, line_merge_decisions
 from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.merge.judge import can_replace_whole
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import decide, forced_collision
+from pkgupdate.merge.three_way import decide_three_way, forced_collision
 from pkgupdate.package.combine.files import FileMerge, FileMerger
 from pkgupdate.package.load.normalize import is_file_unchanged
 from pkgupdate.package.load.setters import moved_setters
@@ -35,16 +35,16 @@ def merge_kptfile(
     """
     is_root = is_fork and path == KPTFILE
     entries = sources.map(lambda source: source.entry(path))
-    local = sources.local.state(path)
+    local = sources.local.file_state(path)
     if entries.original == entries.upstream or (is_root and entries.upstream is None):
         return FileMerge(path, local)
     is_link = any(entry and entry.kind is FileKind.LINK for entry in entries)
     if is_link or entries.upstream == entries.local:
-        return files.merge(Sides(path, path, path))
+        return files.merge_file(Sides(path, path, path))
     if entries.upstream is None and local and is_file_unchanged(path, sources):
-        outcome = decide("as fetched", MISSING, "as fetched")
+        outcome = decide_three_way("as fetched", MISSING, "as fetched")
         assert outcome is not None
-        return files.choose(path, outcome)
+        return files.take_whole_file(path, outcome)
     is_taken_whole = (
         entries.local == entries.original
         and not is_root
@@ -52,7 +52,7 @@ def merge_kptfile(
         and not (is_fork and any("inventory:" in (s.text(path) or "") for s in sources))
     )
     if is_taken_whole or entries.upstream is None or local is None:
-        return files.merge(Sides(path, path, path))
+        return files.merge_file(Sides(path, path, path))
     return _merge_fields(path, local, sources, files, policy, is_fork)
 
 
@@ -76,27 +76,27 @@ def _merge_fields(
         assert documents.local is not None
         texts = sources.map(lambda source: source.text(path) or "")
         content = apply_edits(documents.local, edits) if edits else texts.local
-        text = "".join(with_comments_by_lines(texts, content, decisions, policy) or [content])
+        text = "".join(merge_comments_by_line(texts, content, decisions, policy) or [content])
         by_lines = line_merge_decisions(Place(path), texts, content, text, decisions, policy)
         content = content if by_lines is None else text
-        decisions = [*confirmed_decisions(decisions, texts.local, content), *(by_lines or ())]
+        decisions = [*drop_stale_decisions(decisions, texts.local, content), *(by_lines or ())]
     except DocumentError as e:
         if e.code == "too-large":
             raise
         note = f"the Kptfile cannot be merged: {e.what} {e.where} {e.why}".rstrip()
         outcome = forced_collision(Rule.NOT_YAML, "local")
-        merge = files.choose(path, outcome, note)
+        merge = files.take_whole_file(path, outcome, note)
         if not is_root or merge.state == local:
             return merge
-        own = _with_own_fields(path, sources)
+        own = _upstream_with_local_fields(path, sources)
         if own is None:  # taking upstream's would lose the package's identity
-            return FileMerger(sources, Policy()).choose(path, outcome, note)
+            return FileMerger(sources, Policy()).take_whole_file(path, outcome, note)
         return merge._replace(state=FileState.whole(local.kind, own))
     kind, modes = files.merge_mode(path)
     return FileMerge(path, FileState.whole(kind, content.encode()), [*decisions, *modes])
 
 
-def _with_own_fields(path: str, sources: PackageVersions) -> bytes | None:
+def _upstream_with_local_fields(path: str, sources: PackageVersions) -> bytes | None:
     """Return upstream's Kptfile with the fork's own fields; None if either is invalid."""
     try:
         upstream, local = (_parse_document(source, path) for source in sources[1:])

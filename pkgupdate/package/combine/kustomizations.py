@@ -44,13 +44,13 @@ class _Names(NamedTuple):
     files: Mapping[str, str | None]
     in_local: Successors
 
-    def now(self, path: str) -> str | None:
+    def final_path(self, path: str) -> str | None:
         """Return the final path of a file or directory."""
         path = new_path(path, self.folders)
-        return self.files[path] if path in self.files else self.in_local.now(path)
+        return self.files[path] if path in self.files else self.in_local.current_path(path)
 
 
-def with_final_paths(
+def rewrite_kustomization_paths(
     matched: Matched,
     place: Callable[[Unit], str | None],
     kept: Iterable[str],
@@ -110,7 +110,12 @@ def _final_paths(places: Mapping[str, Set[str | None]]) -> Mapping[str, str | No
 def _unchanged_entries(unit: Unit, names: _Names) -> Mapping[_Entry, str]:
     """Return the locally unchanged entries of a kustomization that both sides edited."""
     original, upstream, local = unit
-    if not original or not upstream or not local or original.core in (upstream.core, local.core):
+    if (
+        not original
+        or not upstream
+        or not local
+        or original.bare_text in (upstream.bare_text, local.bare_text)
+    ):
         return {}
     path = old_path(original.path, names.folders)
     if local.path != path:  # the same text would reference a different file
@@ -125,7 +130,7 @@ def _unchanged_entries(unit: Unit, names: _Names) -> Mapping[_Entry, str]:
         ): entry.text
         for entry in find_file_references(original.part.document.root)
         if (entry.path_without_indexes, entry.text) in in_local
-        and names.now(entry.package_relative_path(path)) is not None
+        and names.final_path(entry.package_relative_path(path)) is not None
     }
 
 
@@ -155,13 +160,13 @@ def _translate_unit(
         return unit
     try:
         root = local.part.document.root
-        known = {str(node.data) for node in nodes.walk(root)} if root else set()
+        known = {str(node.data) for node in nodes.walk_nodes(root)} if root else set()
         untouched = _unchanged_entries(unit, names[0])
         end = place(unit) or local.path
         if original:
             original = _rewrite_entry_paths(original, names[0], known, local.path, untouched, {})
         untouched = {
-            (home, in_upstream.now(path)): text for (home, path), text in untouched.items()
+            (home, in_upstream.current_path(path)): text for (home, path), text in untouched.items()
         }
         added = _locally_added_entries(original, local)
         upstream = _rewrite_entry_paths(
@@ -190,7 +195,7 @@ def _rewrite_entry_paths(
     listed = set()
     for entry in find_file_references(document.root):
         target = entry.package_relative_path(path)
-        now = names.now(target)
+        now = names.final_path(target)
         new = None if now is None else relative_path(now, folder)
         if target.startswith("..") or new == relative_path(target, posixpath.dirname(path)):
             new = entry.name

@@ -20,30 +20,34 @@ class _Outcome(NamedTuple):
     was_parsed: tuple[bool, ...]
 
 
-def merge_units(units: Sequence[Unit], merger: UnitMerger, schemas: PackageSchemas) -> list[Merged]:
+def merge_all_resources(
+    units: Sequence[Unit], merger: UnitMerger, schemas: PackageSchemas
+) -> list[Merged]:
     """Merge all units, in order. Raises one NotMergeable that names all affected files."""
 
-    def merge_at_index(index: int) -> _Outcome:
-        return _merge_unit(merger, units[index])
+    def merge_resource_at_index(index: int) -> _Outcome:
+        return _merge_one_resource(merger, units[index])
 
-    costly = [index for index, unit in enumerate(units) if merger.has_to_parse(unit)]
+    costly = [index for index, unit in enumerate(units) if merger.needs_parsing(unit)]
     outcomes: dict[int, _Outcome] = {}
     if sum(_text_size(units[index]) for index in costly) >= MIN_PARALLEL_CHARACTERS:
-        from pkgupdate.package.workers import processes, shared_out
+        from pkgupdate.package.workers import map_in_workers, worker_count
 
-        if (number := processes()) > 1:
+        if (number := worker_count()) > 1:
             first = _first_of_custom_kinds(units, costly, schemas)
-            outcomes = {index: merge_at_index(index) for index in first}
+            outcomes = {index: merge_resource_at_index(index) for index in first}
             rest = sorted(
                 (index for index in costly if index not in first),
                 key=lambda index: _text_size(units[index]),
                 reverse=True,
             )
-            outcomes |= shared_out(merge_at_index, rest, number)
+            outcomes |= map_in_workers(merge_resource_at_index, rest, number)
     merged: list[Merged] = []
     reasons: dict[str, Reason] = {}
     for index, unit in enumerate(units):
-        result, was_parsed = outcomes.pop(index) if index in outcomes else merge_at_index(index)
+        result, was_parsed = (
+            outcomes.pop(index) if index in outcomes else merge_resource_at_index(index)
+        )
         for resource, parsed in zip(unit, was_parsed, strict=True):
             if resource:
                 resource.part.was_parsed |= parsed
@@ -57,10 +61,10 @@ def merge_units(units: Sequence[Unit], merger: UnitMerger, schemas: PackageSchem
     return merged
 
 
-def _merge_unit(merger: UnitMerger, unit: Unit) -> _Outcome:
+def _merge_one_resource(merger: UnitMerger, unit: Unit) -> _Outcome:
     result: tuple[str | None, str, list[Decision]] | Mapping[str, Reason]
     try:
-        merged = merger.merge(unit)
+        merged = merger.merge_resource(unit)
         result = merged.text, merged.path, merged.decisions
     except NotMergeable as error:
         result = error.reasons

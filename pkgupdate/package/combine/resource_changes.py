@@ -11,14 +11,14 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Place, Rule, Subject
 from pkgupdate.merge.judge import Case
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.three_way import Outcome, decide
+from pkgupdate.merge.three_way import Outcome, decide_three_way
 from pkgupdate.package.load.normalize import has_same_data
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.tree import fingerprint
 
 
-def name_of(resource: Resource) -> str:
+def resource_name(resource: Resource) -> str:
     """Return the name used in reports and policies; empty for non-KRM YAML."""
     return str(resource.identity or "")
 
@@ -28,8 +28,8 @@ def extend_targets(policy: Policy, unit: Unit) -> Policy:
     original, upstream, local = unit
     if local is None or not (policy.protected or policy.scope):
         return policy
-    current = name_of(local), local.path
-    others = {(name_of(r), r.path) for r in (original, upstream) if r} - {current}
+    current = resource_name(local), local.path
+    others = {(resource_name(r), r.path) for r in (original, upstream) if r} - {current}
     protected, scope = (
         tuple(
             target._replace(resource=escape(current[0] or current[1]), directory="")
@@ -43,7 +43,7 @@ def extend_targets(policy: Policy, unit: Unit) -> Policy:
     return replace(policy, protected=(*policy.protected, *protected), scope=(*policy.scope, *scope))
 
 
-def place_of(resource: Resource, policy: Policy) -> Place:
+def resource_location(resource: Resource, policy: Policy) -> Place:
     """Return a resource's location, with its labels if policy rules may need them."""
     labels: MaybeValue = MISSING
     if policy.rules and resource.identity:
@@ -53,7 +53,7 @@ def place_of(resource: Resource, policy: Policy) -> Place:
         labels = labels.get(key, MISSING) if isinstance(labels, dict) else MISSING
     found = labels.items() if isinstance(labels, dict) else ()
     texts = tuple((key_text(key), key_text(value)) for key, value in found)
-    return Place(resource.path, name_of(resource), texts)
+    return Place(resource.path, resource_name(resource), texts)
 
 
 def resource_outcome(unit: Unit) -> Outcome:
@@ -64,9 +64,11 @@ def resource_outcome(unit: Unit) -> Outcome:
         if upstream is None and is_renamed_file(one, other):
             return False
         # Against a deletion, layout, comments and the marks of fetching are no change.
-        return one.core == other.core or (upstream is None and has_same_data(one.part, other.part))
+        return one.bare_text == other.bare_text or (
+            upstream is None and has_same_data(one.part, other.part)
+        )
 
-    outcome = decide(*(resource or MISSING for resource in unit), same=is_same_content)
+    outcome = decide_three_way(*(resource or MISSING for resource in unit), same=is_same_content)
     assert outcome is not None
     return outcome
 
@@ -77,7 +79,7 @@ def is_renamed_file(original: Resource, local: Resource) -> bool:
     return is_data and original.path != local.path
 
 
-def rule_of_move(unit: Unit) -> Rule:
+def move_rule(unit: Unit) -> Rule:
     """Return the rule that reports a move of this document."""
     return Rule.MOVED if any(r and r.identity for r in unit) else Rule.FILE_MOVED
 
@@ -87,7 +89,7 @@ def resource_case(unit: Unit, policy: Policy) -> Case:
     known = unit.local or unit.upstream or unit.original
     assert known is not None
     return Case(
-        place_of(known, policy),
+        resource_location(known, policy),
         subject=Subject.RESOURCE if known.identity else Subject.FILE,
-        values=unit.map(lambda resource: fingerprint(resource.core) if resource else MISSING),
+        values=unit.map(lambda resource: fingerprint(resource.bare_text) if resource else MISSING),
     )

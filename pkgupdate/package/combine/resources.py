@@ -24,52 +24,56 @@ from functools import cached_property, partial
 
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.merge_comment import add_merge_comment, read_merge_comment
-from pkgupdate.document.stream import Part, without_marker
+from pkgupdate.document.stream import Part, strip_start_marker
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Value
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.errors import DocumentError
-from pkgupdate.merge.comments.headers import with_common_headers
+from pkgupdate.merge.comments.headers import align_header_boundaries
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, MatchedBy, Place, Rule
 from pkgupdate.merge.judge import (
     Allowed,
     Verdict,
     can_replace_whole,
-    judge,
     note_decision,
+    pick_winner,
     restriction_at,
 )
 from pkgupdate.merge.match.guesses import note_refused_match
 from pkgupdate.merge.policy import OnConflict, Policy
-from pkgupdate.merge.rules.images import has_moved, revert_registry_changes
+from pkgupdate.merge.rules.images import image_moved_elsewhere, revert_registry_changes
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.rules.setters import SUBSTITUTED, upstream_setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
-from pkgupdate.merge.three_way import Outcome, decide, forced_collision
+from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
 from pkgupdate.merge.walk import DocumentMerge
 from pkgupdate.package.combine.apply import apply_decisions
 from pkgupdate.package.combine.resource_changes import (
     extend_targets,
     is_renamed_file,
-    name_of,
-    place_of,
+    move_rule,
     resource_case,
+    resource_location,
+    resource_name,
     resource_outcome,
-    rule_of_move,
 )
-from pkgupdate.package.load.document_text import core_text, cut_metadata, with_local_margins
-from pkgupdate.package.load.headers import own_comments_on_top
+from pkgupdate.package.load.document_text import (
+    apply_local_margins,
+    core_text,
+    split_after_metadata,
+)
+from pkgupdate.package.load.headers import local_header_comments
 from pkgupdate.package.load.normalize import (
     find_fetch_metadata,
-    follow_identifier,
     has_fetch_metadata,
     has_same_data,
     is_kept_fetch_annotation,
     is_unchanged,
     note_on_deleted_comments,
+    update_kpt_identifier,
     without_fetch_metadata,
 )
-from pkgupdate.package.load.pipeline_edits import without_edits
+from pkgupdate.package.load.pipeline_edits import revert_pipeline_edits
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import unfollowed_move_note
@@ -79,7 +83,7 @@ from pkgupdate.package.model.file_types import (
     Reason,
     Route,
     duplicates_are_unchanged,
-    route_of,
+    file_type,
 )
 from pkgupdate.package.tree import fingerprint
 from pkgupdate.references.image_fields import count_images
@@ -95,7 +99,7 @@ class Merged:
     decisions: list[Decision] = field(default_factory=list)
 
     @property
-    def is_in_place(self) -> bool:
+    def stays_in_file(self) -> bool:
         """Whether the local document stays in its file."""
         local = self.unit.local
         return local is not None and self.text is not None and local.path == self.path
@@ -113,7 +117,7 @@ class UnitMerger:
         for key, choice in loaded.policy.choices.items():
             self._choices[key[:2]][key] = choice
 
-    def merge(self, unit: Unit) -> Merged:
+    def merge_resource(self, unit: Unit) -> Merged:
         """Merge one unit, then drop its parse trees to save memory. Raises NotMergeable."""
         merger, policy = self, extend_targets(self._policy, unit)
         if policy is not self._policy:
@@ -126,7 +130,7 @@ class UnitMerger:
                 if resource:
                     resource.part.forget_document()
 
-    def collide(self, merged: Merged, match: MatchedBy) -> Merged:
+    def collide_whole_resource(self, merged: Merged, match: MatchedBy) -> Merged:
         """Replace a result that depends on a refused match by a collision of the whole resource."""
         _, upstream, local = unit = merged.unit
         if not (upstream and local):
@@ -135,11 +139,11 @@ class UnitMerger:
         case = resource_case(unit, policy)
         at = restriction_at(policy, case.place, ())
         at = at._replace(allowed=Allowed.NOTHING) if at.allowed is Allowed.PART else at
-        verdict = judge(forced_collision(Rule.AMBIGUOUS, "local"), policy, case, at)
+        verdict = pick_winner(forced_collision(Rule.AMBIGUOUS, "local"), policy, case, at)
         text = (upstream if verdict.winner == "upstream" else local).part.text
         return Merged(unit, text, local.path, note_refused_match([verdict.decision()], match))
 
-    def place(self, unit: Unit) -> str | None:
+    def final_path(self, unit: Unit) -> str | None:
         """Return the final path of a unit's local resource, or None if it is deleted."""
         _, upstream, local = unit
         assert local
@@ -147,14 +151,14 @@ class UnitMerger:
             return self._resolve_path(unit, upstream, local)[0]
         return None if self._decide_upstream_deletion(unit, local).text is None else local.path
 
-    def has_to_parse(self, unit: Unit) -> bool:
+    def needs_parsing(self, unit: Unit) -> bool:
         """Return whether merging a unit needs parsing, which dominates its cost."""
         original, upstream, local = unit
-        if upstream is None or local is None or upstream.core == local.core:
+        if upstream is None or local is None or upstream.bare_text == local.bare_text:
             return False
         if original is None:
             return True
-        if original.core == upstream.core:
+        if original.bare_text == upstream.bare_text:
             return False
         return not self._can_take_upstream_text(original, upstream, local)
 
@@ -178,7 +182,7 @@ class UnitMerger:
         if upstream.path in self._loaded.blocked:
             return Merged(unit, None, "")
         merged = self._add_if_upstream_wins(unit, upstream, self._judge_whole_resource(unit))
-        is_blank = merged.text is not None and not upstream.core.strip()
+        is_blank = merged.text is not None and not upstream.bare_text.strip()
         return replace(merged, decisions=[]) if is_blank else merged
 
     def _add_if_upstream_wins(self, unit: Unit, upstream: Resource, verdict: Verdict) -> Merged:
@@ -202,7 +206,9 @@ class UnitMerger:
     def _decide_local_deletion(self, unit: Unit) -> Merged:
         original, upstream, _ = unit
         assert original and upstream
-        if original.core == upstream.core or self._changed_by_setters_only(original, upstream):
+        if original.bare_text == upstream.bare_text or self._changed_by_setters_only(
+            original, upstream
+        ):
             return Merged(unit, None, "")
         if self._changes_only_moved_setters(original, upstream):
             return Merged(unit, None, "")
@@ -213,7 +219,7 @@ class UnitMerger:
 
     def _changes_only_moved_setters(self, original: Resource, side: Resource) -> bool:
         """Return whether a side changed only setter values, which are merged in another file."""
-        if not self._loaded.setters.are_moved_out_of(side.path):
+        if not self._loaded.setters.setters_leave_file(side.path):
             return False
         before, now = (without_fetch_metadata(r.part.document.data) for r in (original, side))
         if not isinstance(before, dict) or not isinstance(now, dict):
@@ -231,7 +237,7 @@ class UnitMerger:
             own := self._rule_explaining_edits(unit.original, local)
         ):
             outcome = Outcome(Kind.APPLIED, own, "upstream")
-        verdict = judge(outcome, self._policy, resource_case(unit, self._policy))
+        verdict = pick_winner(outcome, self._policy, resource_case(unit, self._policy))
         if verdict.winner != "upstream":
             return Merged(unit, local.part.text, local.path, [verdict.decision()])
         note = note_on_deleted_comments([(unit.original.part, local.part)]) if unit.original else ""
@@ -252,10 +258,14 @@ class UnitMerger:
         is_mirrored = has_same_data(*parts, setters, [*rendered, revert_registry_changes])
         if not is_mirrored or not self._policy.refinements.splits_images:
             return None
-        return None if has_moved(original.part.text, *self._image_counts) else Rule.IMAGE_PARTS
+        return (
+            None
+            if image_moved_elsewhere(original.part.text, *self._image_counts)
+            else Rule.IMAGE_PARTS
+        )
 
     def _without_pipeline_edits(self, path: str, original: MaybeValue, local: Value) -> Value:
-        return without_edits(self._loaded.pipeline_edits(path), original, local)
+        return revert_pipeline_edits(self._loaded.pipeline_edits(path), original, local)
 
     @cached_property
     def _image_counts(self) -> tuple[Counter[str], Counter[str]]:
@@ -270,17 +280,17 @@ class UnitMerger:
         """Merge a resource that both sides have, with or without an original."""
         original = unit.original
         path, moves = self._resolve_path(unit, upstream, local)
-        is_unchanged = original is not None and original.core == upstream.core
-        if is_unchanged and (upstream.core == local.core or not self._policy.takes_back):
+        is_unchanged = original is not None and original.bare_text == upstream.bare_text
+        if is_unchanged and (upstream.bare_text == local.bare_text or not self._policy.takes_back):
             is_upstreams = path != local.path and original and original.part.text == local.part.text
             text, decisions = (upstream if is_upstreams else local).part.text, []
-        elif upstream.core == local.core:
+        elif upstream.bare_text == local.bare_text:
             text, decisions = local.part.text, [self._judge_whole_resource(unit).decision()]
         elif any(r.part.is_empty for r in unit if r):
             text, decisions = self._merge_as_lines(unit, upstream, local)
         elif not original or not self._can_take_upstream_text(original, upstream, local):
             text, decisions = self._merge_as_data(unit, local)
-        elif original.core == local.core:
+        elif original.bare_text == local.bare_text:
             text, decisions = self._take_upstream_text(unit, upstream, local)
         else:
             text, decisions = self._take_upstream_keeping_metadata(unit, upstream, local)
@@ -290,13 +300,15 @@ class UnitMerger:
         self, original: Resource, upstream: Resource, local: Resource
     ) -> bool:
         """Return whether upstream's text can replace an unedited local resource."""
-        if original.core != local.core and not _differs_only_in_fetch_metadata(original, local):
+        if original.bare_text != local.bare_text and not _differs_only_in_fetch_metadata(
+            original, local
+        ):
             return False
         if upstream.with_setters_substituted(self._setters.get(local.path, ())) is not upstream:
             return False
         if self._why_cannot_move_to_json(original, upstream, local):
             return False
-        return can_replace_whole(self._policy, Place(local.path, name_of(local)))
+        return can_replace_whole(self._policy, Place(local.path, resource_name(local)))
 
     def _take_upstream_text(
         self, unit: Unit, upstream: Resource, local: Resource
@@ -308,7 +320,7 @@ class UnitMerger:
         assert unit.original
         text = upstream.part.text
         if not _is_moved_to_json(upstream, local):
-            text = with_local_margins(text, unit.original.part.text, local.part.text)
+            text = apply_local_margins(text, unit.original.part.text, local.part.text)
         comment = read_merge_comment(local.part.text)
         before = read_merge_comment(unit.original.part.text)
         text = add_merge_comment(text, *comment) if comment and comment != before else text
@@ -319,16 +331,17 @@ class UnitMerger:
     ) -> tuple[str, list[Decision]]:
         """Take upstream's text but merge the metadata, which holds kpt's fetch marks."""
         outcome = Outcome(Kind.APPLIED, Rule.UPSTREAM_ONLY, "upstream")
-        verdict = judge(outcome, self._policy, resource_case(unit, self._policy))
+        verdict = pick_winner(outcome, self._policy, resource_case(unit, self._policy))
         if verdict.winner != "upstream":
             return local.part.text, [verdict.decision()]
         heads = unit.map(lambda resource: resource and _up_to_metadata_end(resource))
         assert unit.original and heads.local
         text, _ = self._merge_as_data(heads, heads.local)
         old, new, own = (
-            cut_metadata(resource.part.text)[1] for resource in (unit.original, upstream, local)
+            split_after_metadata(resource.part.text)[1]
+            for resource in (unit.original, upstream, local)
         )
-        return text + with_local_margins(new, old, own), [verdict.decision()]
+        return text + apply_local_margins(new, old, own), [verdict.decision()]
 
     def _resolve_path(
         self, unit: Unit, upstream: Resource, local: Resource
@@ -338,16 +351,16 @@ class UnitMerger:
         if original is None or upstream.path in (original.path, local.path, *self._loaded.blocked):
             return local.path, []
         paths = Sides(original.path, upstream.path, local.path)
-        outcome = decide(*paths)
+        outcome = decide_three_way(*paths)
         assert outcome is not None
         if outcome.kind is Kind.COLLISION:
             outcome = outcome._replace(winner="local")
         case = resource_case(unit, self._policy)._replace(values=Sides(*paths))
-        verdict = judge(outcome._replace(rule=rule_of_move(unit)), self._policy, case)
+        verdict = pick_winner(outcome._replace(rule=move_rule(unit)), self._policy, case)
         note = self._why_cannot_move_to_json(original, upstream, local)
         if verdict.winner == "upstream" and note:
             return local.path, [
-                note_decision(resource_case(unit, self._policy), rule_of_move(unit), note)
+                note_decision(resource_case(unit, self._policy), move_rule(unit), note)
             ]
         if verdict.winner == "upstream":
             return upstream.path, [verdict.decision(new_path=upstream.path)]
@@ -361,9 +374,9 @@ class UnitMerger:
             return ""
         if upstream.path in self._files_with_local_documents:
             return f"upstream has it in {upstream.path} now, where local has a different document"
-        text = without_marker(local.part.text.removeprefix(BOM))
-        is_edited = original.core != local.core and not reads_as_json(text)
-        if not is_edited and not own_comments_on_top(
+        text = strip_start_marker(local.part.text.removeprefix(BOM))
+        is_edited = original.bare_text != local.bare_text and not reads_as_json(text)
+        if not is_edited and not local_header_comments(
             self._loaded.sources, original.path, local.path
         ):
             return ""
@@ -376,7 +389,7 @@ class UnitMerger:
         return {
             local.path
             for original, upstream, local in self._siblings
-            if local and not upstream and (not original or original.core != local.core)
+            if local and not upstream and (not original or original.bare_text != local.bare_text)
         }
 
     def _merge_as_lines(
@@ -388,7 +401,7 @@ class UnitMerger:
         outcome = resource_outcome(unit)._replace(rule=Rule.TEXT, winner="local")
         if not merge_lines(*texts).collisions:
             outcome = outcome._replace(kind=Kind.APPLIED, winner="upstream")
-        verdict = judge(outcome, self._policy, resource_case(unit, self._policy))
+        verdict = pick_winner(outcome, self._policy, resource_case(unit, self._policy))
         if verdict.kind is Kind.WITHHELD:
             return local.part.text, [verdict.decision()]
         winner = OnConflict.UPSTREAM if verdict.winner == "upstream" else OnConflict.LOCAL
@@ -397,7 +410,7 @@ class UnitMerger:
 
     def _judge_whole_resource(self, unit: Unit) -> Verdict:
         """Decide the whole resource."""
-        return judge(resource_outcome(unit), self._policy, resource_case(unit, self._policy))
+        return pick_winner(resource_outcome(unit), self._policy, resource_case(unit, self._policy))
 
     def _merge_encrypted(self, unit: Unit, local: Resource) -> tuple[str, list[Decision]]:
         """Take one side's whole text. A partial protection withholds all of it."""
@@ -406,7 +419,7 @@ class UnitMerger:
         at = restriction_at(self._policy, case.place, ())
         if at.allowed is Allowed.PART:
             at = at._replace(allowed=Allowed.NOTHING)
-        verdict = judge(resource_outcome(unit), self._policy, case, at)
+        verdict = pick_winner(resource_outcome(unit), self._policy, case, at)
         winner = unit.upstream if verdict.winner == "upstream" else local
         return winner.part.text, [verdict.decision(note="it is encrypted as a whole")]
 
@@ -420,7 +433,7 @@ class UnitMerger:
         schemas = self._loaded.schemas.for_resource(api_version, kind)
         original = documents.original
         marks = find_fetch_metadata(original.data if original else MISSING, documents.local.data)
-        place, policy = place_of(local, self._policy), self._policy
+        place, policy = resource_location(local, self._policy), self._policy
         if policy.choices:  # a merge looks for them more than once
             policy = replace(policy, choices=self._choices.get(place[:2], {}))
         walk = DocumentMerge(
@@ -444,14 +457,14 @@ class UnitMerger:
                 return local.part.text, [decision._replace(edits=()) for decision in decisions]
             return apply_decisions(documents, decisions)
         except DocumentError as e:
-            raise _not_mergeable_error(unit, Reason.of(e, as_text=False)) from e
+            raise _not_mergeable_error(unit, Reason.from_error(e, as_text=False)) from e
 
 
 def _differs_only_in_fetch_metadata(original: Resource, local: Resource) -> bool:
     """Return whether a local resource differs only by fetch marks in its metadata."""
     if (
         not has_fetch_metadata(local.part.text)
-        or cut_metadata(original.core)[1] != cut_metadata(local.core)[1]
+        or split_after_metadata(original.bare_text)[1] != split_after_metadata(local.bare_text)[1]
     ):
         return False
     return is_unchanged(_up_to_metadata_end(original).part, _up_to_metadata_end(local).part)
@@ -460,7 +473,7 @@ def _differs_only_in_fetch_metadata(original: Resource, local: Resource) -> bool
 def _up_to_metadata_end(resource: Resource) -> Resource:
     """Return the resource up to the end of its metadata."""
     part = resource.part
-    head = Part(cut_metadata(part.text)[0], part.name, part.first_line)
+    head = Part(split_after_metadata(part.text)[0], part.name, part.first_line)
     return Resource(resource.path, resource.index, head)
 
 
@@ -479,7 +492,7 @@ def _parse_versions(unit: Unit, policy: Policy) -> Sides[Document | None]:
         except DocumentError as e:
             if e.code == "too-large":  # as lines it would take even longer
                 raise
-            raise _not_mergeable_error(unit, Reason.of_part(e, resource.part)) from e
+            raise _not_mergeable_error(unit, Reason.from_parse_error(e, resource.part)) from e
 
     documents = unit.map(parse_resource)
     # A duplicate key means a line merge, but that cannot enforce a policy.
@@ -488,7 +501,7 @@ def _parse_versions(unit: Unit, policy: Policy) -> Sides[Document | None]:
         for key, line in (key for d in documents if d for key in d.duplicate_keys):
             note = f"the key {key!r} is given twice in one map, at line {line}"
             raise _not_mergeable_error(unit, Reason(note))
-    return with_common_headers(documents)
+    return align_header_boundaries(documents)
 
 
 def _not_mergeable_error(unit: Unit, reason: Reason) -> NotMergeable:
@@ -506,7 +519,7 @@ def _api_version_and_kind(data: MaybeValue) -> tuple[str, str]:
 
 def _is_moved_to_json(upstream: Resource, local: Resource) -> bool:
     """Return whether upstream has the resource in a different, JSON file."""
-    return upstream.path != local.path and route_of(upstream.path) is Route.JSON
+    return upstream.path != local.path and file_type(upstream.path) is Route.JSON
 
 
 def _follow_rename(text: str, unit: Unit) -> str:
@@ -514,7 +527,7 @@ def _follow_rename(text: str, unit: Unit) -> str:
     original, upstream, local = (r.identity if r else None for r in unit)
     if not (original and upstream and local) or original == upstream or not upstream.is_named:
         return text
-    text = follow_identifier(text, original, upstream)
+    text = update_kpt_identifier(text, original, upstream)
     if read_merge_comment(text) != original.merge_comment:
         return text
     return add_merge_comment(text, *upstream.merge_comment)

@@ -13,7 +13,7 @@ from pkgupdate.package.combine.files import FileMerge, FileMerger
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import judge_move, unfollowed_move_note
 from pkgupdate.package.match.stage import Matched
-from pkgupdate.package.model.file_types import Reason, Route, is_kustomization, route_of
+from pkgupdate.package.model.file_types import Reason, Route, file_type, is_kustomization
 from pkgupdate.package.tree import FileState
 
 if TYPE_CHECKING:
@@ -34,7 +34,7 @@ class Draft(NamedTuple):
     renamed_entries: RenamedEntries
 
 
-def combine(loaded: Loaded, matched: Matched) -> Draft:
+def merge_files_and_resources(loaded: Loaded, matched: Matched) -> Draft:
     """Merge the files and resources. Raises NotMergeable."""
     draft = Draft(dict.fromkeys(loaded.deleted), [], [*matched.notes], {})
     merger = FileMerger(loaded.sources, loaded.policy)
@@ -52,30 +52,32 @@ def combine(loaded: Loaded, matched: Matched) -> Draft:
 
 
 def _merge_resources(loaded: Loaded, matched: Matched, draft: Draft) -> list[Merged]:
-    from pkgupdate.package.combine.parallel import merge_units
+    from pkgupdate.package.combine.parallel import merge_all_resources
     from pkgupdate.package.combine.resources import UnitMerger
 
     units = matched.units
     merger = UnitMerger(loaded, units)
     has_kustomization = any(unit.local and is_kustomization(unit.local.path) for unit in units)
     if has_kustomization and loaded.policy.refinements.follows_files:
-        from pkgupdate.package.combine.kustomizations import with_final_paths
+        from pkgupdate.package.combine.kustomizations import rewrite_kustomization_paths
 
         removed = loaded.sources.original.paths - loaded.sources.upstream.paths
         kept = {path for path in removed if draft.files.get(path)}
         folders = loaded.options.folders
-        units = with_final_paths(matched, merger.place, kept, folders, draft.renamed_entries)
-    results = merge_units(units, merger, loaded.schemas)
+        units = rewrite_kustomization_paths(
+            matched, merger.final_path, kept, folders, draft.renamed_entries
+        )
+    results = merge_all_resources(units, merger, loaded.schemas)
     for i, match in matched.unit_guesses.items():
         if loaded.policy.guesses:
             results[i] = replace(results[i], decisions=attach_match(results[i].decisions, match))
         else:
-            results[i] = merger.collide(results[i], match)
+            results[i] = merger.collide_whole_resource(results[i], match)
     return results
 
 
 def _merge_file(path: str, merger: FileMerger, loaded: Loaded) -> FileMerge:
-    if route_of(path) is Route.KPTFILE:
+    if file_type(path) is Route.KPTFILE:
         from pkgupdate.package.combine.kptfiles import merge_kptfile
 
         return merge_kptfile(
@@ -83,12 +85,12 @@ def _merge_file(path: str, merger: FileMerger, loaded: Loaded) -> FileMerge:
         )
     paths = Sides(path, path, path)
     if note := _why_withheld(path, loaded):
-        return merger.withhold(paths, note)
+        return merger.keep_local_file(paths, note)
     reason = loaded.as_text.get(path, Reason(""))
     if not reason.as_text and path in loaded.sources.local.paths:
         note = f"the merge cannot be written: {reason.note}"
-        return merger.choose(path, forced_collision(Rule.NOT_YAML, "local"), note)
-    return merger.merge(paths, note=reason.note)
+        return merger.take_whole_file(path, forced_collision(Rule.NOT_YAML, "local"), note)
+    return merger.merge_file(paths, note=reason.note)
 
 
 def _merge_renamed_file(paths: Sides[str], merger: FileMerger, loaded: Loaded) -> list[FileMerge]:
@@ -96,10 +98,10 @@ def _merge_renamed_file(paths: Sides[str], merger: FileMerger, loaded: Loaded) -
     verdict = judge_move(paths, Rule.FILE_MOVED, loaded.policy)
     new_path = paths.upstream if verdict.winner == "upstream" else ""
     if note := _why_withheld(paths.local, loaded):
-        merge = merger.withhold(paths, note)
+        merge = merger.keep_local_file(paths, note)
     else:
         note = loaded.as_text.get(paths.local, Reason("")).note
-        merge = merger.merge(paths, path=new_path, note=note)
+        merge = merger.merge_file(paths, path=new_path, note=note)
     note = (
         unfollowed_move_note(paths.upstream)
         if verdict.kind is Kind.COLLISION and not new_path
@@ -112,7 +114,7 @@ def _merge_renamed_file(paths: Sides[str], merger: FileMerger, loaded: Loaded) -
 def _why_withheld(path: str, loaded: Loaded) -> str:
     """Explain why a line merge could overwrite a protected value; empty if it cannot."""
     protections = loaded.protections(path)
-    if not protections or loaded.route(path) is not Route.PLAIN:
+    if not protections or loaded.file_type(path) is not Route.PLAIN:
         return ""
     why = loaded.as_text.get(path, Reason("it is not read as YAML")).note
     return f"cannot enforce {', '.join(protections)} in this file: {why}"

@@ -9,7 +9,7 @@ from functools import cache, cached_property
 from pkgupdate.document.stream import Part
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import DocumentError
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.tree import FileKind
@@ -70,13 +70,15 @@ class PackageSchemas:
         for source, paths in ((upstream, self._changed), (local, sorted(local.paths))):
             for path in paths:
                 if self._has_definitions(source, path):
-                    for part in stream.parts if (stream := source.body(path)) else ():
+                    for part in (
+                        stream.parts if (stream := source.documents_without_header(path)) else ()
+                    ):
                         if _MARK in part.text:
                             found.setdefault(part.text, part)
         return list(found.values())
 
     def _has_definitions(self, source: PackageVersion, path: str) -> bool:
-        if route_of(path) not in (Route.RESOURCES, Route.JSON) or self._ignore.covers(path):
+        if file_type(path) not in (Route.RESOURCES, Route.JSON) or self._ignore.is_ignored(path):
             return False
         entry = source.entry(path)
         is_link = entry is None or entry.kind is FileKind.LINK

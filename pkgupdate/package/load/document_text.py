@@ -7,9 +7,9 @@ from typing import NamedTuple
 
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.merge_comment import strip_merge_comment
-from pkgupdate.document.stream import has_marker, without_marker
+from pkgupdate.document.stream import has_start_marker, strip_start_marker
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import with_line_ends_of
+from pkgupdate.lines import match_line_endings
 from pkgupdate.regex import regex
 
 _METADATA = regex(r"^metadata:[ \t]*(?:#[^\n]*)?\r?\n(?:[ \t][^\n]*\n)*+", re.MULTILINE)
@@ -21,19 +21,19 @@ def core_text(text: str) -> str:
     """Strip separators, byte order mark, CRs, outer blank lines and the merge comment."""
     core = strip_merge_comment(text.removeprefix(BOM))
     core = core.replace("\r\n", "\n") if "\r" in core else core
-    core = without_marker(core).lstrip("\n")
+    core = strip_start_marker(core).lstrip("\n")
     if len(core) != len(core.rstrip("\n")) + 1 and _BLOCK_SCALAR.search(core):
         return core  # trailing newlines may belong to a block scalar
     return _strip_document_end(core) + "\n"
 
 
-def with_local_margins(text: str, original: str, local: str) -> str:
+def apply_local_margins(text: str, original: str, local: str) -> str:
     """Apply local changes of outer blank lines and line endings to upstream's new text."""
-    text, original = (with_line_ends_of(local, other) for other in (text, original))
+    text, original = (match_line_endings(local, other) for other in (text, original))
     if original == local:
         return text
     (top, end), before, now = map(_document_margins, (text, original, local))
-    if now.top != before.top and not has_marker(text[len(top) :]):
+    if now.top != before.top and not has_start_marker(text[len(top) :]):
         text = now.top + text[len(top) :]
     if now.end != before.end:
         ended = text.removesuffix(end) + now.end
@@ -73,7 +73,7 @@ def _has_same_data(text: str, ended: str) -> bool:
         return False
 
 
-def cut_metadata(text: str) -> tuple[str, str]:
+def split_after_metadata(text: str) -> tuple[str, str]:
     """Split a document after its `metadata` block; without one, the second part is empty."""
     match = _METADATA.search(text)
     end = match.end() if match else len(text)

@@ -10,7 +10,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Then
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.policy_rules import KEEP_LOCAL
-from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.model.file_types import Reason, duplicates_are_unchanged
 from pkgupdate.package.model.sources import PackageVersions
 from pkgupdate.regex import regex
@@ -18,7 +18,7 @@ from pkgupdate.regex import regex
 _FIELD = regex(r"""(?m)^[\s\ufeff-]*?["']?(kind|name)["']?:[^\S\n]*["']?([^\s"',]+)""")
 
 
-def protections_in(path: str, content: bytes, policy: Policy) -> Iterator[str]:
+def applicable_protections(path: str, content: bytes, policy: Policy) -> Iterator[str]:
     """Yield the protections and policy rules that may apply to a part of a file.
 
     The file may not parse, so kinds and names are read from its lines. In doubt, a protection
@@ -43,9 +43,9 @@ def why_fields_unreadable(path: str, sources: PackageVersions) -> str:
         if source.text(path) is None:
             return decoding_problem(source.read(path))[1]
         try:
-            versions.append([resource.part.document for resource in resources_of(source, path)])
+            versions.append([resource.part.document for resource in file_documents(source, path)])
         except DocumentError as error:
-            return Reason.of(error).note
+            return Reason.from_error(error).note
     if duplicates_are_unchanged(versions):
         return ""
     key, line = next(key for side in versions for each in side for key in each.duplicate_keys)

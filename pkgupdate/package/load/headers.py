@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
 from pkgupdate.document.document import BOM
-from pkgupdate.document.stream import Stream, cut_header, has_marker, without_marker
+from pkgupdate.document.stream import Stream, has_start_marker, split_header, strip_start_marker
 from pkgupdate.errors import DocumentError
 from pkgupdate.lines import lines_of
 from pkgupdate.merge.sides import Sides
@@ -20,25 +20,27 @@ def align_headers(sources: PackageVersions, paths: Iterable[str]) -> None:
         if len({source.entry(path) for source in sources} - {None}) < len(sources):
             continue
         texts = [source.text(path) or "" for source in sources]
-        tops = [cut_header(text) for text in texts]
+        tops = [split_header(text) for text in texts]
         if not any("#" in header for header, _ in tops):
             continue
         if (is_first := _belongs_to_document(texts)) or _is_below_marker(tops):
             for source, (header, rest) in zip(sources, tops, strict=True):
-                comments = without_marker(header.removeprefix(BOM))
-                if is_first or not has_marker(rest):
-                    source.end_header(path, len(header) - len(comments))
+                comments = strip_start_marker(header.removeprefix(BOM))
+                if is_first or not has_start_marker(rest):
+                    source.set_header_end(path, len(header) - len(comments))
             continue
         if len({_first_entry_line(b) for _, b in tops}) == 1:
             continue
-        from pkgupdate.merge.comments.headers import with_common_headers
+        from pkgupdate.merge.comments.headers import align_header_boundaries
 
         with suppress(DocumentError):
             documents = (Stream(text).parts[0].document for text in texts)
-            cut = with_common_headers(Sides(*documents))
+            cut = align_header_boundaries(Sides(*documents))
             for source, document in zip(sources, cut, strict=True):
                 if document and 0 in document.geometry.heads:
-                    source.end_header(path, document.geometry.heads[0] + len(BOM) * document.bom)
+                    source.set_header_end(
+                        path, document.geometry.heads[0] + len(BOM) * document.bom
+                    )
 
 
 def _belongs_to_document(texts: Sequence[str]) -> bool:
@@ -47,7 +49,7 @@ def _belongs_to_document(texts: Sequence[str]) -> bool:
     They do if some version has them above a later document.
     """
     heads = [
-        [without_marker(cut_header(part.text)[0].removeprefix(BOM)).strip() for part in parts]
+        [strip_start_marker(split_header(part.text)[0].removeprefix(BOM)).strip() for part in parts]
         for parts in (Stream(text).parts for text in texts)
     ]
     further = {head for side in heads for head in side[1:]}
@@ -61,9 +63,9 @@ def _is_below_marker(tops: Sequence[tuple[str, str]]) -> bool:
     """
     above, below, others = set[str](), set[str](), set[str]()
     for header, rest in tops:
-        if has_marker(rest):
+        if has_start_marker(rest):
             above |= _comment_set(header)
-            below |= _comment_set(cut_header(rest)[0])
+            below |= _comment_set(split_header(rest)[0])
         else:
             others |= _comment_set(header)
     return not below.isdisjoint(others) and above.isdisjoint(others)
@@ -79,7 +81,7 @@ def _first_entry_line(text: str) -> str:
     return line if line.startswith("-") else line.partition(":")[0]
 
 
-def own_comments_on_top(sources: PackageVersions, original: str, local: str) -> Counter[str]:
+def local_header_comments(sources: PackageVersions, original: str, local: str) -> Counter[str]:
     """Return the header lines that local added, given the file's original and local paths."""
     before, now = sources.original.header(original), sources.local.header(local)
     return Counter(filter(None, comment_lines(now))) - Counter(comment_lines(before))
@@ -87,6 +89,6 @@ def own_comments_on_top(sources: PackageVersions, original: str, local: str) -> 
 
 def comment_lines(header: str) -> tuple[str, ...]:
     """Return the stripped lines of a header."""
-    comments = without_marker(header.removeprefix(BOM))
+    comments = strip_start_marker(header.removeprefix(BOM))
     lines = [line.strip() for line in lines_of(comments.strip())]
     return tuple(lines)

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Set
 from pkgupdate.document.values import MISSING
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import Allowed, Case, Restriction, judge, note_decision
+from pkgupdate.merge.judge import Allowed, Case, Restriction, note_decision, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
@@ -19,7 +19,7 @@ from pkgupdate.package.tree import FileKind, Tree
 from pkgupdate.printable import printable
 
 
-def outside_links(changes: Iterable[FileChange]) -> list[Decision]:
+def report_outside_links(changes: Iterable[FileChange]) -> list[Decision]:
     """Report each written link that points outside the package."""
     return [
         note_decision(
@@ -31,7 +31,7 @@ def outside_links(changes: Iterable[FileChange]) -> list[Decision]:
         for change in changes
         if change.after is not None and change.after.kind is FileKind.LINK
         for target in [os.fsdecode(change.after.content)]
-        if leads_outside(change.path, target)
+        if link_leaves_package(change.path, target)
     ]
 
 
@@ -47,7 +47,7 @@ def keep_links_inside(sides: Sides[Tree]) -> tuple[Sides[Tree], list[Decision]]:
         target = printable(os.fsdecode(upstream.read(path)))
         case = Case(Place(path), subject=Subject.FILE, values=Sides(MISSING, target, MISSING))
         outcome = Outcome(Kind.APPLIED, Rule.LINK, "upstream")
-        verdict = judge(outcome, Policy(), case, Restriction(Allowed.NOTHING, Rule.LINK))
+        verdict = pick_winner(outcome, Policy(), case, Restriction(Allowed.NOTHING, Rule.LINK))
         note = f"this link to {target} leads out of the package; --allow-outside-links makes it"
         decisions.append(verdict.decision(note=note))
     hidden = Sides(incoming | never_created, incoming, incoming)
@@ -66,7 +66,7 @@ def _external_links(tree: Tree) -> set[str]:
         for path, entry in tree.entries.items()
         if entry.kind is FileKind.LINK
         and path != KPTFILE
-        and leads_outside(path, os.fsdecode(tree.read(path)))
+        and link_leaves_package(path, os.fsdecode(tree.read(path)))
     }
 
 
@@ -74,12 +74,12 @@ def _exclude_paths(tree: Tree, paths: Set[str]) -> Tree:
     return FilteredTree(tree, lambda path: path not in paths) if paths else tree
 
 
-def leave_submodules(sources: PackageVersions) -> list[Decision]:
+def hide_submodules(sources: PackageVersions) -> list[Decision]:
     """Hide the submodules of both upstream versions, and report those of the new version."""
     for source in (sources.original, sources.upstream):
         entries = {path: source.entry(path) for path in source.paths}
         found = {p for p, e in entries.items() if e and e.kind is FileKind.SUBMODULE}
-        source.hide(found.__contains__)
+        source.hide_files(found.__contains__)
     return [submodule_note(path) for path in sorted(found)]
 
 
@@ -89,7 +89,7 @@ def submodule_note(path: str) -> Decision:
     return note_decision(Case(Place(path), subject=Subject.FILE), Rule.SUBMODULE, note)
 
 
-def leads_outside(path: str, target: str) -> bool:
+def link_leaves_package(path: str, target: str) -> bool:
     """Return whether a link target leaves the package, judging by its text alone."""
     if target.startswith("/"):
         return True

@@ -11,9 +11,9 @@ from pkgupdate.merge.slots import Slot
 from pkgupdate.paths import Keyed, Path, Segment
 
 
-def slot_at(document: Document, path: Path) -> Slot | None:
+def slot_at_path(document: Document, path: Path) -> Slot | None:
     """Return the slot at a path, or None if it is absent."""
-    entry, around = entry_at(document.root, path), entry_at(document.root, path[:-1])
+    entry, around = entry_at_path(document.root, path), entry_at_path(document.root, path[:-1])
     collection = around.value if around else document.root
     if entry is None or not isinstance(collection, Mapping | Sequence):
         return None
@@ -21,7 +21,7 @@ def slot_at(document: Document, path: Path) -> Slot | None:
     return next((Slot(document, collection, i, entry.value) for i in places), None)
 
 
-def entry_at(node: Node | None, path: Path) -> Entry | None:
+def entry_at_path(node: Node | None, path: Path) -> Entry | None:
     """Return the entry at a path; for a path into embedded data, the enclosing string."""
     found = None
     for segment in path:
@@ -29,7 +29,7 @@ def entry_at(node: Node | None, path: Path) -> Entry | None:
             entries = ((key_text(key_data(e)), e) for e in node.entries)
             entry = next((e for name, e in entries if name == segment), None)
         elif isinstance(node, Sequence) and isinstance(node.data, list):
-            place = place_of(node.data, segment)
+            place = selected_item_index(node.data, segment)
             entry = None if place is None else node.entries[place]
         else:  # the path continues inside a string
             return found
@@ -39,7 +39,7 @@ def entry_at(node: Node | None, path: Path) -> Entry | None:
     return found
 
 
-def place_of(items: list[Value], segment: Segment) -> int | None:
+def selected_item_index(items: list[Value], segment: Segment) -> int | None:
     """Return the index of the list item that a path segment selects."""
     if isinstance(segment, int):
         return segment if segment < len(items) else None

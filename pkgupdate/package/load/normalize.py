@@ -15,14 +15,14 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.merge_comment import MERGE_MARK
-from pkgupdate.document.stream import Stream, cut_header, has_marker
+from pkgupdate.document.stream import Stream, has_start_marker, split_header
 from pkgupdate.document.values import (
     MISSING,
     NULL,
     MaybeValue,
     Missing,
     Value,
-    with_nulls_of,
+    restore_null_fields,
 )
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile.kptfile import STATUS, without_fields
@@ -32,7 +32,7 @@ from pkgupdate.merge.record import EditFilter
 from pkgupdate.merge.rules.setters import Setters, revert_setter_changes
 from pkgupdate.merge.slots import Slot, root_slot
 from pkgupdate.package.load.document_text import core_text
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.paths import Path
 from pkgupdate.regex import regex
 from pkgupdate.secrets import may_hold_secret
@@ -83,11 +83,11 @@ def find_fetch_metadata(original: MaybeValue, local: MaybeValue) -> FetchMarks:
     )
 
 
-def follow_identifier(text: str, before: Identity, after: Identity) -> str:
+def update_kpt_identifier(text: str, before: Identity, after: Identity) -> str:
     """Update kpt's identifier annotation after upstream renamed the resource."""
-    key, value = re.escape(IDENTIFIER), re.escape(before.identifier)
+    key, value = re.escape(IDENTIFIER), re.escape(before.upstream_identifier)
     pattern = rf"""({key}["']?:[ ]*["']?){value}(?=["'\s,}}]|\Z)"""
-    return re.sub(pattern, lambda match: match[1] + after.identifier, text, count=1)
+    return re.sub(pattern, lambda match: match[1] + after.upstream_identifier, text, count=1)
 
 
 def has_fetch_metadata(text: str) -> bool:
@@ -102,8 +102,8 @@ def drop_comments_lost_by_kpt(text: str) -> str:
     if len(notes) == len(stream.parts):
         return text
     text = stream.render(dict.fromkeys(notes)) if notes else text
-    header, rest = cut_header(text)
-    return rest if has_marker(rest) else header + rest
+    header, rest = split_header(text)
+    return rest if has_start_marker(rest) else header + rest
 
 
 def is_unchanged(original: Part, local: Part) -> bool:
@@ -146,7 +146,9 @@ def has_same_data(
 def _is_same_ignoring_kpt_metadata(original: MaybeValue, local: MaybeValue) -> bool:
     """Compare data, ignoring what kpt added or dropped."""
     before, now = without_fetch_metadata(original), without_fetch_metadata(local)
-    return before == (with_nulls_of(before, now) if IDENTIFIER in _annotations_map(local) else now)
+    return before == (
+        restore_null_fields(before, now) if IDENTIFIER in _annotations_map(local) else now
+    )
 
 
 def note_on_deleted_comments(documents: Iterable[tuple[Part, Part]]) -> str:
@@ -178,8 +180,8 @@ def is_file_unchanged(
         return False
     if original == local:
         return True
-    route = route_of(path)
-    one, other = sources.original.stream(path), sources.local.stream(path)
+    route = file_type(path)
+    one, other = sources.original.document_stream(path), sources.local.document_stream(path)
     if route is Route.PLAIN or one is None or other is None:
         return False
     before = [part for part in one.parts if not part.is_empty]

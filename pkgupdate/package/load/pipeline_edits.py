@@ -15,7 +15,7 @@ from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.sources import PackageVersion, ancestors, path_in
-from pkgupdate.references.fields import get
+from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.image_ref import image_name
 
 Edits: TypeAlias = Set[tuple[str, str, str]]
@@ -27,14 +27,16 @@ def pipeline_edits(local: PackageVersion, path: str) -> Edits:
     """Return the entries that the mutators of the packages around a file write."""
     edits: set[tuple[str, str, str]] = set()
     for directory in (*ancestors(path), ""):
-        mutators = get(_read_config_data(local, path_in(directory, KPTFILE)), "pipeline.mutators")
+        mutators = value_at_path(
+            _read_config_data(local, path_in(directory, KPTFILE)), "pipeline.mutators"
+        )
         for function in mutators if isinstance(mutators, list) else ():
-            config = {"data": get(function, "configMap")}
-            if isinstance(file := get(function, "configPath"), str):
+            config = {"data": value_at_path(function, "configMap")}
+            if isinstance(file := value_at_path(function, "configPath"), str):
                 config = _read_config_data(local, posixpath.normpath(path_in(directory, file)))
             edits.update(
                 _values_set_by_function(
-                    posixpath.basename(image_name(str(get(function, "image")))), config
+                    posixpath.basename(image_name(str(value_at_path(function, "image")))), config
                 )
             )
     return edits
@@ -42,11 +44,15 @@ def pipeline_edits(local: PackageVersion, path: str) -> Edits:
 
 def _values_set_by_function(function: str, config: Any) -> Iterator[tuple[str, str, str]]:
     if function == "set-namespace":
-        name = get(config, "namespace") or get(config, "data.namespace") or get(config, "data.name")
+        name = (
+            value_at_path(config, "namespace")
+            or value_at_path(config, "data.namespace")
+            or value_at_path(config, "data.name")
+        )
         if name:
             yield ANY, "namespace", key_text(name)
     for row in profiles.rows("pipeline_edits", "function"):
-        entries = get(config, row["field"]) or get(config, "data")
+        entries = value_at_path(config, row["field"]) or value_at_path(config, "data")
         if row["image"] == function and isinstance(entries, dict):
             for key, value in entries.items():
                 yield from ((parent, key_text(key), key_text(value)) for parent in row["names"])
@@ -54,15 +60,20 @@ def _values_set_by_function(function: str, config: Any) -> Iterator[tuple[str, s
 
 def _read_config_data(source: PackageVersion, path: str) -> Any:
     with suppress(DocumentError):
-        if (stream := source.stream(path)) and stream.parts:
+        if (stream := source.document_stream(path)) and stream.parts:
             return stream.parts[0].document.data
     return None
 
 
-def without_edits(edits: Edits, original: MaybeValue, local: Value, parent: str = "") -> Value:
+def revert_pipeline_edits(
+    edits: Edits, original: MaybeValue, local: Value, parent: str = ""
+) -> Value:
     """Return the local value with the pipeline's entries reverted to the original."""
     if isinstance(local, list) and isinstance(original, list) and len(original) == len(local):
-        return [without_edits(edits, *pair, parent) for pair in zip(original, local, strict=True)]
+        return [
+            revert_pipeline_edits(edits, *pair, parent)
+            for pair in zip(original, local, strict=True)
+        ]
     if (
         not edits
         or not isinstance(local, dict)
@@ -77,7 +88,7 @@ def without_edits(edits: Edits, original: MaybeValue, local: Value, parent: str 
             if key in before:
                 result[key] = before[key]
             continue
-        rest = without_edits(edits, before.get(key, MISSING), value, name)
+        rest = revert_pipeline_edits(edits, before.get(key, MISSING), value, name)
         if key in before or rest or not value:  # otherwise a function created the entire map
             result[key] = rest
     return result

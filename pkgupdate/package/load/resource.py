@@ -10,11 +10,11 @@ from pkgupdate.document.document import BOM
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
 from pkgupdate.matching.scores import Feature, Features
-from pkgupdate.merge.rules.setter_patterns import MARK, pattern_at
+from pkgupdate.merge.rules.setter_patterns import MARK, setter_pattern_at_path
 from pkgupdate.merge.rules.setters import Setters, substitute_incoming
 from pkgupdate.package.load.document_text import core_text
 from pkgupdate.package.load.normalize import without_fetch_metadata
-from pkgupdate.package.model.identity import Identity, identity_of_part, identity_when_fetched
+from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
 from pkgupdate.package.similarity import FILE, line_features, string_features, value_features
 from pkgupdate.regex import regex
 
@@ -41,7 +41,7 @@ class Resource:
     @cached_property
     def identity(self) -> Identity | None:
         """The current group, kind, namespace and name."""
-        return identity_of_part(self.part)
+        return document_identity(self.part)
 
     @property
     def is_named(self) -> bool:
@@ -49,19 +49,20 @@ class Resource:
         return self.identity is not None and self.identity.is_named
 
     @cached_property
-    def fetched(self) -> Identity | None:
+    def fetched_identity(self) -> Identity | None:
         """The identity at fetch time, according to its merge comment."""
         return identity_when_fetched(self.part, self.identity)
 
     @cached_property
-    def patterns(self) -> tuple[str, str] | None:
+    def name_patterns(self) -> tuple[str, str] | None:
         """The name and namespace as setter patterns or without a hash; None if both are literal."""
         if not self.identity or not self.identity.is_named:
             return None
         name = namespace = ""
         if MARK in self.part.text:
             name, namespace = (
-                pattern_at(self.part.document, "metadata", key) for key in ("name", "namespace")
+                setter_pattern_at_path(self.part.document, "metadata", key)
+                for key in ("name", "namespace")
             )
         if not name and self.identity.kind in ("ConfigMap", "Secret"):
             name = _HASH.sub("-", self.identity.name)
@@ -72,19 +73,19 @@ class Resource:
     @property
     def is_named_by_setters(self) -> bool:
         """Whether the name depends on setters."""
-        return self.patterns is not None and "${" in self.patterns[0]
+        return self.name_patterns is not None and "${" in self.name_patterns[0]
 
     @cached_property
     def name_setters(self) -> Set[str]:
         """The setters that the name depends on."""
-        return set(_SETTER.findall(self.patterns[0])) if self.patterns else set()
+        return set(_SETTER.findall(self.name_patterns[0])) if self.name_patterns else set()
 
     @cached_property
-    def own_name(self) -> str:
+    def literal_name(self) -> str:
         """The literal part of the name: `web` for `web-${env}`."""
         name = self.identity.name if self.identity else ""
-        if self.is_named_by_setters and self.patterns:
-            name = "-".join(filter(None, _NO_WORDS.split(self.patterns[0])))
+        if self.is_named_by_setters and self.name_patterns:
+            name = "-".join(filter(None, _NO_WORDS.split(self.name_patterns[0])))
         return name
 
     def with_setters_substituted(self, runs: Sequence[Setters]) -> Resource:
@@ -102,7 +103,7 @@ class Resource:
         return Resource(self.path, self.index, part, self)
 
     @cached_property
-    def core(self) -> str:
+    def bare_text(self) -> str:
         """The normalized text, for detecting changes."""
         return core_text(self.part.text)
 
@@ -119,12 +120,12 @@ class Resource:
         return features
 
     @cached_property
-    def strings(self) -> Set[Feature]:
+    def key_strings(self) -> Set[Feature]:
         """The features that can identify it."""
         return string_features(self.features)
 
     @cached_property
-    def role(self) -> str:
+    def role_ref(self) -> str:
         """A binding's `roleRef`, which is immutable; '' for other resources."""
         if not self.identity or self.identity.group != "rbac.authorization.k8s.io":
             return ""

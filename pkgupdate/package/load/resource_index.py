@@ -15,15 +15,15 @@ from pkgupdate.package.model.sources import PackageVersion, PackageVersions, anc
 from pkgupdate.package.tree import FileKind
 
 
-def resources_of(source: PackageVersion, path: str) -> list[Resource]:
+def file_documents(source: PackageVersion, path: str) -> list[Resource]:
     """Return a file's documents, including empty ones; none if it is missing or binary."""
-    stream = source.body(path)
+    stream = source.documents_without_header(path)
     return [Resource(path, i, part) for i, part in enumerate(stream.parts if stream else ())]
 
 
-def unnamed_in(source: PackageVersion, path: str) -> set[Identity | None]:
+def unnamed_kinds(source: PackageVersion, path: str) -> set[Identity | None]:
     """Return the kinds of a file's unnamed resources, and None for non-KRM documents."""
-    documents = (r for r in resources_of(source, path) if not r.part.is_empty)
+    documents = (r for r in file_documents(source, path) if not r.part.is_empty)
     return {r.identity for r in documents if not r.identity or not r.identity.is_named}
 
 
@@ -45,12 +45,12 @@ class LocalFinder:
         self._found: dict[tuple[Identity, str | None], list[Resource]] = {}
         self._left_out: Set[str] = frozenset()
 
-    def leave_out(self, paths: Set[str]) -> None:
+    def exclude_files(self, paths: Set[str]) -> None:
         """Exclude these files from later searches."""
         self._left_out = paths
         self._found.clear()
 
-    def find(self, identity: Identity, directory: str | None = None) -> list[Resource]:
+    def find_by_identity(self, identity: Identity, directory: str | None = None) -> list[Resource]:
         """Return the resources with this identity that are new in their file.
 
         Repeated calls return the same objects, because matching compares them by object identity.
@@ -65,25 +65,25 @@ class LocalFinder:
             ]
         return self._found[question]
 
-    def all_original(self) -> Iterator[Resource]:
+    def original_resources(self) -> Iterator[Resource]:
         """Yield all resources of the original."""
         for path in sorted(self._sources.original.paths):
             if self._holds_resources(path):
-                yield from self._original_resources(path)
+                yield from self._original_file_resources(path)
 
-    def all_local(self) -> Iterator[Resource]:
+    def local_resources(self) -> Iterator[Resource]:
         """Yield all local resources."""
         for paths in self._files_by_directory.values():
             for path in paths:
-                yield from resources_of(self._sources.local, path)
+                yield from file_documents(self._sources.local, path)
 
-    def all_upstream(self) -> Iterator[Resource]:
+    def upstream_resources(self) -> Iterator[Resource]:
         """Yield the local resources, with upstream's version of each file that it changed."""
         original, upstream, local = self._sources
         for path in sorted(upstream.paths | local.paths):
             if self._holds_resources(path):
                 is_changed = upstream.entry(path) != original.entry(path)
-                yield from resources_of(upstream if is_changed else local, path)
+                yield from file_documents(upstream if is_changed else local, path)
 
     def added_locally(self) -> list[Resource]:
         """Return the resources that local added, not merely moved, outside the excluded files."""
@@ -98,7 +98,7 @@ class LocalFinder:
     ) -> bool:
         """Return whether both are function configs of different packages, upstream or locally."""
         side = self._sources.local if is_local else self._sources.upstream
-        is_for_functions = old.identity is not None and not old.identity.is_of_cluster
+        is_for_functions = old.identity is not None and not old.identity.is_cluster_object
         return is_for_functions and _enclosing_package(side, old.path) != _enclosing_package(
             side, new.path
         )
@@ -110,17 +110,17 @@ class LocalFinder:
         for path in sorted(original.paths | source.paths):
             if original.entry(path) == source.entry(path) or not self._holds_resources(path):
                 continue
-            before = {resource.identity for resource in self._original_resources(path)}
-            now = resources_of(source, path)
+            before = {resource.identity for resource in self._original_file_resources(path)}
+            now = file_documents(source, path)
             gone |= before - {resource.identity for resource in now}
             if path not in self._left_out:
                 new += (resource for resource in now if resource.identity not in before)
         return [resource for resource in new if resource.identity not in gone]
 
-    def _original_resources(self, path: str) -> list[Resource]:
+    def _original_file_resources(self, path: str) -> list[Resource]:
         original, _, local = self._sources
         is_as_fetched = original.entry(path) == local.entry(path)  # cheaper to read
-        return resources_of(local if is_as_fetched else original, path)
+        return file_documents(local if is_as_fetched else original, path)
 
     @cached_property
     def _files_by_directory(self) -> dict[str, list[str]]:
@@ -132,15 +132,15 @@ class LocalFinder:
         return directories
 
     def _holds_resources(self, path: str) -> bool:
-        route = self._sources.local.route(path)
-        return route in (Route.RESOURCES, Route.JSON) and not self._ignore.covers(path)
+        route = self._sources.local.file_type(path)
+        return route in (Route.RESOURCES, Route.JSON) and not self._ignore.is_ignored(path)
 
     def _directory_index(self, directory: str | None) -> dict[Identity, list[Resource]]:
         if directory not in self._index:
             index: dict[Identity, list[Resource]] = defaultdict(list)
             for each in self._files_by_directory if directory is None else [directory]:
                 for resource in self._directory_resources(each):
-                    for identity in {resource.fetched, resource.identity} - {None}:
+                    for identity in {resource.fetched_identity, resource.identity} - {None}:
                         assert identity is not None
                         index[identity].append(resource)
             self._index[directory] = index
@@ -152,7 +152,7 @@ class LocalFinder:
                 resource
                 for path in self._files_by_directory.get(directory, ())
                 if self._belongs_to_this_package(path)
-                for resource in resources_of(self._sources.local, path)
+                for resource in file_documents(self._sources.local, path)
             ]
         return self._resources[directory]
 
@@ -163,6 +163,6 @@ class LocalFinder:
 
     def _original_identities(self, path: str) -> set[Identity | None]:
         if path not in self._original:
-            resources = resources_of(self._sources.original, path)
+            resources = file_documents(self._sources.original, path)
             self._original[path] = {resource.identity for resource in resources}
         return self._original[path]

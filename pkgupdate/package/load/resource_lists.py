@@ -10,11 +10,11 @@ import re
 from collections.abc import Iterable
 from contextlib import suppress
 
-from pkgupdate.document.stream import Part, Stream, cut_header, without_marker
+from pkgupdate.document.stream import Part, Stream, split_header, strip_start_marker
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import Identity, identity_of, identity_of_part
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import Identity, document_identity, parse_identity
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.regex import regex
 
@@ -36,7 +36,7 @@ def align_lists(sources: PackageVersions, paths: Iterable[str]) -> None:
                 for part in _nonempty_documents(s, path)
                 for item in _list_items(part)
             )
-            files = _files_with_changed_identities(sources, {*map(identity_of, items)} - {None})
+            files = _files_with_changed_identities(sources, {*map(parse_identity, items)} - {None})
             if not files or all(original.entry(p) == local.entry(p) for p in (path, *files)):
                 continue
             if all(original.entry(p) == upstream.entry(p) for p in (path, *files)):
@@ -53,18 +53,18 @@ def align_lists(sources: PackageVersions, paths: Iterable[str]) -> None:
 
 
 def _nonempty_documents(source: PackageVersion, path: str) -> list[Part]:
-    stream = source.stream(path)
+    stream = source.document_stream(path)
     return [part for part in stream.parts if not part.is_empty] if stream else []
 
 
 def _list_items(part: Part) -> list[Value]:
     """Return the items of a List, or none for any other document."""
-    identity = identity_of_part(part)
+    identity = document_identity(part)
     if not identity or identity.is_named or not identity.kind.endswith("List"):
         return []
     data = part.document.data
     items = data.get("items") if isinstance(data, dict) else None
-    return items if isinstance(items, list) and all(map(identity_of, items)) else []
+    return items if isinstance(items, list) and all(map(parse_identity, items)) else []
 
 
 def _files_with_changed_identities(
@@ -73,9 +73,10 @@ def _files_with_changed_identities(
     """Return the files in which some versions, but not all, have one of these as a document."""
     found = set()
     for path in set().union(*(source.paths for source in sources)) if identities else ():
-        if route_of(path) is Route.RESOURCES and len({s.entry(path) for s in sources}) > 1:
+        if file_type(path) is Route.RESOURCES and len({s.entry(path) for s in sources}) > 1:
             a, b, c = (
-                identities & {*map(identity_of_part, _nonempty_documents(s, path))} for s in sources
+                identities & {*map(document_identity, _nonempty_documents(s, path))}
+                for s in sources
             )
             if not a == b == c:
                 found.add(path)
@@ -88,13 +89,16 @@ def _with_final_newline(text: str) -> str:
 
 def _wrap_in_list(source: PackageVersion, path: str, model: Part) -> None:
     """Put a file's documents into a List that is laid out like `model`."""
-    parts, frame = _nonempty_documents(source, path), _with_final_newline(cut_header(model.text)[1])
+    parts, frame = (
+        _nonempty_documents(source, path),
+        _with_final_newline(split_header(model.text)[1]),
+    )
     if not parts or any(map(_list_items, parts)) or not (block := _ITEMS.search(frame)):
         return
-    header, first = cut_header(parts[0].text)
+    header, first = split_header(parts[0].text)
     dash, items = block[2], ""
     for text in (first, *(part.text for part in parts[1:])):
-        comments, body = cut_header(without_marker(_with_final_newline(text)))
+        comments, body = split_header(strip_start_marker(_with_final_newline(text)))
         items += (
             _indent_text(comments, dash.index("-"))
             + dash
@@ -111,7 +115,7 @@ def _indent_text(text: str, width: int) -> str:
 
 def _unwrap_lists(source: PackageVersion, path: str) -> str | None:
     """Return a file's text with each List replaced by its items, or None if that fails."""
-    stream = source.stream(path)
+    stream = source.document_stream(path)
     parts = stream.parts if stream else []
     text = "".join(_split_list(part) if _list_items(part) else part.text for part in parts)
     expected = [
@@ -128,7 +132,7 @@ def _split_list(part: Part) -> str:
     text = _with_final_newline(part.text)
     if not (block := _ITEMS.search(text)):
         return text
-    header, frame = cut_header(text[: block.start()])
+    header, frame = split_header(text[: block.start()])
     header += "".join(
         _COMMENT.findall(frame + block[0].removesuffix(block[1]) + text[block.end() :])
     )

@@ -26,23 +26,23 @@ from pkgupdate.kptfile.functions import (
     pipeline_functions,
 )
 from pkgupdate.merge.decisions import Decision, Kind, Place
-from pkgupdate.merge.judge import Case, Verdict, judge
+from pkgupdate.merge.judge import Case, Verdict, pick_winner
 from pkgupdate.merge.match.item_names import key_by_name
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.setter_patterns import MARK
 from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import InsertionPoint, Slot, edits_for
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.slots import InsertionPoint, Slot, edits_to_set_value
+from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.merge.walk import merge_documents
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.load.resource_index import file_documents
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import (
     PackageVersion,
     PackageVersions,
     ancestors,
-    folders_of,
+    parent_folders,
     path_in,
 )
 from pkgupdate.paths import Path
@@ -69,20 +69,22 @@ class Moved(NamedTuple):
     by_local: bool = False
 
     @property
-    def present(self) -> Mapping[str, str]:
+    def values_at_new_location(self) -> Mapping[str, str]:
         """The values in the new location, before the other side's edits are merged."""
         return self.values.local if self.by_local else self.values.upstream
 
-    def verdicts(self, policy: Policy) -> Iterator[tuple[str, Verdict]]:
+    def decide_changed_values(self, policy: Policy) -> Iterator[tuple[str, Verdict]]:
         """Decide each value that the other side changed."""
         settled = Kind.KEPT if self.by_local else Kind.APPLIED
         for name in dict.fromkeys(name for values in self.values for name in values):
             values = Sides[MaybeValue](*(side.get(name, MISSING) for side in self.values))
-            outcome = decide(*values)
+            outcome = decide_three_way(*values)
             if outcome and outcome.kind not in (settled, Kind.AGREED):
                 yield (
                     name,
-                    judge(outcome, policy, Case(self.place, (*self.path, name), values=values)),
+                    pick_winner(
+                        outcome, policy, Case(self.place, (*self.path, name), values=values)
+                    ),
                 )
 
 
@@ -117,7 +119,7 @@ def _compare_locations(
     was_inside, is_inside, is_inside_locally = (
         location.place.file == kptfile for location in locations
     )
-    values = Sides(original.data, upstream.data, local.data).map(texts_of)
+    values = Sides(original.data, upstream.data, local.data).map(config_strings)
     if is_inside_locally and not was_inside and not is_inside:
         origin = upstream.place.file
         return Moved(local.place, local.path, origin, MISSING, values, by_local=True)
@@ -142,7 +144,7 @@ def _locate_setters(source: PackageVersion, kptfile: str) -> _Location | None:
         path = ("pipeline", "mutators", key, "configMap")
         return _Location(function, Place(kptfile), path, function.get("configMap"))
     resources = _referenced_configs(source, kptfile.rpartition("/")[0], function)
-    if len(resources) != 1 or len(resources_of(source, resources[0].path)) != 1:
+    if len(resources) != 1 or len(file_documents(source, resources[0].path)) != 1:
         return None
     place = Place(resources[0].path, str(resources[0].identity or ""))
     return _Location(function, place, ("data",), _config_map_data(resources[0].part.document.data))
@@ -158,17 +160,17 @@ def _referenced_configs(
 ) -> list[Resource]:
     """Return the resources that a function references as its config. Raises DocumentError."""
     if function and "configPath" in function:
-        return [*resources_of(source, normpath(path_in(directory, str(function["configPath"]))))]
-    reference = texts_of(function.get("configRef")) if function else {}
+        return [*file_documents(source, normpath(path_in(directory, str(function["configPath"]))))]
+    reference = config_strings(function.get("configRef")) if function else {}
     if "name" not in reference:
         return []
     return [
         resource
         for path in source.paths
-        if route_of(path) is Route.RESOURCES
+        if file_type(path) is Route.RESOURCES
         and owning_package_directory(path, source.paths) == directory
         if reference["name"] in (source.text(path) or "")
-        for resource in resources_of(source, path)
+        for resource in file_documents(source, path)
         if resource.identity and resource.identity.name == reference["name"]
         if matches_config_ref(resource.part.document.data, reference)
     ]
@@ -180,16 +182,18 @@ def merge_moved_setter_edits(moved: Moved, document: Document, policy: Policy) -
     if setters is None:  # the policy kept them where they were
         return []
     decisions = []
-    for name, verdict in moved.verdicts(policy):
+    for name, verdict in moved.decide_changed_values(policy):
         edits: tuple[Edit, ...] = ()
-        if verdict.result != moved.present.get(name, MISSING):
+        if verdict.result != moved.values_at_new_location.get(name, MISSING):
             index = setters.index(name)
             entries = setters.entries
             current = (
                 Slot(document, setters, index, entries[index].value) if index >= 0 else MISSING
             )
             content = None if isinstance(verdict.result, Missing) else FromData(verdict.result)
-            edits = edits_for(content, current, InsertionPoint(setters, len(entries) - 1, name))
+            edits = edits_to_set_value(
+                content, current, InsertionPoint(setters, len(entries) - 1, name)
+            )
         decisions.append(verdict.decision(edits=edits, note=f"from {moved.origin}"))
     return decisions
 
@@ -229,9 +233,9 @@ def function_config_values(
         if found is None or _has_selectors(found):
             return {}
         if "configPath" not in found:
-            return texts_of(found.get("configMap"))
+            return config_strings(found.get("configMap"))
         config = decode(read(str(found["configPath"])) or b"") or ""
-        return texts_of(_config_map_data(Document(config).data))
+        return config_strings(_config_map_data(Document(config).data))
     except DocumentError:
         return {}
 
@@ -255,7 +259,7 @@ class PackageSetters:
         self._files: dict[str, str] = {}  # by the directories of the packages
         self._left: set[str] = set()
 
-    def files(self, paths: Iterable[str]) -> Sides[Mapping[str, str]]:
+    def setter_files_by_side(self, paths: Iterable[str]) -> Sides[Mapping[str, str]]:
         """Map the original setter files of the packages around `paths` to each side's."""
         return self._sources.map(lambda source: self._config_file_owners(source, paths))
 
@@ -266,7 +270,7 @@ class PackageSetters:
         if source is original or not self._policy.refinements.fills_setters:
             return {}
         found = {}
-        for directory in folders_of(paths):
+        for directory in parent_folders(paths):
             kptfile = path_in(directory, KPTFILE)
             if "configPath" in (original.text(kptfile) or ""):
                 with suppress(DocumentError):
@@ -286,19 +290,19 @@ class PackageSetters:
             if (current := unit.local or unit.upstream) and current.identity
             if any(resource and MARK in resource.part.text for resource in unit)
         }
-        return {path: self.around(path) for path in paths}
+        return {path: self.enclosing_setters(path) for path in paths}
 
     def differs_from_upstream(self, path: str) -> bool:
         """Return whether a file's setters have other values than upstream's."""
-        runs = self.around(path)
+        runs = self.enclosing_setters(path)
         return bool(runs) and not runs[0].equals_upstream
 
-    def are_moved_out_of(self, path: str) -> bool:
+    def setters_leave_file(self, path: str) -> bool:
         """Return whether the merge moves the setters out of a file."""
-        self.around(path)
+        self.enclosing_setters(path)
         return path in self._left
 
-    def around(self, path: str) -> list[Setters]:
+    def enclosing_setters(self, path: str) -> list[Setters]:
         """Return the setters of each package that contains a file, as any may have rendered it."""
         if not self._policy.refinements.fills_setters:
             return []
@@ -308,9 +312,9 @@ class PackageSetters:
                 self._found[directory] = self._merge_package_setters(directory)
             outer = self._found[directory]
             if outer and path != self._files.get(directory):  # setters skip their own config
-                runs.append(runs[-1].within(outer) if runs else outer)
+                runs.append(runs[-1].with_parent_setters(outer) if runs else outer)
         if self._around:
-            runs.append(runs[-1].within(self._around) if runs else self._around)
+            runs.append(runs[-1].with_parent_setters(self._around) if runs else self._around)
         return runs[::-1]
 
     def _merge_package_setters(self, directory: str) -> Setters | None:
@@ -382,14 +386,16 @@ class PackageSetters:
 
     def _merge_moved_setters(self, moved: Moved) -> Setters:
         """Merge setters that changed location."""
-        results = {name: verdict.result for name, verdict in moved.verdicts(self._policy)}
+        results = {
+            name: verdict.result for name, verdict in moved.decide_changed_values(self._policy)
+        }
         merged: dict[Value, Value] = {
             name: value
-            for name, value in {**moved.present, **results}.items()
+            for name, value in {**moved.values_at_new_location, **results}.items()
             if not isinstance(value, Missing)
         }
         values = moved.values
-        return Setters(values.local, texts_of(merged), values.upstream, values.original)
+        return Setters(values.local, config_strings(merged), values.upstream, values.original)
 
     def _merge_file_setters(self, found: Sides[list[Resource]]) -> Setters | None:
         """Merge setters that are in a ConfigMap file."""
@@ -417,7 +423,7 @@ def _data_after_decisions(document: Document, decisions: list[Decision]) -> Valu
 
 
 def _first_document(source: PackageVersion, path: str) -> Document | None:
-    resources = resources_of(source, path)
+    resources = file_documents(source, path)
     return resources[0].part.document if resources else None
 
 
@@ -450,11 +456,11 @@ def _config_map_data(config_map: MaybeValue) -> MaybeValue | None:
 
 def _build_setters(data: Iterable[MaybeValue | None], merged: MaybeValue | None) -> Setters:
     """Build `Setters` from the three versions' data and the merged data."""
-    original, upstream, local = map(texts_of, data)
-    return Setters(local, texts_of(merged), upstream, original)
+    original, upstream, local = map(config_strings, data)
+    return Setters(local, config_strings(merged), upstream, original)
 
 
-def texts_of(data: MaybeValue | None) -> Mapping[str, str]:
+def config_strings(data: MaybeValue | None) -> Mapping[str, str]:
     """Convert config values to strings as written, as kpt passes them to functions."""
     if not isinstance(data, dict):
         return {}

@@ -8,17 +8,17 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.document.template_tags import without_template_suffix
-from pkgupdate.limits import check_lines
+from pkgupdate.limits import check_line_limit
 from pkgupdate.merge.decisions import MatchedBy
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.headers import align_headers
-from pkgupdate.package.load.links import leave_submodules
-from pkgupdate.package.load.resource_index import LocalFinder, resources_of
+from pkgupdate.package.load.links import hide_submodules
+from pkgupdate.package.load.resource_index import LocalFinder, file_documents
 from pkgupdate.package.load.templates import LocalVersion
-from pkgupdate.package.model.file_types import Reason, Route, route_of, why_template
+from pkgupdate.package.model.file_types import Reason, Route, file_type, why_template
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.model.subpackages import kptfile_dirs
@@ -79,13 +79,13 @@ class Loaded:
         self.as_text: dict[str, Reason] = {}
         self.blocked: set[str] = set()
         self.deleted: list[str] = []
-        self.decisions = leave_submodules(self.sources)
+        self.decisions = hide_submodules(self.sources)
 
-    def route(self, path: str) -> Route:
+    def file_type(self, path: str) -> Route:
         """Classify a file. It is split into documents only if all its versions are text."""
-        if path in self.as_text or self.ignore.covers(path):
+        if path in self.as_text or self.ignore.is_ignored(path):
             return Route.PLAIN
-        route = self.sources.local.route(path)
+        route = self.sources.local.file_type(path)
         if route is Route.KPTFILE or route is Route.PLAIN:
             return route
         for source in self.sources:
@@ -94,9 +94,9 @@ class Loaded:
                 return Route.PLAIN
         return Route.RESOURCES
 
-    def is_plain(self, path: str) -> bool:
+    def is_plain_file(self, path: str) -> bool:
         """Return whether a file's name or `.krmignore` excludes it from being read as data."""
-        return self.ignore.covers(path) or self.sources.local.route(path) is Route.PLAIN
+        return self.ignore.is_ignored(path) or self.sources.local.file_type(path) is Route.PLAIN
 
     def merge_as_text(self, reasons: Mapping[str, Reason]) -> None:
         """Record files that cannot be merged as data."""
@@ -107,7 +107,7 @@ class Loaded:
     def merges_by_lines(self, path: str) -> bool:
         """Return whether a file is plain, or is YAML that fell back to a line merge."""
         reason = self.as_text.get(path)
-        return reason.as_text if reason else self.is_plain(path)
+        return reason.as_text if reason else self.is_plain_file(path)
 
     def protections(self, path: str) -> list[str]:
         """List the protections that may apply to a part of a local YAML or JSON file."""
@@ -115,11 +115,11 @@ class Loaded:
         if not (policy.protected or policy.rules) or path not in local.paths:
             return []
         is_template = without_template_suffix(path) != path
-        if route_of(path) not in (Route.RESOURCES, Route.JSON) and not is_template:
+        if file_type(path) not in (Route.RESOURCES, Route.JSON) and not is_template:
             return []
-        from pkgupdate.package.load.enforcement import protections_in
+        from pkgupdate.package.load.enforcement import applicable_protections
 
-        return list(protections_in(path, local.read(path), policy))
+        return list(applicable_protections(path, local.read(path), policy))
 
     def pipeline_edits(self, path: str) -> Edits:
         """Return the entries that the package's functions write into a local file."""
@@ -144,7 +144,7 @@ class Loaded:
         return PackageSchemas(self.sources, self.changed, self.ignore, self.options.schema_entries)
 
 
-def load(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
+def load_package(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
     """Set aside added and deleted subpackages, then list and classify the changed files."""
     loaded = Loaded(trees, policy, options)
     sources = loaded.sources
@@ -163,7 +163,9 @@ def load(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
         from pkgupdate.package.load.resource_lists import align_lists
 
         align_lists(sources, converted)
-    align_headers(sources, (p for p in loaded.changed if sources.local.route(p) is Route.RESOURCES))
+    align_headers(
+        sources, (p for p in loaded.changed if sources.local.file_type(p) is Route.RESOURCES)
+    )
     loaded.merge_as_text(
         {path: why for path in loaded.changed if (why := _reasons_to_treat_as_text(path, loaded))}
     )
@@ -176,10 +178,10 @@ def _check_line_counts(loaded: Loaded) -> None:
     for path in loaded.changed:
         entries = [source.entry(path) for source in sources]
         is_merged = len(set(entries) - {None}) > 1 and entries[2] not in (None, *entries[:2])
-        if is_merged or (route_of(path) is Route.RESOURCES and not loaded.ignore.covers(path)):
+        if is_merged or (file_type(path) is Route.RESOURCES and not loaded.ignore.is_ignored(path)):
             for source, entry in zip(sources, entries, strict=True):
                 if entry and entry.kind.is_file:
-                    check_lines(source.read(path), path)
+                    check_line_limit(source.read(path), path)
 
 
 def _changed_paths(sources: PackageVersions, policy: Policy) -> Iterator[str]:
@@ -189,17 +191,17 @@ def _changed_paths(sources: PackageVersions, policy: Policy) -> Iterator[str]:
         if original.entry(path) != upstream.entry(path):
             yield path
     for path in original.paths & local.paths if policy.takes_back else ():
-        if route_of(path) is Route.RESOURCES and original.entry(path) != local.entry(path):
+        if file_type(path) is Route.RESOURCES and original.entry(path) != local.entry(path):
             yield path
 
 
 def _may_have_converted_list(path: str, loaded: Loaded) -> bool:
     """Return whether the versions of a file hold different numbers of `kind: List` documents."""
-    if route_of(path) is not Route.RESOURCES or not loaded.policy.refinements.follows_contents:
+    if file_type(path) is not Route.RESOURCES or not loaded.policy.refinements.follows_contents:
         return False
     versions = {source.entry(path): source for source in loaded.sources}.values()
     counts = {len(_LIST.findall(source.text(path) or "")) for source in versions}
-    return len(counts) > 1 and loaded.route(path) is Route.RESOURCES
+    return len(counts) > 1 and loaded.file_type(path) is Route.RESOURCES
 
 
 def _reasons_to_treat_as_text(path: str, loaded: Loaded) -> Reason | None:
@@ -211,9 +213,9 @@ def _reasons_to_treat_as_text(path: str, loaded: Loaded) -> Reason | None:
         if why := why_fields_unreadable(path, sources):
             return Reason(why)
     entries = {source.entry(path) for source in sources} - {None}
-    if len(entries) < len(sources) or loaded.route(path) is not Route.RESOURCES:
+    if len(entries) < len(sources) or loaded.file_type(path) is not Route.RESOURCES:
         return None
-    sides = [[resource.part for resource in resources_of(source, path)] for source in sources]
+    sides = [[resource.part for resource in file_documents(source, path)] for source in sources]
     parts = [part for side in sides for part in side]
     if reason := why_template(parts):
         return reason

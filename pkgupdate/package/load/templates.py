@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.package.changes import Stats
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions, new_path
 from pkgupdate.package.tree import Tree
 
@@ -40,11 +40,11 @@ class LocalVersion(PackageVersion):
                 self.replace_text(path, text := template.yaml)
         return text
 
-    def route(self, path: str) -> Route:
+    def file_type(self, path: str) -> Route:
         """Classify a file by its name or, if that ends like a template's, by its content."""
         if without_template_suffix(path) != path and self.text(path) and path in self.templates:
             return Route.RESOURCES
-        return route_of(path)
+        return file_type(path)
 
     def read_as_text(self, path: str) -> None:
         """Stop presenting a template as YAML."""
@@ -81,11 +81,13 @@ class LocalVersion(PackageVersion):
 
 def _has_distinct_resources(template: Template, may_have_none: bool) -> bool:
     """Return whether resources can be matched. Two conditions may each hold a version of one."""
-    found = [*filter(None, map(identity_of_part, Stream(template.yaml).parts))]
+    found = [*filter(None, map(document_identity, Stream(template.yaml).parts))]
     return len({*found}) == len(found) if found else may_have_none
 
 
-def suffixed_files(sources: PackageVersions, folders: Mapping[str, str]) -> dict[str, str]:
+def templates_replacing_yaml(
+    sources: PackageVersions, folders: Mapping[str, str]
+) -> dict[str, str]:
     """Map YAML files to the local templates that replaced them: `web.yaml` to `web.yml.j2`.
 
     folders: the directories that local renamed.
@@ -99,13 +101,13 @@ def suffixed_files(sources: PackageVersions, folders: Mapping[str, str]) -> dict
     return {
         path: template
         for path in sorted(original.paths - local.paths if templates else ())
-        if route_of(path) is Route.RESOURCES and new_path(path, folders) not in local.paths
+        if file_type(path) is Route.RESOURCES and new_path(path, folders) not in local.paths
         if (template := templates.pop(_without_yaml_suffix(new_path(path, folders)), None))
     }
 
 
 def _is_yaml_name(path: str) -> bool:
-    return route_of(without_template_suffix(path)) is Route.RESOURCES
+    return file_type(without_template_suffix(path)) is Route.RESOURCES
 
 
 def _without_yaml_suffix(path: str) -> str:

@@ -13,23 +13,30 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, format_upstream, normalized_source
 from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
-from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, Restriction, judge, restriction_at
+from pkgupdate.merge.judge import (
+    UNRESTRICTED,
+    Allowed,
+    Case,
+    Restriction,
+    pick_winner,
+    restriction_at,
+)
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import decide, forced_collision
+from pkgupdate.merge.three_way import decide_three_way, forced_collision
 from pkgupdate.package.load.normalize import is_file_unchanged, note_on_deleted_comments
-from pkgupdate.package.load.pipeline_edits import Edits, without_edits
-from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.load.pipeline_edits import Edits, revert_pipeline_edits
+from pkgupdate.package.load.resource_index import file_documents
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import (
     PackageVersion,
     PackageVersions,
     ancestors,
-    files_of,
+    files_by_directory,
     is_below,
 )
-from pkgupdate.package.model.subpackages import kptfile_dirs, kptfile_in
+from pkgupdate.package.model.subpackages import find_kptfile, kptfile_dirs
 
 _PACKAGE: Final = "package"
 """The value that represents a package in a decision."""
@@ -54,7 +61,7 @@ def decide_subpackages(
     decisions: list[Decision] = []
     decided: set[str] = set()
     directories = set().union(*(kptfile_dirs(source.paths) for source in sources))
-    contents = sources.map(lambda source: files_of(directories, source.paths))
+    contents = sources.map(lambda source: files_by_directory(directories, source.paths))
     for directory in sorted(directories):
         if not decided.isdisjoint(ancestors(directory)):
             continue
@@ -75,7 +82,7 @@ def decide_subpackages(
             deletions += files.local
     if decided:
         for source in sources:
-            source.hide(lambda path: not decided.isdisjoint(ancestors(path)))
+            source.hide_files(lambda path: not decided.isdisjoint(ancestors(path)))
     return sorted(deletions), decisions
 
 
@@ -106,7 +113,7 @@ def _decide_repinned_by_both(
     """Take ref and contents from one side if both changed the subpackage's own upstream."""
     from pkgupdate.kptfile.merge import decide_upstream_ref
 
-    kptfiles = sources.map(lambda source: kptfile_in(source, directory))
+    kptfiles = sources.map(lambda source: find_kptfile(source, directory))
     data: Sides[MaybeValue] = kptfiles.map(lambda k: k.document.data if k else MISSING)
     place = Place(f"{directory}/{KPTFILE}")
     verdict = decide_upstream_ref(data, place, policy)
@@ -120,7 +127,7 @@ def _decide_repinned_by_both(
         return None
     is_taken = verdict.winner == "upstream"
     for source in (sources.original, sources.local) if is_taken else ():
-        source.hide(lambda path: is_below(path, directory))
+        source.hide_files(lambda path: is_below(path, directory))
     note = f"all of {directory} " + ("is replaced by upstream's" if is_taken else "stays unchanged")
     return _Decided(verdict.decision(note=note), is_deleted=is_taken, is_merged=is_taken)
 
@@ -133,17 +140,19 @@ def _decide_upstream_deletion(
     edits_in: Callable[[str], Edits],
 ) -> _Decided | None:
     edited = {p for p in files.local if not is_file_unchanged(p, sources, with_comments=False)}
-    ignoring = {path: [partial(without_edits, edits_in(path))] for path in edited}
+    ignoring = {path: [partial(revert_pipeline_edits, edits_in(path))] for path in edited}
     is_as_fetched = all(
         is_file_unchanged(path, sources, with_comments=False, ignoring=ignoring[path])
         for path in edited
     )
     if not is_as_fetched and _is_split_into_other_packages(files.original, sources):
         return None
-    outcome = decide(True, MISSING, is_as_fetched)
+    outcome = decide_three_way(True, MISSING, is_as_fetched)
     assert outcome is not None
     case = _package_case(directory, Sides(_PACKAGE, MISSING, _PACKAGE))
-    verdict = judge(outcome, policy, case, _first_restriction(policy, files.local, sources.local))
+    verdict = pick_winner(
+        outcome, policy, case, _first_restriction(policy, files.local, sources.local)
+    )
     is_deleted = verdict.winner == "upstream"
     note = note_on_deleted_comments(_pair_documents(files.local, sources)) if is_deleted else ""
     return _Decided(verdict.decision(note=note), is_deleted=is_deleted)
@@ -152,8 +161,8 @@ def _decide_upstream_deletion(
 def _pair_documents(paths: Set[str], sources: PackageVersions) -> Iterator[tuple[Part, Part]]:
     """Pair the original and local documents of some files by position."""
     for path in sorted(paths):
-        before, after = sources.original.stream(path), sources.local.stream(path)
-        if route_of(path) is not Route.PLAIN and before and after:
+        before, after = sources.original.document_stream(path), sources.local.document_stream(path)
+        if file_type(path) is not Route.PLAIN and before and after:
             yield from zip(before.parts, after.parts, strict=False)
 
 
@@ -181,10 +190,14 @@ def _is_split_into_other_packages(package: Set[str], sources: PackageVersions) -
 def _resource_keys(source: PackageVersion, paths: Set[str]) -> Iterator[Hashable]:
     """Yield the identities of cluster objects and the texts of function configs."""
     for path in paths:
-        if route_of(path) is Route.RESOURCES:
-            for resource in resources_of(source, path):
+        if file_type(path) is Route.RESOURCES:
+            for resource in file_documents(source, path):
                 if resource.identity:
-                    yield resource.identity if resource.identity.is_of_cluster else resource.core
+                    yield (
+                        resource.identity
+                        if resource.identity.is_cluster_object
+                        else resource.bare_text
+                    )
 
 
 def _decide_local_deletion(
@@ -193,12 +206,16 @@ def _decide_local_deletion(
     original, upstream = sources.original, sources.upstream
     if all(original.entry(p) == upstream.entry(p) for p in files.original | files.upstream):
         return _Decided()
-    outcome = decide("as fetched", "changed", MISSING)
+    outcome = decide_three_way("as fetched", "changed", MISSING)
     assert outcome is not None
-    verdict = judge(outcome, policy, _package_case(directory, Sides(_PACKAGE, _PACKAGE, MISSING)))
+    verdict = pick_winner(
+        outcome, policy, _package_case(directory, Sides(_PACKAGE, _PACKAGE, MISSING))
+    )
     comes_back = verdict.winner == "upstream"
     if comes_back:
-        original.hide(lambda path: is_below(path, directory))  # what upstream has is new again
+        original.hide_files(
+            lambda path: is_below(path, directory)
+        )  # what upstream has is new again
     return _Decided(verdict.decision(), is_merged=comes_back)
 
 
@@ -206,15 +223,15 @@ def _decide_added_on_both_sides(
     directory: str, sources: PackageVersions, policy: Policy
 ) -> _Decided | None:
     """Collide if both sides added packages with different names or upstreams at one path."""
-    kptfiles = [kptfile_in(source, directory) for source in (sources.upstream, sources.local)]
+    kptfiles = [find_kptfile(source, directory) for source in (sources.upstream, sources.local)]
     (upstream, theirs), (local, ours) = map(_package_identity, kptfiles)
     if theirs == ours:
         return None
     case = _package_case(directory, Sides(MISSING, upstream, local))
-    verdict = judge(forced_collision(Rule.EDIT_EDIT, "local"), policy, case)
+    verdict = pick_winner(forced_collision(Rule.EDIT_EDIT, "local"), policy, case)
     is_taken = verdict.winner == "upstream"
     if is_taken:
-        sources.local.hide(lambda path: is_below(path, directory))
+        sources.local.hide_files(lambda path: is_below(path, directory))
     end = "upstream's was taken" if is_taken else "the local one stays"
     note = (
         f"both sides added a package in {directory}: upstream's is {upstream}, "
@@ -251,7 +268,7 @@ def _first_restriction(
     if not (policy.protected or policy.scope):
         return None
     for path in sorted(files):
-        names = {str(resource.identity or "") for resource in resources_of(source, path)}
+        names = {str(resource.identity or "") for resource in file_documents(source, path)}
         for name in sorted(names or {""}):
             found = restriction_at(policy, Place(path, name), ())
             if found is not UNRESTRICTED:

@@ -13,17 +13,17 @@ from pkgupdate.matching.engine import Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.decisions import MatchedBy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.resource_index import resources_of, unnamed_in
+from pkgupdate.package.load.resource_index import file_documents, unnamed_kinds
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.files import FileMatcher, Move, guess_of
+from pkgupdate.package.match.files import FileMatcher, Move, describe_heuristic_match
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import (
     PackageVersion,
     ancestors,
-    files_of,
-    folders_of,
+    files_by_directory,
     new_path,
     old_path,
+    parent_folders,
 )
 from pkgupdate.regex import regex
 
@@ -38,7 +38,8 @@ def find_additions_to_move(loaded: Loaded) -> list[Move]:
     renamed = side.renamed_ancestors(added) if added else {}
     if "" in renamed:
         in_root = (
-            local.text(path) for path in _root_yaml_files(original, loaded.is_plain) & local.paths
+            local.text(path)
+            for path in _root_yaml_files(original, loaded.is_plain_file) & local.paths
         )
         named = {word.removeprefix("./") for text in in_root for word in _WORD.findall(text or "")}
         added = [path for path in added if not named.isdisjoint((path, *ancestors(path)))]
@@ -70,19 +71,23 @@ class Successors:
     """Tracks where the original's files and directories are in another version."""
 
     def __init__(self, loaded: Loaded, other: PackageVersion, *, guesses: bool = True) -> None:
-        self._sources, self._finder, self._is_plain = loaded.sources, loaded.finder, loaded.is_plain
+        self._sources, self._finder, self._is_plain = (
+            loaded.sources,
+            loaded.finder,
+            loaded.is_plain_file,
+        )
         self._may_guess, self.other = guesses, other
         self.guesses: dict[str, MatchedBy] = {}
         """The heuristic directory matches found so far, by new name."""
         self.guessed_files: set[str] = set()
 
     @cached_property
-    def folders(self) -> Mapping[str, str]:
+    def renamed_folders(self) -> Mapping[str, str]:
         """The new name of each renamed directory."""
         return self.renamed_ancestors(self._sources.original.paths)
 
     @cached_property
-    def files(self) -> Mapping[str, Set[str]]:
+    def successor_files(self) -> Mapping[str, Set[str]]:
         """The new files that hold the content of each removed file."""
         return self._successor_candidates(self._sources.original.paths - self.other.paths)
 
@@ -94,7 +99,9 @@ class Successors:
         """
         original, upstream, local = self._sources
         vacated: dict[str, Set[str]] = {}
-        vacated |= files_of(folders_of(paths) - folders_of(self.other.paths), original.paths)
+        vacated |= files_by_directory(
+            parent_folders(paths) - parent_folders(self.other.paths), original.paths
+        )
         in_root = _root_yaml_files(original, self._is_plain)
         opposite = local if self.other is upstream else upstream
         if in_root & opposite.paths and in_root.isdisjoint(self.other.paths):
@@ -105,7 +112,7 @@ class Successors:
             m = DirectoryMatcher(self, directory, files, successors).run(DIRECTORY_PASSES)
             renamed |= m.result(guesses=self._may_guess)
             if self._may_guess and (
-                guess := guess_of(m, directory, self._sources.index(self.other))
+                guess := describe_heuristic_match(m, directory, self._sources.index(self.other))
             ):
                 self.guesses[guess.new] = guess
         if "" in renamed:
@@ -121,11 +128,11 @@ class Successors:
         found = defaultdict(
             set, {path: {moved} for path, moved in plain.result(guesses=self._may_guess).items()}
         )
-        before = [r for path in old if not is_plain(path) for r in resources_of(original, path)]
-        after = [r for path in new if not is_plain(path) for r in resources_of(other, path)]
-        from pkgupdate.package.match.resources import match_two
+        before = [r for path in old if not is_plain(path) for r in file_documents(original, path)]
+        after = [r for path in new if not is_plain(path) for r in file_documents(other, path)]
+        from pkgupdate.package.match.resources import match_two_versions
 
-        matcher = match_two(before, after, self._finder, original, other)
+        matcher = match_two_versions(before, after, self._finder, original, other)
         for resource, moved in matcher.result(guesses=self._may_guess).items():
             found[resource.path].add(moved.path)
         self.guessed_files.update(
@@ -136,44 +143,44 @@ class Successors:
     def share_unnamed_kind(self, old: str, new: str) -> bool:
         """Return whether two files hold unnamed resources of the same kind."""
         return not self._is_plain(old) and bool(
-            unnamed_in(self._sources.original, old) & unnamed_in(self.other, new)
+            unnamed_kinds(self._sources.original, old) & unnamed_kinds(self.other, new)
         )
 
-    def now(self, path: str) -> str:
+    def current_path(self, path: str) -> str:
         """Return the single new location of an original path, or else the path itself."""
-        if self.has(path) or path not in self._original_paths:
+        if self.has_path(path) or path not in self._original_paths:
             return path
-        places = (found[0] for found in self.places(path) if len(found) == 1)
-        return next(filter(self.has, places), path)
+        places = (found[0] for found in self.candidate_new_paths(path) if len(found) == 1)
+        return next(filter(self.has_path, places), path)
 
-    def has(self, path: str) -> bool:
+    def has_path(self, path: str) -> bool:
         """Return whether the version has this file or directory."""
         return path in self._present_paths
 
     @cached_property
     def _present_paths(self) -> Set[str]:
-        return self.other.paths | folders_of(self.other.paths)
+        return self.other.paths | parent_folders(self.other.paths)
 
     @cached_property
     def _original_paths(self) -> Set[str]:
-        return self._sources.original.paths | folders_of(self._sources.original.paths)
+        return self._sources.original.paths | parent_folders(self._sources.original.paths)
 
-    def origins(self, path: str) -> Iterator[str]:
+    def candidate_old_paths(self, path: str) -> Iterator[str]:
         """Yield the possible original locations of a path, most likely first."""
-        for old, new in self.files.items():
+        for old, new in self.successor_files.items():
             if path in new:
                 yield old
             elif is_kustomization(old) and path in map(posixpath.dirname, new):
                 yield posixpath.dirname(old)
-        yield old_path(path, self.folders)
+        yield old_path(path, self.renamed_folders)
 
-    def places(self, path: str) -> Iterator[Sequence[str]]:
+    def candidate_new_paths(self, path: str) -> Iterator[Sequence[str]]:
         """Yield the possible new locations of a path, best first; several if it was split."""
-        yield sorted(self.files.get(path, ()))
-        for old, new in self.files.items():
+        yield sorted(self.successor_files.get(path, ()))
+        for old, new in self.successor_files.items():
             if is_kustomization(old) and posixpath.dirname(old) == path:
                 yield sorted(map(posixpath.dirname, new))
-        yield [new_path(path, self.folders)]
+        yield [new_path(path, self.renamed_folders)]
 
 
 def _root_yaml_files(original: PackageVersion, is_plain: Callable[[str], bool]) -> Set[str]:
@@ -187,7 +194,7 @@ def _match_by_all_files_moved(m: DirectoryMatcher) -> Pairs[str]:
     return ((m.old[0], to) for to, moved in m.moved.items() if is_exact and moved == {*m.names})
 
 
-def _same_file_names(m: DirectoryMatcher) -> Pairs[str]:
+def _match_by_file_names(m: DirectoryMatcher) -> Pairs[str]:
     """Propose the directories that hold most of the old one's files under the same names."""
     for place, moved in m.moved.items():
         unnamed = [
@@ -225,5 +232,5 @@ class DirectoryMatcher(Matcher[str]):
 DIRECTORY_PASSES: Final[tuple[Pass[DirectoryMatcher, str], ...]] = (
     Pass("directory-files", "exact", _match_by_all_files_moved),
     Pass("directory-kustomization", "heuristic", _match_by_kustomization),
-    Pass("directory-majority", "heuristic", _same_file_names),
+    Pass("directory-majority", "heuristic", _match_by_file_names),
 )

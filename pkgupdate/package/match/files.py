@@ -12,17 +12,17 @@ from pkgupdate.matching.engine import Matcher, Pairs, Pass, unambiguous_pairs
 from pkgupdate.matching.scores import Features, match_by_score
 from pkgupdate.matching.thresholds import MAX_CANDIDATES
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, Verdict, judge, note_decision
-from pkgupdate.merge.match.guesses import matched_by, note_refused_match
+from pkgupdate.merge.judge import Case, Verdict, note_decision, pick_winner
+from pkgupdate.merge.match.guesses import describe_match, note_refused_match
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import decide, forced_collision
+from pkgupdate.merge.three_way import decide_three_way, forced_collision
 from pkgupdate.package.match.paths import (
     are_variants,
-    in_moved_folders,
-    in_renamed_folders,
     pairs_by_words,
+    pairs_in_moved_folders,
+    pairs_in_renamed_folders,
 )
 from pkgupdate.package.model.sources import (
     PackageVersion,
@@ -47,12 +47,12 @@ def unfollowed_move_note(upstream_path: str) -> str:
 
 def judge_move(paths: Sides[str], rule: Rule, policy: Policy) -> Verdict:
     """Decide a moved file's path. Local wins if both sides moved it."""
-    outcome = decide(*paths)
+    outcome = decide_three_way(*paths)
     assert outcome is not None
     if outcome.kind is Kind.COLLISION:
         outcome = outcome._replace(winner="local")
     case = Case(Place(paths.local), subject=Subject.FILE, values=Sides(*paths))
-    return judge(outcome._replace(rule=rule), policy, case)
+    return pick_winner(outcome._replace(rule=rule), policy, case)
 
 
 def find_moves(
@@ -76,25 +76,26 @@ def find_moves(
     removed = (original.paths & upstream.paths) - local.paths
     ours = match_side(local, edited_paths(upstream, removed), upstream.paths)
     moves = [
-        Move(Sides(old, new, old), new, theirs.guess(old, UPSTREAM))
+        Move(Sides(old, new, old), new, theirs.heuristic_match(old, UPSTREAM))
         for old, new in theirs.pairs.items()
     ]
     moves += (
-        Move(Sides(old, old, new), new, ours.guess(old, LOCAL)) for old, new in ours.pairs.items()
+        Move(Sides(old, old, new), new, ours.heuristic_match(old, LOCAL))
+        for old, new in ours.pairs.items()
     )
     removed = original.paths - upstream.paths - local.paths
     a, b = (match_side(side, removed, theirs.taken | ours.taken) for side in (upstream, local))
     for old in sorted(a.pairs.keys() & b.pairs.keys()):
-        guess = a.guess(old, UPSTREAM) or b.guess(old, LOCAL)
+        guess = a.heuristic_match(old, UPSTREAM) or b.heuristic_match(old, LOCAL)
         moves.append(Move(Sides(old, a.pairs[old], b.pairs[old]), b.pairs[old], guess))
     return moves, theirs.notes() + ours.notes()
 
 
-def guess_of(m: Matcher[str], old: str, side: int) -> MatchedBy | None:
+def describe_heuristic_match(m: Matcher[str], old: str, side: int) -> MatchedBy | None:
     """Describe the match of a file or directory, if it has a heuristic one."""
     found = m.evidence.get(old)
     return (
-        matched_by(found, side, old or ".", m.pairs[old])
+        describe_match(found, side, old or ".", m.pairs[old])
         if found and found.basis == "heuristic"
         else None
     )
@@ -107,7 +108,7 @@ def refused_rename_collision(
     paths = Sides(guess.old, guess.new if guess.side == "upstream" else guess.old, path)
     case = Case(Place(path), subject=subject, values=Sides(*paths))
     return note_refused_match(
-        [judge(forced_collision(Rule.AMBIGUOUS, "local"), Policy(), case).decision()], guess
+        [pick_winner(forced_collision(Rule.AMBIGUOUS, "local"), Policy(), case).decision()], guess
     )
 
 
@@ -126,35 +127,35 @@ class FileMatcher(Matcher[str]):
         self.sources = original, other
         self.edited = set(old) if edited is None else edited
         self.related = unambiguous_pairs(
-            [*in_moved_folders(old, new), *in_renamed_folders(old, new)]
+            [*pairs_in_moved_folders(old, new), *pairs_in_renamed_folders(old, new)]
         )
         """The likely new path of each file, judging by directory names alone."""
         self.variants: list[tuple[str, str]] = []
         self._source = dict.fromkeys(old, original)
         self.run(FILE_PASSES if new else ())
 
-    def content(self, path: str) -> str | None:
+    def blob_id(self, path: str) -> str | None:
         """Return the object id of a file."""
         entry = self._source.get(path, self.sources[1]).entry(path)
         return entry.oid if entry else None
 
-    def copies(self) -> list[tuple[list[str], list[str]]]:
+    def group_by_content(self) -> list[tuple[list[str], list[str]]]:
         """Group files by content, except new paths that are `related` to an old one."""
         reserved = set(self.related.values())
         return self.group_unmatched_items(
-            self.content, lambda p: None if p in reserved else self.content(p)
+            self.blob_id, lambda p: None if p in reserved else self.blob_id(p)
         )
 
-    def features(self, path: str) -> Features:
+    def file_features(self, path: str) -> Features:
         """Return the lines of a text file, or the tree entry of any other file."""
         source = self._source.get(path, self.sources[1])
         entry = source.entry(path)
         is_link = entry is None or entry.kind is FileKind.LINK
         return line_features((None if is_link else decode(source.read(path))) or f"{entry}")
 
-    def guess(self, old: str, side: int) -> MatchedBy | None:
+    def heuristic_match(self, old: str, side: int) -> MatchedBy | None:
         """Describe the match of a path if it is heuristic and carries edits."""
-        return guess_of(self, old, side) if old in self.edited else None
+        return describe_heuristic_match(self, old, side) if old in self.edited else None
 
     def notes(self) -> list[Decision]:
         """Report the possible moves that were not followed."""
@@ -170,16 +171,16 @@ class FileMatcher(Matcher[str]):
         ]
 
 
-def _same_content_and_path(m: FileMatcher) -> Pairs[str]:
-    return ((old, new) for old, new in m.related.items() if m.content(old) == m.content(new))
+def _match_by_content_and_path(m: FileMatcher) -> Pairs[str]:
+    return ((old, new) for old, new in m.related.items() if m.blob_id(old) == m.blob_id(new))
 
 
 def _match_by_content(m: FileMatcher) -> Pairs[str]:
-    return ((old[0], new[0]) for old, new in m.copies() if len(old) == len(new) == 1)
+    return ((old[0], new[0]) for old, new in m.group_by_content() if len(old) == len(new) == 1)
 
 
-def _same_content_and_words(m: FileMatcher) -> Pairs[str]:
-    return (pair for group in m.copies() for pair in pairs_by_words(*group))
+def _match_by_content_and_words(m: FileMatcher) -> Pairs[str]:
+    return (pair for group in m.group_by_content() for pair in pairs_by_words(*group))
 
 
 def _match_by_similar_lines(m: FileMatcher) -> Pairs[str]:
@@ -198,19 +199,21 @@ def _match_by_similar_lines(m: FileMatcher) -> Pairs[str]:
         if directory_and_suffix(p) in kinds
     )
     siblings = islice(chain(sorted({*m.old} - {*olds}), kept), MAX_CANDIDATES)
-    pairs = [*match_by_score(m, olds, m.added_items(), m.features, map(m.features, siblings))]
+    pairs = [
+        *match_by_score(m, olds, m.added_items(), m.file_features, map(m.file_features, siblings))
+    ]
     m.variants = [pair for pair in pairs if are_variants(*pair, *m.sources)]
     return (pair for pair in pairs if pair not in m.variants)
 
 
-def _tie_with_related_path(m: FileMatcher) -> Pairs[str]:
+def _break_tie_by_related_path(m: FileMatcher) -> Pairs[str]:
     return ((old, new) for old, new in m.related.items() if new in m.ambiguous.get(old, ()))
 
 
 FILE_PASSES: Final[tuple[Pass[FileMatcher, str], ...]] = (
-    Pass("file-content", "exact", _same_content_and_path),
+    Pass("file-content", "exact", _match_by_content_and_path),
     Pass("file-content", "exact", _match_by_content),
-    Pass("file-path-words", "heuristic", _same_content_and_words),
+    Pass("file-path-words", "heuristic", _match_by_content_and_words),
     Pass("file-similar", "heuristic", _match_by_similar_lines),
-    Pass("file-similar", "heuristic", _tie_with_related_path),
+    Pass("file-similar", "heuristic", _break_tie_by_related_path),
 )

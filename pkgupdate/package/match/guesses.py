@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pkgupdate.matching.engine import Evidence
 from pkgupdate.matching.scores import similarity
 from pkgupdate.merge.decisions import MatchedBy
-from pkgupdate.merge.match.guesses import matched_by
+from pkgupdate.merge.match.guesses import describe_match
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.pipeline_edits import ANY
@@ -16,7 +16,7 @@ from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.resources import ResourceMatching, Unit
 
 
-def units_with_guesses(
+def resources_with_guesses(
     matching: ResourceMatching, loaded: Loaded
 ) -> Iterator[tuple[Unit, MatchedBy | None]]:
     """Yield each unit with the heuristic match that it depends on, if any.
@@ -32,7 +32,7 @@ def units_with_guesses(
             if not (side == LOCAL and _is_moved_by_pipeline(original, new, loaded))
         }
         found = next(iter(guessed.values()), None)
-        if upstream and local and upstream.core == local.core:
+        if upstream and local and upstream.bare_text == local.bare_text:
             yield unit, None
         elif loaded.policy.guesses or len(guessed) != 1 or not _can_coexist(upstream, local):
             yield unit, found
@@ -60,7 +60,9 @@ def _differing_namespaces(old: Resource, new: Resource) -> tuple[str, str] | Non
     """Return both namespaces if nothing else distinguishes the identities."""
     a, b = old.identity, new.identity
     return (
-        (a.namespace, b.namespace) if a and b and a != b == a.renamed(b.namespace, a.name) else None
+        (a.namespace, b.namespace)
+        if a and b and a != b == a.with_name(b.namespace, a.name)
+        else None
     )
 
 
@@ -70,8 +72,8 @@ def _describe_match(evidence: Evidence, side: int, old: Resource, new: Resource)
     if namespaces := _differing_namespaces(
         old, new
     ):  # one warning then covers the entire namespace
-        return matched_by(evidence, side, *(f"namespace {n or '(none)'}" for n in namespaces))
+        return describe_match(evidence, side, *(f"namespace {n or '(none)'}" for n in namespaces))
     names = (
         r.path if old.identity == new.identity else str(r.identity or r.path) for r in (old, new)
     )
-    return matched_by(evidence, side, *names)
+    return describe_match(evidence, side, *names)

@@ -11,7 +11,7 @@ from pkgupdate.matching.engine import Pairs
 from pkgupdate.matching.thresholds import MAJORITY, MIN_ABBREVIATION, MIN_TYPO_LENGTH
 from pkgupdate.merge.match.similarity import WORDS
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.sources import PackageVersion, folders_of, is_below
+from pkgupdate.package.model.sources import PackageVersion, is_below, parent_folders
 from pkgupdate.package.tree import FileEntry
 from pkgupdate.regex import regex
 
@@ -27,7 +27,9 @@ def path_suffixes(path: str) -> Iterator[str]:
         yield path
 
 
-def in_moved_folders(before: Collection[str], after: Collection[str]) -> Iterator[tuple[str, str]]:
+def pairs_in_moved_folders(
+    before: Collection[str], after: Collection[str]
+) -> Iterator[tuple[str, str]]:
     """Propose paths that gained or lost leading directories: `dev/a` and `envs/dev/a`."""
     for paths, others, is_reversed in ((before, after, False), (after, before, True)):
         for path in others:
@@ -36,7 +38,7 @@ def in_moved_folders(before: Collection[str], after: Collection[str]) -> Iterato
                     yield (path, end) if is_reversed else (end, path)
 
 
-def in_renamed_folders(before: Iterable[str], after: Iterable[str]) -> set[tuple[str, str]]:
+def pairs_in_renamed_folders(before: Iterable[str], after: Iterable[str]) -> set[tuple[str, str]]:
     """Propose paths that differ in the names of outer directories.
 
     Either the inner directory is unique (`overlays/dev/a` and `envs/dev/a`), or one name
@@ -64,14 +66,14 @@ def in_renamed_folders(before: Iterable[str], after: Iterable[str]) -> set[tuple
     return {(path, new_path) for path, new_path in pairs if path != new_path}
 
 
-def words_of(path: str) -> frozenset[str]:
+def path_words(path: str) -> frozenset[str]:
     """Return the words and numbers in a path, without the file extension."""
     return frozenset(WORDS.findall(posixpath.splitext(path)[0]))
 
 
 def pairs_by_words(before: Iterable[str], after: Iterable[str]) -> Pairs[str]:
     """Propose pairs in which one path has all the words of the other."""
-    old, new = ({path: words_of(path) for path in side} for side in (before, after))
+    old, new = ({path: path_words(path) for path in side} for side in (before, after))
     return ((a, b) for a, b in product(old, new) if old[a] <= new[b] or new[b] <= old[a])
 
 
@@ -105,7 +107,7 @@ def _moved_with_directory(
     """
     end = next((end for end in path_suffixes(path) if other.endswith(f"/{end}")), "")
     old, new = (name.removesuffix(f"/{end}") for name in (path, other))
-    if not end or old in folders_of(after.paths) or new in folders_of(before.paths):
+    if not end or old in parent_folders(after.paths) or new in parent_folders(before.paths):
         return False
 
     def own_files(side: PackageVersion, folder: str) -> set[tuple[str, FileEntry | None]]:

@@ -12,11 +12,11 @@ from pkgupdate.matching.engine import Pairs, Pass
 from pkgupdate.matching.scores import Features, similarity
 from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS, SIMILAR_IN_PLACE
 from pkgupdate.merge.match.guesses import is_principal_field
-from pkgupdate.merge.match.item_names import fits_pattern, profile
+from pkgupdate.merge.match.item_names import matches_profile_pattern, profile
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.match.rename_evidence import contradicts_rename, name_of
+from pkgupdate.package.match.rename_evidence import contradicts_rename, metadata_name
 from pkgupdate.package.match.resource_passes import ResourceMatcher, ResourcePass
-from pkgupdate.package.match.surroundings import kind_of
+from pkgupdate.package.match.surroundings import group_and_kind
 from pkgupdate.package.similarity import similarity_after_rename
 
 POSITION: Final[ResourcePass] = Pass("resource-position", "heuristic")
@@ -55,9 +55,9 @@ def _pair_by_position(m: ResourceMatcher) -> Pairs[Resource]:
         previous: dict[object, Resource] = {}
         for r in side:
             if r in origins:
-                previous[r.path, kind_of(r)] = origins[r]
+                previous[r.path, group_and_kind(r)] = origins[r]
             elif r.is_named:
-                slots[r] = r.path, kind_of(r), previous.get((r.path, kind_of(r)))
+                slots[r] = r.path, group_and_kind(r), previous.get((r.path, group_and_kind(r)))
     for olds, news in m.group_unmatched_items(slots.get):
         if len(olds) == len(news) and len(olds) ** 2 <= MAX_RENAME_PAIRS:
             for old, new in zip(olds, news, strict=True):
@@ -75,7 +75,7 @@ def _content_features(resource: Resource) -> Features:
 
 
 def _resource_images(resource: Resource) -> set[str]:
-    return {text for path, text in resource.strings if path[-1:] == ("image",)}
+    return {text for path, text in resource.key_strings if path[-1:] == ("image",)}
 
 
 def _content_score(old: Resource, new: Resource, *, is_local: bool = False) -> float:
@@ -85,7 +85,7 @@ def _content_score(old: Resource, new: Resource, *, is_local: bool = False) -> f
     """
     if is_local and _resource_images(old) and _resource_images(old) == _resource_images(new):
         return similarity_after_rename(
-            _content_features(old), _content_features(new), name_of(old), name_of(new)
+            _content_features(old), _content_features(new), metadata_name(old), metadata_name(new)
         )
     return similarity(_content_features(old), _content_features(new))
 
@@ -94,13 +94,13 @@ def _must_not_follow(old: Resource, new: Resource) -> bool:
     """Return whether the new name means a different principal, target or store of data."""
     assert old.identity
     kind = old.identity.kind
-    changed = {field for path, _ in old.strings - new.strings for field in path}
+    changed = {field for path, _ in old.key_strings - new.key_strings for field in path}
     return (
-        name_of(old) == name_of(new)
-        or old.role != new.role
+        metadata_name(old) == metadata_name(new)
+        or old.role_ref != new.role_ref
         or (old.is_named_by_setters and new.is_named_by_setters)
         or kind in profile("principal_kind")
-        or fits_pattern("stateful_pattern", kind)
+        or matches_profile_pattern("stateful_pattern", kind)
         or not changed.isdisjoint(profile("attachment"))
         or any(map(is_principal_field, changed.difference(profile("runs_as"))))
     )
@@ -121,6 +121,6 @@ def _is_match_contradicted(
         and contradicts_rename(m.around, old, new)
     ):
         return True
-    known = [*other.new, *m.around.namesakes(new, new)]
-    known += m.finder.find(new.identity, new.directory) if m.is_upstream else ()
+    known = [*other.new, *m.around.same_identity_resources(new, new)]
+    known += m.finder.find_by_identity(new.identity, new.directory) if m.is_upstream else ()
     return any((r.identity, r.directory) == (new.identity, new.directory) for r in known)

@@ -32,14 +32,14 @@ def confirms_rename(
     strings: the features that only these two share.
     is_edited: a wrong match would misplace an edit. Without that risk, a retired name is enough.
     """
-    names = name_of(old), name_of(new)
-    before, after = around.by_token
+    names = metadata_name(old), metadata_name(new)
+    before, after = around.resources_by_word
     had_old, had_new = (_resources_using_name(before, name, old) for name in names)
     has_old, has_new = (_resources_using_name(after, name, new) for name in names)
-    is_retired, stem = not has_old and not had_new, old.own_name or names[0]
+    is_retired, stem = not has_old and not had_new, old.literal_name or names[0]
     if is_retired and any(mentions_name(text, stem) for _, text in strings):
         return True
-    if not shares_words(stem, new.own_name or names[1]):
+    if not shares_words(stem, new.literal_name or names[1]):
         return False
     if not had_new and _selects_same_thing(old, new, strings):
         return True
@@ -58,14 +58,14 @@ def confirms_rename(
 
 def contradicts_rename(around: Surroundings, old: Resource, new: Resource) -> bool:
     """Return whether other resources still use the old name, or already used the new one."""
-    before, after = around.by_token
+    before, after = around.resources_by_word
     return bool(
-        _resources_using_name(after, name_of(old), new)
-        or _resources_using_name(before, name_of(new), old)
+        _resources_using_name(after, metadata_name(old), new)
+        or _resources_using_name(before, metadata_name(new), old)
     )
 
 
-def name_of(resource: Resource) -> str:
+def metadata_name(resource: Resource) -> str:
     """Return `metadata.name`, or ''."""
     return resource.identity.name if resource.identity else ""
 
@@ -75,7 +75,7 @@ def _users_with_name(users: _Users, name: str) -> set[tuple[str, Identity]]:
 
 
 def _differs_only_in_metadata(old: Resource, new: Resource) -> bool:
-    return all(path[0] in ("metadata", "") for path, _ in old.strings - new.strings)
+    return all(path[0] in ("metadata", "") for path, _ in old.key_strings - new.key_strings)
 
 
 def _resources_using_name(
@@ -97,14 +97,14 @@ def _users_switched_to_new_name(
     for (directory, identity), user in before.items():
         renamed = identity._replace(name=new if identity.name == old else identity.name)
         now = after.get((directory, identity)) or after.get((directory, renamed))
-        if now and common_strings(user.strings, now.strings, old, new) is not None:
+        if now and common_strings(user.key_strings, now.key_strings, old, new) is not None:
             yield directory, identity
 
 
 def _selects_same_thing(old: Resource, new: Resource, strings: Set[Feature]) -> bool:
     """Return whether only the name changed, and a field such as a selector keeps the old one."""
-    return any(text == repr(name_of(old)) for _, text in strings) and all(
-        name_of(a) in text
+    return any(text == repr(metadata_name(old)) for _, text in strings) and all(
+        metadata_name(a) in text
         for a, b in ((old, new), (new, old))
         for _, text in a.features - b.features
     )

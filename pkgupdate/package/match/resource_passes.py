@@ -16,13 +16,13 @@ from pkgupdate.matching.scores import Features, distinctive_similarity, match_by
 from pkgupdate.merge.match.item_names import profile
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match import paths
-from pkgupdate.package.match.rename_evidence import confirms_rename, name_of
+from pkgupdate.package.match.rename_evidence import confirms_rename, metadata_name
 from pkgupdate.package.match.surroundings import (
     Finder,
     MatchSide,
     Surroundings,
+    group_and_kind,
     group_resources,
-    kind_of,
 )
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import PackageVersion
@@ -55,8 +55,8 @@ class ResourceMatcher(Matcher[Resource]):
         super().__init__(old, new)
         self.finder, self.sources, self.config_paths = finder, sources, config_paths
         self.renames, self.is_upstream = renames, is_upstream
-        after = MatchSide(new, finder.all_upstream if is_upstream else finder.all_local)
-        self.around = Surroundings(MatchSide(old, finder.all_original), after)
+        after = MatchSide(new, finder.upstream_resources if is_upstream else finder.local_resources)
+        self.around = Surroundings(MatchSide(old, finder.original_resources), after)
         self.edited: set[Resource] = set()
         """The originals that the other side changed. Matching them needs more evidence."""
         self.repeated: list[tuple[Resource, bool]] = []
@@ -79,13 +79,13 @@ class ResourceMatcher(Matcher[Resource]):
         def is_certain(old: Resource, new: Resource) -> bool:
             is_same = old.is_named and old.identity == new.identity
             is_moved = self.evidence[old].name == "resource-namespace"
-            if is_moved and self.around.moved_along(old, new):
+            if is_moved and self.around.moved_with_namespace(old, new):
                 return True
             return (is_same and self.around.is_unique(old, new)) or self.have_unique_text(old, new)
 
         return [old for old in super().heuristic_matches() if not is_certain(old, self.pairs[old])]
 
-    def copies(self, resource: Resource) -> set[int]:
+    def duplicate_counts(self, resource: Resource) -> set[int]:
         """Count the documents with this identity in its file, in each version."""
         return {side[resource.path, resource.identity] for side in self._copies}
 
@@ -96,32 +96,36 @@ class ResourceMatcher(Matcher[Resource]):
         if old not in self.edited or old.path == new.path:
             return True
         assert old.identity
-        if not old.identity.is_of_cluster and self.around.left_its_neighbours(old, new):
+        if not old.identity.is_cluster_object and self.around.moved_without_neighbours(old, new):
             return False
         is_unique = self.around.is_unique(old, new) or self.have_unique_text(old, new)
         return is_unique or self._keeps_distinctive_features(old, new)
 
     def is_in_renamed_directory(self, old: Resource, new: Resource) -> bool:
         """Confirm a match by path: what distinguished it from its namesakes must remain."""
-        if not are_similar(old, new) or self.around.left_its_neighbours(old, new):
+        if not are_similar(old, new) or self.around.moved_without_neighbours(old, new):
             return False
-        if old.core == new.core or old not in self.edited:
+        if old.bare_text == new.bare_text or old not in self.edited:
             return True
-        own = {*old.features}.difference(*(r.features for r in self.around.namesakes(old, new)))
+        own = {*old.features}.difference(
+            *(r.features for r in self.around.same_identity_resources(old, new))
+        )
         return all(path[:1] == ("",) for path, _ in own) or self._keeps_distinctive_features(
             old, new
         )
 
     def _keeps_distinctive_features(self, old: Resource, new: Resource) -> bool:
         holders = Counter(
-            f for r in (old, new, *self.around.namesakes(old, new)) for f in r.features
+            f
+            for r in (old, new, *self.around.same_identity_resources(old, new))
+            for f in r.features
         )
         score = self.scores[old, new] = distinctive_similarity(old.features, new.features, holders)
         return score >= thresholds.SIMILAR_NAMESAKE
 
     def have_unique_text(self, old: Resource, new: Resource) -> bool:
         """Return whether both have the same text, and no namesake has."""
-        return old.core == new.core and self.around.is_unique(old, new, by_text=True)
+        return old.bare_text == new.bare_text and self.around.is_unique(old, new, by_text=True)
 
     def may_be_one_file(self, old: Resource, new: Resource) -> bool:
         """Rule out non-KRM files that are variants, or that share only keys and comments."""
@@ -132,7 +136,9 @@ class ResourceMatcher(Matcher[Resource]):
 def are_similar(old: Resource, new: Resource) -> bool:
     """Confirm a match by name. Unlike cluster objects, unrelated function configs share names."""
     identity = old.identity
-    if old.core == new.core or (identity and identity == new.identity and identity.is_of_cluster):
+    if old.bare_text == new.bare_text or (
+        identity and identity == new.identity and identity.is_cluster_object
+    ):
         return True
     if identity and identity.group in profile("retired_group"):
         return True
@@ -141,8 +147,8 @@ def are_similar(old: Resource, new: Resource) -> bool:
 
 def _match_by_same_text(m: ResourceMatcher) -> Pairs[Resource]:
     """Match equal documents in a file, unless only their order can show which copy changed."""
-    for olds, news in m.group_unmatched_items(lambda r: (r.path, r.core)):
-        if len(olds) == len(news) or len(m.copies(olds[0])) > 1:
+    for olds, news in m.group_unmatched_items(lambda r: (r.path, r.bare_text)):
+        if len(olds) == len(news) or len(m.duplicate_counts(olds[0])) > 1:
             yield from zip(olds, news, strict=False)
 
 
@@ -152,37 +158,42 @@ def _match_by_identity(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Res
         lambda r: (r.path, r.identity, r.part.is_empty),
         lambda r: (r.path, identity(r), r.part.is_empty),
     ):
-        if olds[0].is_named and max(m.copies(olds[0])) > 1:
+        if olds[0].is_named and max(m.duplicate_counts(olds[0])) > 1:
             m.repeated.append((olds[0], len(olds) == len(news)))
         if len(olds) == len(news):
             yield from zip(olds, news, strict=True)
 
 
-def _same_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
-    return m.propose_pairs_by_key(lambda r: r.patterns and (r.path, kind_of(r), r.patterns))
-
-
-def _same_name_without_setters(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_by_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
     return m.propose_pairs_by_key(
-        lambda r: (r.path, kind_of(r), r.own_name) if r.own_name else None,
+        lambda r: r.name_patterns and (r.path, group_and_kind(r), r.name_patterns)
+    )
+
+
+def _match_by_literal_name(m: ResourceMatcher) -> Pairs[Resource]:
+    return m.propose_pairs_by_key(
+        lambda r: (r.path, group_and_kind(r), r.literal_name) if r.literal_name else None,
         when=lambda old, new: old.is_named_by_setters or new.is_named_by_setters,
     )
 
 
-def _extended_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_extended_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
     """Match a name made only of setters to one with more setters, or with literal words."""
 
     def is_extended(old: Resource, new: Resource) -> bool:
         before, after = old.name_setters, new.name_setters
-        if not (before <= after or after <= before) or (old.own_name and new.own_name):
+        if not (before <= after or after <= before) or (old.literal_name and new.literal_name):
             return False
-        if not old.own_name and not new.own_name:
+        if not old.literal_name and not new.literal_name:
             return similarity(old.features, new.features) >= thresholds.SIMILAR_NAMESAKE
-        names = name_of(old), name_of(new)  # a word can mean a different object, so be strict
+        names = (
+            metadata_name(old),
+            metadata_name(new),
+        )  # a word can mean a different object, so be strict
         return common_strings(old.features.keys(), new.features.keys(), *names) is not None
 
     return m.propose_pairs_by_key(
-        lambda r: (r.path, kind_of(r)) if r.name_setters else None, when=is_extended
+        lambda r: (r.path, group_and_kind(r)) if r.name_setters else None, when=is_extended
     )
 
 
@@ -205,8 +216,8 @@ def _match_lone_document(m: ResourceMatcher) -> Pairs[Resource]:
 def _match_moved_function_config(m: ResourceMatcher) -> Pairs[Resource]:
     moved = m.config_paths
     return m.propose_pairs_by_key(
-        lambda r: (moved[r.path], kind_of(r)) if r.path in moved and r.identity else None,
-        lambda r: (r.path, kind_of(r)),
+        lambda r: (moved[r.path], group_and_kind(r)) if r.path in moved and r.identity else None,
+        lambda r: (r.path, group_and_kind(r)),
     )
 
 
@@ -234,43 +245,43 @@ def _match_in_related_paths(
 def _match_in_moved_directory(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     return (
         pair
-        for pair in _match_in_related_paths(m, paths.in_moved_folders, identity)
+        for pair in _match_in_related_paths(m, paths.pairs_in_moved_folders, identity)
         if are_similar(*pair)
     )
 
 
 def _match_in_renamed_directory(m: ResourceMatcher) -> Pairs[Resource]:
-    pairs = _match_in_related_paths(m, paths.in_renamed_folders, _identity)
+    pairs = _match_in_related_paths(m, paths.pairs_in_renamed_folders, _identity)
     return (pair for pair in pairs if m.is_in_renamed_directory(*pair))
 
 
-def _same_text_elsewhere(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_by_text_across_files(m: ResourceMatcher) -> Pairs[Resource]:
     def is_moved(old: Resource, new: Resource) -> bool:
         if old.is_named:
             return m.is_moved(old, new)
-        is_separated = m.around.left_its_neighbours(old, new)
+        is_separated = m.around.moved_without_neighbours(old, new)
         return not is_separated or (old.identity is None and m.have_unique_text(old, new))
 
     return m.propose_pairs_by_key(
-        lambda r: None if r.part.is_empty else (r.identity, r.core), when=is_moved
+        lambda r: None if r.part.is_empty else (r.identity, r.bare_text), when=is_moved
     )
 
 
-def _same_path_words(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_by_path_words(m: ResourceMatcher) -> Pairs[Resource]:
     """Distinguish identical non-KRM files by the words in their paths."""
-    for group in m.group_unmatched_items(lambda r: r.core if _is_non_krm(r) else None):
+    for group in m.group_unmatched_items(lambda r: r.bare_text if _is_non_krm(r) else None):
         before, after = ({r.path: r for r in side} for side in group)
         yield from ((before[a], after[b]) for a, b in paths.pairs_by_words(before, after))
 
 
-def _same_file_name_words(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_by_file_name_words(m: ResourceMatcher) -> Pairs[Resource]:
     return m.propose_pairs_by_key(
-        lambda r: (r.directory, paths.words_of(r.file_name)) if _is_non_krm(r) else None,
+        lambda r: (r.directory, paths.path_words(r.file_name)) if _is_non_krm(r) else None,
         when=lambda old, new: has_same_values(old.features, new.features),
     )
 
 
-def _same_identity_elsewhere(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+def _match_by_identity_across_files(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     return m.propose_pairs_by_key(
         lambda r: r.identity if r.is_named else None,
         lambda r: identity(r) if r.is_named else None,
@@ -318,7 +329,7 @@ def _identity_without_field(field: str, scope: Key[Resource], r: Resource) -> Ha
 def _match_confirmed_renames(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     """Match resources whose strings differ only by the name, if the package confirms a rename."""
     for olds, news in m.group_unmatched_items(
-        partial(_identity_without_field, "name", lambda r: (scope(r), r.role))
+        partial(_identity_without_field, "name", lambda r: (scope(r), r.role_ref))
     ):
         size, similar = len(olds) * len(news), []
         named = map(_pair_with_names, (olds, news))
@@ -326,11 +337,11 @@ def _match_confirmed_renames(scope: Key[Resource], m: ResourceMatcher) -> Pairs[
             is_candidate = a != b and (size <= thresholds.MAX_RENAME_PAIRS or a in b or b in a)
             if (
                 is_candidate
-                and (shared := common_strings(old.strings, new.strings, a, b)) is not None
+                and (shared := common_strings(old.key_strings, new.key_strings, a, b)) is not None
             ):
                 similar.append((old, new, shared))
-        known = (*olds, *news, *m.around.siblings(olds, news)) if similar else ()
-        holders = Counter(feature for resource in known for feature in resource.strings)
+        known = (*olds, *news, *m.around.same_kind_resources(olds, news)) if similar else ()
+        holders = Counter(feature for resource in known for feature in resource.key_strings)
         for old, new, shared in similar:
             own = {feature for feature in shared if holders[feature] == 2}
             is_edited = m.is_upstream and old in m.edited
@@ -341,10 +352,10 @@ def _match_confirmed_renames(scope: Key[Resource], m: ResourceMatcher) -> Pairs[
 
 
 def _pair_with_names(resources: list[Resource]) -> list[tuple[Resource, str]]:
-    return [(resource, name_of(resource)) for resource in resources]
+    return [(resource, metadata_name(resource)) for resource in resources]
 
 
-def _same_listed_files(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_by_listed_files(m: ResourceMatcher) -> Pairs[Resource]:
     """Match a kustomization to the one that lists the successors of most of its files."""
     for group in m.group_unmatched_items(lambda r: is_kustomization(r.path) or None):
         olds, news = ({r: {*referenced_files(r.path, r.part.text)} for r in side} for side in group)
@@ -361,7 +372,7 @@ def _group_unnamed_by_kind(
 ) -> Iterator[tuple[list[Resource], list[Resource]]]:
     """Group unnamed documents by kind. A large group is worth scoring only if it has edits."""
     for olds, news in m.group_unmatched_items(
-        lambda r: (scope(r), kind_of(r)) if not r.is_named and not r.part.is_empty else None
+        lambda r: (scope(r), group_and_kind(r)) if not r.is_named and not r.part.is_empty else None
     ):
         if len(olds) * len(news) <= thresholds.MAX_RENAME_PAIRS or not m.edited.isdisjoint(olds):
             yield olds, news
@@ -372,7 +383,7 @@ def _match_similar_unnamed(
 ) -> Pairs[Resource]:
     """Match unnamed documents by their values, or by their lines, which survive a new top key."""
 
-    def features_of(r: Resource) -> Features:
+    def document_features(r: Resource) -> Features:
         return line_features(r.part.text) if by_lines else r.features
 
     for olds, news in _group_unnamed_by_kind(m, scope):
@@ -381,9 +392,9 @@ def _match_similar_unnamed(
             continue
         is_strict = by_lines or (is_krm and scope is _package_scope)
         least = thresholds.SIMILAR_UNNAMED if is_strict else thresholds.SIMILAR_CONTENT
-        siblings = map(features_of, m.around.siblings(olds, news))
-        for old, new in match_by_score(m, olds, news, features_of, siblings, least):
-            if (is_krm or m.may_be_one_file(old, new)) and not m.around.left_its_neighbours(
+        siblings = map(document_features, m.around.same_kind_resources(olds, news))
+        for old, new in match_by_score(m, olds, news, document_features, siblings, least):
+            if (is_krm or m.may_be_one_file(old, new)) and not m.around.moved_without_neighbours(
                 old, new
             ):
                 yield old, new
@@ -391,7 +402,7 @@ def _match_similar_unnamed(
             m.ambiguous.pop(old, None)  # only ties between values are reported
 
 
-def _same_file_name(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_by_file_name(m: ResourceMatcher) -> Pairs[Resource]:
     """Distinguish similar non-KRM files that moved together by their unique file names."""
     for olds, news in _group_unnamed_by_kind(m, lambda r: r.file_name):
         for old, new in product(filter(_is_non_krm, olds), news):
@@ -406,7 +417,7 @@ def _is_non_krm(r: Resource) -> bool:
 
 
 def _identity_without_namespace(r: Resource) -> Hashable:
-    return r.identity and r.identity.renamed("", r.identity.name)
+    return r.identity and r.identity.with_name("", r.identity.name)
 
 
 def _package_scope(_: Resource) -> Hashable:
@@ -429,9 +440,9 @@ ADDITION_PASSES: Final = (*_EQUAL, _LONE, _SAME_DIRECTORY)
 """For resources that both sides added."""
 NAME_PASSES: Final[tuple[ResourcePass, ...]] = (
     *_EQUAL,
-    Pass("resource-name-pattern", "declared", _same_name_pattern),
-    Pass("resource-name-pattern", "declared", _same_name_without_setters),
-    Pass("resource-extended-pattern", "heuristic", _extended_name_pattern),
+    Pass("resource-name-pattern", "declared", _match_by_name_pattern),
+    Pass("resource-name-pattern", "declared", _match_by_literal_name),
+    Pass("resource-extended-pattern", "heuristic", _match_extended_name_pattern),
     _LONE,
     Pass("resource-config-path", "declared", _match_moved_function_config),
 )
@@ -444,19 +455,19 @@ MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
         partial(_match_in_moved_directory, _identity_without_namespace),
     ),
     Pass("resource-directory", "heuristic", _match_in_renamed_directory),
-    Pass("resource-text", "exact", _same_text_elsewhere),
-    Pass("resource-path-words", "heuristic", _same_path_words),
-    Pass("resource-path-words", "heuristic", _same_file_name_words),
-    Pass("resource-identity", "exact", partial(_same_identity_elsewhere, _identity)),
+    Pass("resource-text", "exact", _match_by_text_across_files),
+    Pass("resource-path-words", "heuristic", _match_by_path_words),
+    Pass("resource-path-words", "heuristic", _match_by_file_name_words),
+    Pass("resource-identity", "exact", partial(_match_by_identity_across_files, _identity)),
     Pass("resource-namespace", "heuristic", _match_in_renamed_namespace),
     Pass("resource-retired-group", "declared", _match_retired_api_group),
     Pass("resource-group", "heuristic", partial(_match_across_api_groups, _file)),
     Pass("resource-namespace", "heuristic", _match_across_namespaces),
     Pass("resource-references", "heuristic", partial(_match_confirmed_renames, _file)),
-    Pass("resource-listed-files", "heuristic", _same_listed_files),
+    Pass("resource-listed-files", "heuristic", _match_by_listed_files),
     Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _file, by_lines=True)),
     Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _file)),
-    Pass("resource-merge-comment", "declared", partial(_same_identity_elsewhere, _fetched)),
+    Pass("resource-merge-comment", "declared", partial(_match_by_identity_across_files, _fetched)),
     Pass("resource-group", "heuristic", partial(_match_across_api_groups, _package_scope)),
     Pass("resource-references", "heuristic", partial(_match_confirmed_renames, _directory)),
     Pass(
@@ -465,6 +476,6 @@ MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
         partial(_match_similar_unnamed, _package_scope, by_lines=True),
     ),
     Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _package_scope)),
-    Pass("resource-file-name", "heuristic", _same_file_name),
+    Pass("resource-file-name", "heuristic", _match_by_file_name),
 )
 """These run after `NAME_PASSES` on both sides have determined `ResourceMatcher.edited`."""

@@ -49,7 +49,7 @@ def _no_setters(_: str) -> Sequence[Setters]:
     return ()
 
 
-def match(
+def match_resource_versions(
     resources: Sides[list[Resource]],
     finder: Finder,
     *,
@@ -92,7 +92,7 @@ def match(
     return _build_matching(upstream, local, added)._replace(guesses=guesses)
 
 
-def match_two(
+def match_two_versions(
     old: Sequence[Resource], new: Sequence[Resource], finder: Finder, *sources: PackageVersion
 ) -> ResourceMatcher:
     """Match two versions, as strictly as if every resource had edits to carry."""
@@ -106,7 +106,11 @@ def _match_additions(
 ) -> ResourceMatcher:
     added = ResourceMatcher(upstream, local, finder).run(ADDITION_PASSES)
     for new in added.removed_items():
-        found = finder.find(new.identity, new.directory) if new.identity and new.is_named else []
+        found = (
+            finder.find_by_identity(new.identity, new.directory)
+            if new.identity and new.is_named
+            else []
+        )
         added.accept_pairs(_FOUND, ((new, r) for r in found if r not in added.taken))
     return added
 
@@ -127,7 +131,7 @@ def _search_package(local: ResourceMatcher, old: Resource) -> None:
     if renamed := namespace and local.around.renamed_namespaces.get(namespace):
         searches.append((_FOUND_IN_NAMESPACE, old.identity._replace(namespace=renamed)))
     for step, identity in searches:
-        found = local.finder.find(identity)
+        found = local.finder.find_by_identity(identity)
         near = [r for r in found if r.directory == old.directory]
         found = near or [r for r in found if are_similar(old, r)]
         if len(found) > 1:  # its patches have the same identity

@@ -8,16 +8,16 @@ from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.resource_index import resources_of, unnamed_in
-from pkgupdate.package.load.stage import Loaded, load
-from pkgupdate.package.load.templates import suffixed_files
+from pkgupdate.package.load.resource_index import file_documents, unnamed_kinds
+from pkgupdate.package.load.stage import Loaded, load_package
+from pkgupdate.package.load.templates import templates_replacing_yaml
 from pkgupdate.package.match.directories import Successors, find_local_renames
 from pkgupdate.package.match.files import Move, find_moves, refused_rename_collision
 from pkgupdate.package.match.subpackages import (
     RenamedTree,
-    find_renamed,
-    judge_renamed,
-    with_new_paths,
+    decide_subpackage_renames,
+    extend_policy_to_new_paths,
+    find_renamed_subpackages,
 )
 from pkgupdate.package.match.unedited_files import WholeFiles
 from pkgupdate.package.model.file_types import Route
@@ -45,34 +45,34 @@ class Matched(NamedTuple):
     file_guesses: dict[str, MatchedBy]
 
 
-def match(loaded: Loaded) -> Matched:
+def match_files_and_resources(loaded: Loaded) -> Matched:
     """Match moved files, then the resources of files that cannot simply be replaced."""
     sources, finder = loaded.sources, loaded.finder
     follows = loaded.policy.refinements.follows_files
-    finder.leave_out(set())
+    finder.exclude_files(set())
     moves, notes, file_guesses = _moved_files(loaded) if follows else ([], [], {})
     files, pool = _partition_changed_paths(loaded, {path for move in moves for path in move.paths})
     units, unit_guesses = [], {}
     if pool:
-        from pkgupdate.package.match.resources import match as match_resources
+        from pkgupdate.package.match.resources import match_resource_versions as match_resources
 
-        pool += _with_unnamed_documents(loaded, pool) if follows else []
-        resources = sources.map(lambda source: [r for p in pool for r in resources_of(source, p)])
-        finder.leave_out({*pool, *loaded.as_text})
+        pool += _files_with_unnamed_documents(loaded, pool) if follows else []
+        resources = sources.map(lambda source: [r for p in pool for r in file_documents(source, p)])
+        finder.exclude_files({*pool, *loaded.as_text})
         setters = loaded.setters
         matching = match_resources(
             resources,
             finder,
-            setters=setters.around,
-            config_paths=setters.files(pool),
+            setters=setters.enclosing_setters,
+            config_paths=setters.setter_files_by_side(pool),
             sources=sources,
             renames="position" if loaded.policy.refinements.follows_contents else "none",
         )
         units = matching.units
         if matching.guesses:
-            from pkgupdate.package.match.guesses import units_with_guesses
+            from pkgupdate.package.match.guesses import resources_with_guesses
 
-            reviewed = [*units_with_guesses(matching, loaded)]
+            reviewed = [*resources_with_guesses(matching, loaded)]
             units = [unit for unit, _ in reviewed]
             unit_guesses = {i: guess for i, (_, guess) in enumerate(reviewed) if guess}
         notes += matching.notes
@@ -104,21 +104,24 @@ def _partition_changed_paths(loaded: Loaded, moved: set[str]) -> tuple[list[str]
     for path in loaded.changed:
         if path in moved:
             continue
-        if loaded.route(path) is Route.RESOURCES and not whole.can_replace(path):
+        if loaded.file_type(path) is Route.RESOURCES and not whole.can_replace(path):
             pool.append(path)
         elif path not in loaded.blocked or path in loaded.sources.local.paths:
             files.append(path)
     return files, pool
 
 
-def _with_unnamed_documents(loaded: Loaded, pool: list[str]) -> list[str]:
+def _files_with_unnamed_documents(loaded: Loaded, pool: list[str]) -> list[str]:
     """List new local files to which unnamed documents may have moved; no index finds those."""
     original, upstream, local = loaded.sources
-    gone = {kind for path in pool for kind in unnamed_in(original, path) - unnamed_in(local, path)}
+    gone = {
+        kind for path in pool for kind in unnamed_kinds(original, path) - unnamed_kinds(local, path)
+    }
     return [
         path
         for path in sorted(local.paths - original.paths - upstream.paths if gone else ())
-        if loaded.route(path) is Route.RESOURCES and not gone.isdisjoint(unnamed_in(local, path))
+        if loaded.file_type(path) is Route.RESOURCES
+        and not gone.isdisjoint(unnamed_kinds(local, path))
     ]
 
 
@@ -127,8 +130,8 @@ def align_subpackages(
 ) -> tuple[Sides[Tree], Sides[dict[str, str]], dict[str, MatchedBy], list[Decision]]:
     """Give each renamed subpackage one path. Return the trees, renames, guesses and decisions."""
     renamed: Sides[dict[str, str]] = Sides({}, {}, {})
-    decisions, guesses, found = [], {}, find_renamed(trees)
-    for paths, verdict in judge_renamed(found, policy, trees.local):
+    decisions, guesses, found = [], {}, find_renamed_subpackages(trees)
+    for paths, verdict in decide_subpackage_renames(found, policy, trees.local):
         is_followed = verdict.winner == "upstream"
         end = paths.upstream if is_followed else paths.local
         if guess := found[paths]:
@@ -164,12 +167,14 @@ def align_directories(loaded: Loaded) -> Loaded:
             d for path, guess in guesses.items() for d in refused_rename_collision(path, guess)
         )
         return loaded
-    folders = {**folders, **suffixed_files(loaded.sources, folders)}
+    folders = {**folders, **templates_replacing_yaml(loaded.sources, folders)}
     if not folders:
         return loaded
     original, upstream = (RenamedTree(tree, folders) for tree in trees[:2])
-    policy = with_new_paths(policy, {*trees.original.entries, *trees.upstream.entries}, folders)
+    policy = extend_policy_to_new_paths(
+        policy, {*trees.original.entries, *trees.upstream.entries}, folders
+    )
     options = loaded.options._replace(
         folders=folders, guesses={**loaded.options.guesses, **guesses}
     )
-    return load(Sides(original, upstream, trees.local), policy, options)
+    return load_package(Sides(original, upstream, trees.local), policy, options)

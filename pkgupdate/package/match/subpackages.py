@@ -17,27 +17,27 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.matching.engine import Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.decisions import Kind, MatchedBy, Place, Rule, Subject
-from pkgupdate.merge.judge import UNRESTRICTED, Case, Verdict, judge, restriction_at
+from pkgupdate.merge.judge import UNRESTRICTED, Case, Verdict, pick_winner, restriction_at
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.package.changes import FileChange, PackageMerge
-from pkgupdate.package.match.files import guess_of
+from pkgupdate.package.match.files import describe_heuristic_match
 from pkgupdate.package.match.paths import path_suffixes
-from pkgupdate.package.model.file_types import Route, route_of
-from pkgupdate.package.model.identity import identity_of_part
-from pkgupdate.package.model.sources import ancestors, files_of, folders_of, new_path
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.model.sources import ancestors, files_by_directory, new_path, parent_folders
 from pkgupdate.package.model.subpackages import kptfile_dirs, package_name
-from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree, state_in
+from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree, read_file_state
 
 
-def find_renamed(trees: Sides[Tree]) -> dict[Sides[str], MatchedBy | None]:
+def find_renamed_subpackages(trees: Sides[Tree]) -> dict[Sides[str], MatchedBy | None]:
     """Return the directories of each renamed subpackage whose new path is free, with any guess."""
     dirs = trees.map(lambda tree: kptfile_dirs(tree.entries))
     if dirs.original <= dirs.upstream and dirs.original <= dirs.local:
         return {}
-    taken = trees.map(lambda tree: folders_of(tree.entries) - {""} | tree.entries.keys())
+    taken = trees.map(lambda tree: parent_folders(tree.entries) - {""} | tree.entries.keys())
     theirs, ours = (
         PackageMatcher(
             trees.original, tree, dirs.original - occupied, present - taken.original
@@ -54,25 +54,27 @@ def find_renamed(trees: Sides[Tree]) -> dict[Sides[str], MatchedBy | None]:
             and places.local not in taken.upstream - {old}
         )
         if exists and is_free:
-            guess = guess_of(theirs, old, UPSTREAM) or guess_of(ours, old, LOCAL)
+            guess = describe_heuristic_match(theirs, old, UPSTREAM) or describe_heuristic_match(
+                ours, old, LOCAL
+            )
             carries_edits = guess and len({*map(_directory_contents, trees, places)}) == len(trees)
             found[places] = guess if carries_edits else None
     return found
 
 
 def _directory_contents(tree: Tree, directory: str) -> frozenset[tuple[str, FileEntry]]:
-    paths = files_of([directory], tree.entries)[directory]
+    paths = files_by_directory([directory], tree.entries)[directory]
     return frozenset((path.removeprefix(directory), tree.entries[path]) for path in paths)
 
 
-def judge_renamed(
+def decide_subpackage_renames(
     moves: Iterable[Sides[str]], policy: Policy, local: Tree
 ) -> Iterator[tuple[Sides[str], Verdict]]:
     """Decide each renamed subpackage's directory. A protected file keeps it from moving."""
     moves = list(moves)
-    contents = files_of({places.local for places in moves}, local.entries)
+    contents = files_by_directory({places.local for places in moves}, local.entries)
     for places in moves:
-        outcome = decide(*places)
+        outcome = decide_three_way(*places)
         assert outcome is not None
         if outcome.kind is Kind.COLLISION:
             outcome = outcome._replace(winner="local")
@@ -80,7 +82,7 @@ def judge_renamed(
         found = (restriction_at(policy, Place(path), (), is_leaf=True) for path in files)
         at = next((one for one in found if one is not UNRESTRICTED), UNRESTRICTED)
         case = Case(Place(places.local), subject=Subject.PACKAGE, values=Sides(*places))
-        yield places, judge(outcome._replace(rule=Rule.MOVED), policy, case, at)
+        yield places, pick_winner(outcome._replace(rule=Rule.MOVED), policy, case, at)
 
 
 class RenamedTree:
@@ -101,7 +103,9 @@ class RenamedTree:
         return self._tree.read(self._old[path])
 
 
-def with_new_paths(policy: Policy, paths: Iterable[str], renamed: Mapping[str, str]) -> Policy:
+def extend_policy_to_new_paths(
+    policy: Policy, paths: Iterable[str], renamed: Mapping[str, str]
+) -> Policy:
     """Extend a policy so that targets given by old paths also cover the new paths."""
     if not (policy.protected or policy.scope):
         return policy
@@ -123,7 +127,9 @@ def add_subpackage_moves(
 ) -> PackageMerge:
     """Convert the result of merging `RenamedTree`s into changes to the actual local tree."""
     moved = {new_path(p, renamed): p for p in local.entries if new_path(p, renamed) != p}
-    states: dict[str, FileState | None] = {new: state_in(local, old) for new, old in moved.items()}
+    states: dict[str, FileState | None] = {
+        new: read_file_state(local, old) for new, old in moved.items()
+    }
     removals = [FileChange(moved[new], state, None) for new, state in states.items()]
     others = [change for change in result.changes if change.path not in moved]
     states |= {change.path: change.after for change in result.changes if change.path in moved}
@@ -175,15 +181,15 @@ def _path_suffixes(tree: Tree, directories: list[str]) -> _Features:
 def _object_features(tree: Tree, directories: list[str]) -> _Features:
     """Return the cluster objects. Other files are mostly boilerplate, and only a fallback."""
     found: dict[str, set[Hashable]] = {}
-    for directory, paths in files_of(directories, tree.entries).items():
+    for directory, paths in files_by_directory(directories, tree.entries).items():
         objects: set[Hashable] = set()
         others: set[Hashable] = set()
         for path in paths:
-            name, route = path[len(directory) :], route_of(path)
+            name, route = path[len(directory) :], file_type(path)
             if route is Route.RESOURCES:
                 for part in Stream(decode(tree.read(path)) or "").parts:
-                    identity = identity_of_part(part)
-                    is_object = identity is not None and identity.is_of_cluster
+                    identity = document_identity(part)
+                    is_object = identity is not None and identity.is_cluster_object
                     (objects if is_object else others).add((name, identity or tree.entries[path]))
             elif route is not Route.KPTFILE:
                 others.add((name, tree.entries[path]))

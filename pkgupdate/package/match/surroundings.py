@@ -24,27 +24,29 @@ _Index: TypeAlias = Mapping[Hashable, list[Resource]]
 class Finder(Protocol):
     """Finds resources, including those in files that the merge would not otherwise read."""
 
-    def find(self, identity: Identity, directory: str | None = None) -> list[Resource]:
+    def find_by_identity(self, identity: Identity, directory: str | None = None) -> list[Resource]:
         """Return the locally moved or added resources with this identity."""
 
-    def all_original(self) -> Iterable[Resource]:
+    def original_resources(self) -> Iterable[Resource]:
         """Return all resources of the original."""
 
-    def all_local(self) -> Iterable[Resource]:
+    def local_resources(self) -> Iterable[Resource]:
         """Return all local resources."""
 
-    def all_upstream(self) -> Iterable[Resource]:
+    def upstream_resources(self) -> Iterable[Resource]:
         """Return the local resources, with upstream's version of each file that it changed."""
 
 
 class NoFinder:
     """A `Finder` for resources that belong to no package."""
 
-    def find(self, identity: object = None, directory: str | None = None) -> list[Resource]:
+    def find_by_identity(
+        self, identity: object = None, directory: str | None = None
+    ) -> list[Resource]:
         """Find nothing."""
         return []
 
-    all_original = all_upstream = all_local = find
+    original_resources = upstream_resources = local_resources = find_by_identity
 
 
 class MatchSide:
@@ -57,16 +59,16 @@ class MatchSide:
         return chain(self.changed, self.load())
 
     @cached_property
-    def by_file_name(self) -> _Index:
+    def resources_by_file_name(self) -> _Index:
         """All resources by the name of their file."""
         return group_resources(self, lambda r: r.file_name)
 
     @cached_property
-    def objects(self) -> Mapping[str, set[Identity]]:
+    def identities_by_directory(self) -> Mapping[str, set[Identity]]:
         """The identities of the cluster objects in each directory."""
         found = defaultdict(set)
         for resource in self.load():
-            if resource.identity and resource.identity.is_of_cluster:
+            if resource.identity and resource.identity.is_cluster_object:
                 found[resource.directory].add(resource.identity)
         return found
 
@@ -77,7 +79,7 @@ class Surroundings:
     def __init__(self, before: MatchSide, after: MatchSide) -> None:
         self._before, self._after = self._versions = before, after
 
-    def namesakes(self, old: Resource, new: Resource) -> list[Resource]:
+    def same_identity_resources(self, old: Resource, new: Resource) -> list[Resource]:
         """Return the resources in other files that have the old resource's identity."""
         return [
             r
@@ -88,34 +90,43 @@ class Surroundings:
     def is_unique(self, old: Resource, new: Resource, *, by_text: bool = False) -> bool:
         """Return whether no other file has the old resource's identity, or its text."""
         same = (
-            self._resources_by_text[old.core]
+            self._resources_by_text[old.bare_text]
             if by_text
             else self._resources_by_identity[old.identity]
         )
         return all(r.path in (old.path, new.path) for r in same)
 
-    def siblings(self, olds: list[Resource], news: list[Resource]) -> Iterator[Resource]:
+    def same_kind_resources(self, olds: list[Resource], news: list[Resource]) -> Iterator[Resource]:
         """Yield the other resources of the candidates' kind, once each."""
-        seen = {(r.path, r.patterns or r.identity) for r in (*olds, *news)}
-        for r in self._resources_by_kind[kind_of(olds[0])]:
-            if (key := (r.path, r.patterns or r.identity)) not in seen and len(
+        seen = {(r.path, r.name_patterns or r.identity) for r in (*olds, *news)}
+        for r in self._resources_by_kind[group_and_kind(olds[0])]:
+            if (key := (r.path, r.name_patterns or r.identity)) not in seen and len(
                 seen
             ) < MAX_CANDIDATES:
                 seen.add(key)
                 yield r
 
-    def left_its_neighbours(self, old: Resource, new: Resource) -> bool:
+    def moved_without_neighbours(self, old: Resource, new: Resource) -> bool:
         """Return whether objects left the old directory, but none went to the new one."""
         if old.directory == new.directory:
             return False
-        removed = self._before.objects[old.directory] - self._after.objects[old.directory]
-        return bool(removed) and removed.isdisjoint(self._after.objects[new.directory])
+        removed = (
+            self._before.identities_by_directory[old.directory]
+            - self._after.identities_by_directory[old.directory]
+        )
+        return bool(removed) and removed.isdisjoint(
+            self._after.identities_by_directory[new.directory]
+        )
 
     def has_unique_file_name(self, old: Resource, new: Resource) -> bool:
         """Return whether no other file below their common directory has their file name."""
         root = commonpath((old.directory, new.directory))
         return all(
-            {r.path for r in version.by_file_name[own.file_name] if is_below(r.path, root)}
+            {
+                r.path
+                for r in version.resources_by_file_name[own.file_name]
+                if is_below(r.path, root)
+            }
             == {own.path}
             for own, version in ((old, self._before), (new, self._after))
         )
@@ -127,7 +138,7 @@ class Surroundings:
             self._namespaced_objects, {r.identity.namespace for r in self._after if r.identity}
         )
 
-    def moved_along(self, old: Resource, new: Resource) -> bool:
+    def moved_with_namespace(self, old: Resource, new: Resource) -> bool:
         """Return whether a change of namespace needs no guess.
 
         Either a cluster-scoped object gained or lost the field, or the whole namespace moved.
@@ -167,7 +178,7 @@ class Surroundings:
         """Return whether the original has this kind and name in several namespaces."""
         return (
             old.identity is not None
-            and self._namespace_counts[old.identity.renamed("", old.identity.name)] > 1
+            and self._namespace_counts[old.identity.with_name("", old.identity.name)] > 1
         )
 
     @cached_property
@@ -180,10 +191,10 @@ class Surroundings:
 
     @cached_property
     def _namespaced_objects(self) -> set[tuple[str, Identity]]:
-        return {(i.namespace, i.renamed("", i.name)) for r in self._before if (i := r.identity)}
+        return {(i.namespace, i.with_name("", i.name)) for r in self._before if (i := r.identity)}
 
     @cached_property
-    def by_token(self) -> list[Mapping[str, list[Resource]]]:
+    def resources_by_word(self) -> list[Mapping[str, list[Resource]]]:
         """The resources of each version by the words in their text."""
         changed = {r.path for version in self._versions for r in version.changed}
         sides = (
@@ -197,7 +208,7 @@ class Surroundings:
 
     @cached_property
     def _resources_by_kind(self) -> _Index:
-        return group_resources(self._all_resources, kind_of)
+        return group_resources(self._all_resources, group_and_kind)
 
     @cached_property
     def _resources_by_identity(self) -> _Index:
@@ -205,20 +216,20 @@ class Surroundings:
 
     @cached_property
     def _resources_by_text(self) -> _Index:
-        return group_resources(self._all_resources, lambda r: r.core)
+        return group_resources(self._all_resources, lambda r: r.bare_text)
 
 
 def _namespaces_by_object(resources: Iterable[Resource]) -> dict[Identity, set[str]]:
     """Return the namespaces in which each kind and name occurs, for namespaced objects."""
     found: dict[Identity, set[str]] = {}
     for i in (r.identity for r in resources if r.identity and r.identity.is_named):
-        is_object = i.namespace or (i.is_of_cluster and i.kind != "Kptfile")
+        is_object = i.namespace or (i.is_cluster_object and i.kind != "Kptfile")
         if is_object and i.kind not in profiles.names("functions", "cluster_scoped"):
-            found.setdefault(i.renamed("", i.name), set()).add(i.namespace)
+            found.setdefault(i.with_name("", i.name), set()).add(i.namespace)
     return found
 
 
-def kind_of(resource: Resource) -> tuple[str, ...] | None:
+def group_and_kind(resource: Resource) -> tuple[str, ...] | None:
     """Return the API group and kind, or None for non-KRM YAML."""
     return resource.identity and resource.identity[:2]
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Set
 from functools import cached_property
 
 from pkgupdate.merge.rules.setter_patterns import MARK
-from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.model.file_types import Route, is_kustomization
 from pkgupdate.package.model.identity import Identity
@@ -32,7 +32,7 @@ class WholeFiles:
         has_parts = policy.is_detailed(path) or policy.protected or policy.scope or policy.rules
         if original != local or has_parts or path in self._loaded.blocked:
             return False
-        if is_kustomization(path) and self._has_own_names:
+        if is_kustomization(path) and self._has_local_moves_or_deletions:
             return False
         gone, new = self._removed_and_added(path)
         if (gone or new) and not self._moved_documents.isdisjoint(gone | new):
@@ -52,7 +52,7 @@ class WholeFiles:
         )
 
     @cached_property
-    def _has_own_names(self) -> bool:
+    def _has_local_moves_or_deletions(self) -> bool:
         """Whether local moved or deleted a file, or edited one that upstream removed."""
         original, upstream, local = self._sources
         gone = original.paths - (upstream.paths & local.paths)
@@ -66,16 +66,20 @@ class WholeFiles:
         return self._differences[path]
 
     def _changed_resource_files(self) -> Iterable[str]:
-        return (p for p in self._loaded.changed if self._loaded.route(p) is Route.RESOURCES)
+        return (p for p in self._loaded.changed if self._loaded.file_type(p) is Route.RESOURCES)
 
     def _compare_file_versions(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
         original, upstream, local = self._sources
         is_as_fetched = original.entry(path) == local.entry(path)  # local reads are cheaper
-        before = resources_of(local if is_as_fetched else original, path)
-        after = resources_of(upstream, path)
+        before = file_documents(local if is_as_fetched else original, path)
+        after = file_documents(upstream, path)
         texts = {resource.part.text for resource in before} & {r.part.text for r in after}
         old, new = (
-            {r.identity or r.core for r in side if r.part.text not in texts and not r.part.is_empty}
+            {
+                r.identity or r.bare_text
+                for r in side
+                if r.part.text not in texts and not r.part.is_empty
+            }
             for side in (before, after)
         )
         return old - new, new - old
@@ -98,7 +102,7 @@ class WholeFiles:
             return None in self._kinds_moved_upstream and self._policy.refinements.follows_files
         directory = path.rpartition("/")[0]
         return identity.kind in self._kinds_moved_upstream or (
-            identity.is_named and bool(self._loaded.finder.find(identity, directory))
+            identity.is_named and bool(self._loaded.finder.find_by_identity(identity, directory))
         )
 
     @cached_property

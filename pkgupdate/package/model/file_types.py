@@ -49,7 +49,7 @@ def is_kustomization(path: str) -> bool:
     return path.rpartition("/")[2] in KUSTOMIZATIONS
 
 
-def route_of(path: str) -> Route:
+def file_type(path: str) -> Route:
     """Classify a file by its name."""
     name = path.rpartition("/")[2]
     if name == KPTFILE:
@@ -64,7 +64,7 @@ def is_lfs_pointer(content: bytes) -> bool:
     return content.startswith(_LFS_HEADER) and len(content) <= _LFS_MAX_SIZE
 
 
-def content_of(content: bytes) -> Content:
+def content_type(content: bytes) -> Content:
     """Classify a file by its content."""
     if is_lfs_pointer(content):
         return Content.LFS_POINTER
@@ -84,17 +84,17 @@ class Reason(NamedTuple):
     as_text: bool = True
 
     @classmethod
-    def of(cls, error: DocumentError, *, as_text: bool = True) -> Self:
+    def from_error(cls, error: DocumentError, *, as_text: bool = True) -> Self:
         """Describe a document error."""
         line = f" (line {error.where.line})" if error.where.line else ""
         return cls(f"{error.what}{line}" + (f": {error.why}" if error.why else ""), as_text)
 
     @classmethod
-    def of_part(cls, error: DocumentError, part: Part) -> Self:
+    def from_parse_error(cls, error: DocumentError, part: Part) -> Self:
         """Describe a parse error, as a template if it is on or just after a template action."""
         line = error.where.line - part.first_line
         near = "".join(part.text.split("\n")[max(line - 1, 0) : line + 1])
-        return cls("it is a template") if "{{" in near or "{%" in near else cls.of(error)
+        return cls("it is a template") if "{{" in near or "{%" in near else cls.from_error(error)
 
 
 def why_template(parts: Iterable[Part]) -> Reason | None:
@@ -107,7 +107,7 @@ def why_template(parts: Iterable[Part]) -> Reason | None:
             try:
                 _ = part.document
             except DocumentError as error:
-                return None if error.code == "too-large" else Reason.of_part(error, part)
+                return None if error.code == "too-large" else Reason.from_parse_error(error, part)
     return None
 
 

@@ -42,7 +42,7 @@ class Identity(NamedTuple):
         return bool(self.name)
 
     @property
-    def is_of_cluster(self) -> bool:
+    def is_cluster_object(self) -> bool:
         """Whether this is a cluster object, and so unique across directories.
 
         A function config is not: each directory may have its own `setters`.
@@ -50,7 +50,7 @@ class Identity(NamedTuple):
         is_for_functions = self.kind == "ConfigMap" or self.group == "fn.kpt.dev"
         return self.is_named and bool(self.namespace or not is_for_functions)
 
-    def renamed(self, namespace: str, name: str) -> Identity:
+    def with_name(self, namespace: str, name: str) -> Identity:
         """Return the same kind with a different namespace and name."""
         return self._replace(namespace=namespace, name=name)
 
@@ -60,13 +60,13 @@ class Identity(NamedTuple):
         return self.namespace, "" if self.name.endswith("-") else self.name
 
     @property
-    def identifier(self) -> str:
+    def upstream_identifier(self) -> str:
         """The value of kpt's `upstream-identifier` annotation."""
         namespace, name = self.merge_comment
         return "|".join((self.group, self.kind, namespace or "default", name))
 
 
-def identity_of(data: MaybeValue) -> Identity | None:
+def parse_identity(data: MaybeValue) -> Identity | None:
     """Return the identity in parsed data, or None if it is not a resource."""
     if not isinstance(data, dict):
         return None
@@ -82,7 +82,7 @@ def identity_of(data: MaybeValue) -> Identity | None:
     return Identity(group, kind, _name_as_string(fields.get("namespace", NULL)), name)
 
 
-def identity_of_part(part: Part) -> Identity | None:
+def document_identity(part: Part) -> Identity | None:
     """Return a document's identity, or None if it is not a valid resource."""
     scanned = _scan_identity(part.text)
     if isinstance(scanned, Identity):
@@ -90,7 +90,7 @@ def identity_of_part(part: Part) -> Identity | None:
     if not scanned:
         return None
     try:
-        return identity_of(part.document.data)
+        return parse_identity(part.document.data)
     except DocumentError:
         return None
 
@@ -101,7 +101,7 @@ def identity_when_fetched(part: Part, current: Identity | None) -> Identity | No
     if current is None or comment is None:
         return current
     namespace, name = comment
-    return current.renamed(namespace, name or current.name)
+    return current.with_name(namespace, name or current.name)
 
 
 _SCALAR = r"""(?:"(?P<{0}_d>[^"\\\n]*)"|'(?P<{0}_s>[^'\n]*)'|(?P<{0}_p>[A-Za-z][\w./:-]*))"""

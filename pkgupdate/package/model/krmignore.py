@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import lenient_text
-from pkgupdate.lines import bare_lines
+from pkgupdate.lines import plain_lines
 from pkgupdate.package.tree import FileKind, Tree
 
 NAME = ".krmignore"
@@ -30,11 +30,11 @@ class Ignore:
                     self._add_ignore_file(path, tree.read(path))
 
     def _add_ignore_file(self, path: str, content: bytes) -> None:
-        lines = bare_lines(lenient_text(content))
+        lines = plain_lines(lenient_text(content))
         directory = path.rpartition("/")[0]
         self._rules.setdefault(directory, []).append(Rules(lines))
 
-    def covers(self, path: str) -> bool:
+    def is_ignored(self, path: str) -> bool:
         """Return whether a file is ignored."""
         if not self._rules:
             return False
@@ -42,7 +42,7 @@ class Ignore:
         while directory:
             directory = directory.rpartition("/")[0]
             below = path[len(directory) + 1 :] if directory else path
-            if any(rules.covers(below) for rules in self._rules.get(directory, ())):
+            if any(rules.is_ignored(below) for rules in self._rules.get(directory, ())):
                 return True
         return False
 
@@ -85,7 +85,7 @@ class Rules:
     def __init__(self, lines: Iterable[str]) -> None:
         self._rules = [rule for line in lines if (rule := parse_rule(line))]
 
-    def covers(self, path: str) -> bool:
+    def is_ignored(self, path: str) -> bool:
         """Return whether a path, relative to the ignore file, is ignored.
 
         A file in an ignored directory is ignored, whatever a later rule says of the file.

@@ -10,11 +10,11 @@ from itertools import chain
 from types import MappingProxyType
 
 from pkgupdate.document.encoding import decode
-from pkgupdate.document.stream import Stream, cut_header
+from pkgupdate.document.stream import Stream, split_header
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import Stats
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree
 from pkgupdate.regex import regex
 
@@ -38,7 +38,7 @@ class PackageVersion:
         self._header_ends: dict[str, int] = {}
         self.paths: set[str] = set(tree.entries)
 
-    def hide(self, is_hidden: Callable[[str], bool]) -> None:
+    def hide_files(self, is_hidden: Callable[[str], bool]) -> None:
         """Exclude files from the rest of the merge."""
         hidden = {path for path in self.paths if is_hidden(path)}
         self.paths = self.paths - hidden
@@ -51,9 +51,9 @@ class PackageVersion:
         """Return a file's entry, or None if it is absent."""
         return self._tree.entries[path] if path in self.paths else None
 
-    def route(self, path: str) -> Route:
+    def file_type(self, path: str) -> Route:
         """Classify a file by its name."""
-        return route_of(path)
+        return file_type(path)
 
     def read(self, path: str) -> bytes:
         """Return a file's content or a link's target."""
@@ -63,12 +63,12 @@ class PackageVersion:
             self._stats.files_read += 1
         return content
 
-    def state(self, path: str) -> FileState | None:
+    def file_state(self, path: str) -> FileState | None:
         """Return a file with its content, or None if it is absent."""
         entry = self.entry(path)
         return FileState(entry.kind, self.read(path), entry.oid) if entry else None
 
-    def state_before(self, path: str) -> FileState | None:
+    def unfiltered_file_state(self, path: str) -> FileState | None:
         """Return a file with its content, even if it is hidden."""
         entry = self._tree.entries.get(path)
         return FileState(entry.kind, self.read(path), entry.oid) if entry else None
@@ -101,38 +101,38 @@ class PackageVersion:
         path = new_path(posixpath.normpath(path_in(folder, config[2])), self._renamed)
         return config[1] + posixpath.relpath(f"/{path}", f"/{folder}")
 
-    def stream(self, path: str) -> Stream | None:
+    def document_stream(self, path: str) -> Stream | None:
         """Return a file's documents, or None if it is absent or binary.
 
         Raises DocumentError `too-large`.
         """
         if path not in self._streams:
             text = self.text(path)
-            self._streams[path] = None if text is None else Stream(text, name=path).within_limits()
+            self._streams[path] = None if text is None else Stream(text, name=path).check_limits()
         return self._streams[path]
 
     def header(self, path: str) -> str:
         """Return the comments at the top of a file, which belong to no document."""
         return self._split_header(path)[0]
 
-    def body(self, path: str) -> Stream | None:
+    def documents_without_header(self, path: str) -> Stream | None:
         """Return a file's documents without its header."""
         return self._split_header(path)[1]
 
-    def end_header(self, path: str, end: int) -> None:
+    def set_header_end(self, path: str, end: int) -> None:
         """End a file's header at an offset; later comments belong to the first entry."""
         self._header_ends[path] = end
 
     def _split_header(self, path: str) -> tuple[str, Stream | None]:
         if path not in self._bodies:
             text = self.text(path)
-            header, rest = cut_header(text or "")
+            header, rest = split_header(text or "")
             if text and path in self._header_ends:
                 end = self._header_ends[path]
                 header, rest = text[:end], text[end:]
             first_line = header.count("\n") + 1
             body = Stream(rest, name=path, first_line=first_line, has_header=False)
-            self._bodies[path] = header, None if text is None else body.within_limits()
+            self._bodies[path] = header, None if text is None else body.check_limits()
         return self._bodies[path]
 
 
@@ -166,12 +166,14 @@ def old_path(path: str, renamed: Mapping[str, str]) -> str:
     return new_path(path, {new: old for old, new in renamed.items()})
 
 
-def folders_of(paths: Iterable[str]) -> set[str]:
+def parent_folders(paths: Iterable[str]) -> set[str]:
     """Return all parent directories of the paths, including the root."""
     return {"", *chain.from_iterable(map(ancestors, paths))}
 
 
-def files_of(directories: Collection[str], paths: Iterable[str]) -> Mapping[str, set[str]]:
+def files_by_directory(
+    directories: Collection[str], paths: Iterable[str]
+) -> Mapping[str, set[str]]:
     """Map each directory to the paths inside it, at any depth."""
     found: Mapping[str, set[str]] = {directory: set() for directory in directories}
     for path in paths:

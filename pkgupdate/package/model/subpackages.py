@@ -15,12 +15,12 @@ def package_dirs(tree: Tree) -> dict[str, bool]:
     """Map each subpackage directory to whether it is independent (has its own `upstream`)."""
     found = {}
     for directory in sorted(kptfile_dirs(tree.entries)):
-        kptfile = kptfile_in(tree, directory)
+        kptfile = find_kptfile(tree, directory)
         found[directory] = kptfile is not None and kptfile.has_own_upstream
     return found
 
 
-def kptfile_in(tree: PackageVersion | Tree, directory: str = "") -> Kptfile | None:
+def find_kptfile(tree: PackageVersion | Tree, directory: str = "") -> Kptfile | None:
     """Read a directory's Kptfile; return None if it is absent or invalid."""
     path = path_in(directory, KPTFILE)
     entry = tree.entry(path) if isinstance(tree, PackageVersion) else tree.entries.get(path)
@@ -32,7 +32,7 @@ def kptfile_in(tree: PackageVersion | Tree, directory: str = "") -> Kptfile | No
         return None
 
 
-def without(tree: Tree, directories: Iterable[str]) -> Tree:
+def without_directories(tree: Tree, directories: Iterable[str]) -> Tree:
     """Return a tree without the given directories."""
     left_out = frozenset(directories)
     if not left_out:
@@ -47,5 +47,5 @@ def kptfile_dirs(paths: Iterable[str]) -> set[str]:
 
 def package_name(directory: str, tree: Tree) -> str:
     """Return a subpackage's name, or an empty string without a valid Kptfile."""
-    kptfile = kptfile_in(tree, directory)
+    kptfile = find_kptfile(tree, directory)
     return kptfile.name if kptfile else ""

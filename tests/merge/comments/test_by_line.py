@@ -10,7 +10,7 @@ import pytest
 from pkgupdate import Policy, merge_yaml
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import WriteCheckError
-from pkgupdate.merge.comments.reconcile import confirmed_decisions
+from pkgupdate.merge.comments.reconcile import drop_stale_decisions
 from pkgupdate.merge.decisions import Subject
 
 REST = "".join(f"k{number}: 1\n" for number in range(5))
@@ -527,8 +527,8 @@ def test_comment_lookup_does_not_scan_all_lines_per_comment(
     def looking(count: int) -> Callable[[], object]:
         texts = ["".join(f"# {x}{i}\nk{i}: 1\n" for i in range(count)) for x in "abc"]
         decisions = merge_yaml(*texts).decisions
-        assert len(confirmed_decisions(decisions, texts[2], texts[2])) == len(decisions) >= count
-        return lambda: confirmed_decisions(decisions, texts[2], texts[2])
+        assert len(drop_stale_decisions(decisions, texts[2], texts[2])) == len(decisions) >= count
+        return lambda: drop_stale_decisions(decisions, texts[2], texts[2])
 
     assert calls(looking(200)) < 2.3 * calls(looking(100))
 

@@ -63,7 +63,7 @@ def test_adjacent_hunks_are_joined() -> None:
     """So each has a line of its own, by which it is named."""
     merged = merge_lines(lines("abcd"), lines("b"), lines("c"), on_conflict=OnConflict.LOCAL)
     assert [hunk.line for hunk in merged.collisions] == [1]
-    assert merged.with_answers(["upstream"]) == lines("b")
+    assert merged.text_with_winners(["upstream"]) == lines("b")
 
 
 @pytest.mark.parametrize(
@@ -349,4 +349,4 @@ def test_json_stays_valid_whichever_side_wins(values: tuple[object, ...]) -> Non
     for winner in OnConflict:
         json.loads(merge_lines(*texts, on_conflict=winner).text)
     merged = merge_lines(*texts, on_conflict=OnConflict.LOCAL)
-    json.loads(merged.with_answers(["upstream"] * len(merged.collisions)))
+    json.loads(merged.text_with_winners(["upstream"] * len(merged.collisions)))

@@ -7,7 +7,7 @@ import pytest
 from pkgupdate.merge.decisions import Choices, Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.assemble.manual_values import written_at
+from pkgupdate.package.assemble.manual_values import value_source_text
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import MemoryTree
@@ -101,7 +101,7 @@ def test_custom_value_is_written_verbatim(name: str) -> None:
         if decision.kind is Kind.COLLISION
         for question in decision.questions
     )
-    shown = written_at(texts[2], decision, initial_draft(decision))
+    shown = value_source_text(texts[2], decision, initial_draft(decision))
     assert old in shown
     answer = read_value(shown.replace(old, new), decision, known=shown)
     assert not isinstance(answer, str)
@@ -147,7 +147,7 @@ def test_mutually_exclusive_fields_are_written_with_their_comments(written: str)
     versions = ("emptyDir: {}", "configMap:\n  name: x", own)
     sides = Sides(*(MemoryTree({"a.yaml": text(fields).encode()}) for fields in versions))
     (decision,) = merge_trees(sides, policy=Policy()).decisions
-    assert written_at(text(own), decision, decision.local) == own
+    assert value_source_text(text(own), decision, decision.local) == own
     answer = read_value(written, decision, known=own)
     assert not isinstance(answer, str)
     (change,) = merge_trees(sides, policy=Policy(choices={decision.key: answer})).changes

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pkgupdate.package.checks.excerpts import excerpt, list_items
+from pkgupdate.package.checks.excerpts import excerpt_at_path, list_items
 
 DASHBOARD = """\
 data:
@@ -21,14 +21,16 @@ def test_list_with_embedded_json_is_split_as_text():
 
 @pytest.mark.parametrize("key", ['"selector"', "'selector'", "selector "])
 def test_unusually_written_key_stays_in_the_excerpt(key):
-    assert "app: web" in excerpt(f"kind: Service\nspec:\n  {key}:\n    app: web\n", "spec.selector")
+    assert "app: web" in excerpt_at_path(
+        f"kind: Service\nspec:\n  {key}:\n    app: web\n", "spec.selector"
+    )
 
 
 @pytest.mark.parametrize("anchored", ["base: &labels {app: web}", "base: [&labels {app: web}]"])
 def test_excerpt_of_a_document_with_an_alias_is_the_whole_text(anchored):
     text = f"{anchored}\nspec:\n  selector: *labels\n"
-    assert excerpt(text, "spec.selector") == text
+    assert excerpt_at_path(text, "spec.selector") == text
 
 
 def test_excerpt_of_a_missing_key_is_empty():
-    assert excerpt("kind: Service\nspec:\n  type: NodePort\n", "spec.selector") == ""
+    assert excerpt_at_path("kind: Service\nspec:\n  type: NodePort\n", "spec.selector") == ""

@@ -1,7 +1,7 @@
 """A value that no writer can put into the local text does not block other edits."""
 
 from pkgupdate.merge.decisions import Kind, Rule
-from pkgupdate.report.message import winner_of
+from pkgupdate.report.message import winner_name
 from tests.package.support import merge, resource, texts
 
 ORIGINAL = resource("m", "data:\n  a: {{ name }}\n  b: '1'\n  c: '1'\n  d: '1'\n")
@@ -22,7 +22,7 @@ def test_unwritable_edit_does_not_block_other_edits() -> None:
     (left,) = (decision for decision in result.decisions if decision.kind is Kind.COLLISION)
     assert left.rule is Rule.NOT_YAML
     assert left.path[:2] == ("data", "a")
-    assert winner_of(left) == "local"
+    assert winner_name(left) == "local"
 
 
 def test_unwritable_secret_value_stays_masked() -> None:

@@ -5,7 +5,7 @@ import tracemalloc
 import pytest
 
 from pkgupdate import merge_package
-from pkgupdate.document.stream import Stream, cut_header
+from pkgupdate.document.stream import Stream, split_header
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.limits import LIMITS
 from tests.support.forks import config_map
@@ -33,7 +33,7 @@ def test_blank_lines_are_read_in_proportional_memory():
     text = "\n" * 200_000 + config_map(a=1)
     tracemalloc.start()
     try:
-        cut_header(text)
+        split_header(text)
         assert Stream(text).parts
         assert tracemalloc.get_traced_memory()[1] < 10 * len(text)
     finally:

@@ -7,7 +7,7 @@ import pytest
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.comparison import differences
+from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.report.detail import expand_to_fields
@@ -77,9 +77,9 @@ def test_formatting_dropped_by_kpt_is_not_a_local_change(fetched: str) -> None:
     marked = RESOURCE.format(
         comment=" # kpt-merge: /web", annotations="  annotations:\n" + MARK, a=1
     )
-    assert differences(_tree(fetched), _tree(marked)) == []
+    assert diff_trees(_tree(fetched), _tree(marked)) == []
     edited = marked.replace('a: "1"', 'a: "2"')
-    assert [d.place.path for d in differences(_tree(fetched), _tree(edited))] == [("data", "a")]
+    assert [d.place.path for d in diff_trees(_tree(fetched), _tree(edited))] == [("data", "a")]
     upstream = RESOURCE.format(comment="", annotations="", a=3)
     local = {"web.yaml": marked}
     result = merge({"web.yaml": fetched}, {"web.yaml": upstream}, local)
@@ -91,7 +91,7 @@ def test_deleted_comment_is_a_local_change_if_kpt_did_not_fetch() -> None:
     plain, marked = (
         RESOURCE.format(comment=c, annotations="", a=1) for c in ("", " # kpt-merge: /web")
     )
-    [difference] = differences(_tree(f"# Licence\n---\n{plain}"), _tree(marked))
+    [difference] = diff_trees(_tree(f"# Licence\n---\n{plain}"), _tree(marked))
     assert difference.before == ["# Licence"]
 
 
@@ -258,7 +258,7 @@ def test_nulls_dropped_by_kpt_are_not_deletions(
 ) -> None:
     head = RESOURCE.format(comment="", annotations="", a=1)
     marked = RESOURCE.format(comment="", annotations="  annotations:\n" + MARK, a=1)
-    assert differences(_tree(head + original), _tree(marked + local)) == []
+    assert diff_trees(_tree(head + original), _tree(marked + local)) == []
     here = {"web.yaml": marked + local}
     result = merge(
         {"web.yaml": head + original},

@@ -6,7 +6,7 @@ import pytest
 
 from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
-from pkgupdate.package.model.subpackages import package_dirs, without
+from pkgupdate.package.model.subpackages import package_dirs, without_directories
 from tests.package.support import Files, collisions, merge, resource, texts, tree
 
 
@@ -111,7 +111,7 @@ def test_subpackages_are_found_and_excluded() -> None:
     own = "upstream:\n  type: git\n  git:\n    repo: r\n"
     files = BEFORE | {"own/Kptfile": kptfile("own", own), "own/z.yaml": resource("z")}
     assert package_dirs(tree(files)) == {"own": True, "sub": False, "sub/deep": False}
-    assert set(without(tree(files), ["own", "sub"]).entries) == set(ROOT)
+    assert set(without_directories(tree(files), ["own", "sub"]).entries) == set(ROOT)
     upstream = files | {"own/z.yaml": resource("z", ""), "a.yaml": resource("a", "")}
     result = merge(files, upstream, files, exclude_dirs=["own"])
     assert [change.path for change in result.changes] == ["a.yaml"]

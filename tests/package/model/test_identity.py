@@ -5,9 +5,9 @@ import pytest
 from pkgupdate.document.stream import Part
 from pkgupdate.package.model.identity import (
     Identity,
-    identity_of,
-    identity_of_part,
+    document_identity,
     identity_when_fetched,
+    parse_identity,
 )
 
 WEB = Identity("apps", "Deployment", "shop", "web")
@@ -58,10 +58,10 @@ def test_identity_is_read_with_or_without_parsing(
     text: str, identity: Identity | None, is_parsed: bool
 ) -> None:
     part = Part(text, "x.yaml", 1)
-    assert identity_of_part(part) == identity
+    assert document_identity(part) == identity
     assert ("document" in vars(part)) is is_parsed
     if identity is not None:
-        assert identity_of(part.document.data) == identity
+        assert parse_identity(part.document.data) == identity
 
 
 @pytest.mark.parametrize(
@@ -78,6 +78,6 @@ def test_identity_formats_as_group_kind_namespace_and_name(identity: Identity, t
 
 def test_merge_comment_gives_the_identity_at_fetch_time() -> None:
     part = Part(USUAL.replace("metadata:", "metadata: # kpt-merge: /old"), "x.yaml", 1)
-    current = identity_of_part(part)
+    current = document_identity(part)
     assert current == WEB
     assert identity_when_fetched(part, current) == Identity("apps", "Deployment", "", "old")

@@ -47,7 +47,7 @@ def test_patterns_ignore_the_same_files_as_git(repository: Path, patterns: str) 
     )
     ignored = [path for path in done.stdout.decode().split("\0") if path]
     rules = Rules(patterns.splitlines())
-    assert [path for path in PATHS if rules.covers(path)] == ignored
+    assert [path for path in PATHS if rules.is_ignored(path)] == ignored
 
 
 @pytest.mark.parametrize(
@@ -64,5 +64,5 @@ def test_no_pattern_backtracks(
     pattern: str, path: str, calls: Callable[[Callable[[], object]], int]
 ) -> None:
     rules = Rules([pattern])
-    assert not rules.covers(path)
-    assert calls(lambda: Rules([pattern]).covers(path)) < 100 * len(pattern) * len(path)
+    assert not rules.is_ignored(path)
+    assert calls(lambda: Rules([pattern]).is_ignored(path)) < 100 * len(pattern) * len(path)
