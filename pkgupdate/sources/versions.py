@@ -110,4 +110,5 @@ class VersionList(Upstream):
         )
 
     # Every other method of `Upstream` reaches Git through one of these.
-    _full_id = _online = _recovering = fetch_ref = tree_id = ensure_all = require_history
+    _full_id = _run_online = _run_with_recovery = require_history
+    fetch_ref = tree_id = ensure_all = require_history
