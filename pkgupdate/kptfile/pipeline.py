@@ -85,7 +85,7 @@ class PipelineStrategy(StrEnum):
 def merge_function_list(
     key_of: KeyOf | None, merge: DocumentMerge, sides: SlotSides, path: Path
 ) -> None:
-    """Merge the mutators or the validators. `key_of` is the result of `choose_key`."""
+    """Merge the mutators or the validators. See `choose_function_merge_key` for `key_of`."""
     restriction = merge.record.restriction_at(path, is_leaf=False)
     is_protected = restriction == Restriction(Allowed.PART, Rule.PROTECTED)
     items, policy = sides.map(list_items), merge.policy

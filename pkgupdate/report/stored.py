@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 def read_report(
     data: Mapping[str, Any], changes: Sequence[FileChange], *, command: str, directory: str
 ) -> Report:
-    """Rebuild a dry-run report from the output of `report_data`.
+    """Rebuild a dry-run report from the output of `report_json`.
 
     `changes` supplies the file contents, which the data lacks. A decision's optional `yaml` member
     has the values that JSON cannot represent. Raises ValueError, KeyError, TypeError or

@@ -181,7 +181,7 @@ class _Side:
 
 
 def _list_item_texts(part: Part, *, holds_secrets: bool) -> Iterator[tuple[str, str]]:
-    """Yield the resources in a List, each as a text of its own, named as `resource_of` does."""
+    """Yield the resources in a List as separate texts, named as in `resource_location`."""
     with suppress(DocumentError):
         root = part.document.root
         items = root.get("items") if isinstance(root, Map) else None

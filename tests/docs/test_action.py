@@ -18,7 +18,7 @@ from tests.docs.console_blocks import ROOT, UPSTREAM, make_sandbox
 from tests.support.forks import POLICY
 
 sys.path.append(str(ROOT / "tools"))
-from update_packages import BODY_LIMIT, ref_within, shorten
+from update_packages import BODY_LIMIT, range_to_constraint, shorten
 
 from pkgupdate.upstream.versions import is_constraint, parse_constraint
 
@@ -127,7 +127,7 @@ RANGES = (
 
 @pytest.mark.parametrize(("versions", "present", "ref"), RANGES)
 def test_packages_stay_within_a_version_range(versions: str, present: str, ref: str) -> None:
-    assert ref_within(versions, present) == ref
+    assert range_to_constraint(versions, present) == ref
     assert not ref or is_constraint(ref)
     if ref:
         assert parse_constraint(ref)
