@@ -22,7 +22,6 @@ from pkgupdate.package.tree import EMPTY_TREE, DiskTree, MemoryTree, Tree, read_
 
 if TYPE_CHECKING:
     from pkgupdate.operations.adopt_copy import Adoption
-    from pkgupdate.operations.frontend import Frontend
     from pkgupdate.planning.plan import Plan
     from pkgupdate.schema.entries import SchemaEntry
 
@@ -106,16 +105,8 @@ def plan(
     options: further options of `pkgupdate update`, such as `values` or `offline`.
     Raises PkgUpdateError, but not for collisions or warnings: they are in the plan.
     """
-    from pkgupdate.operations.keyword_frontend import KeywordFrontend
-
-    ui = KeywordFrontend(
-        options | {"allow_dirty": allow_dirty or None},
-        policy,
-        strategy=strategy,
-        original=original,
-        accept_upstream=accept_upstream,
-    )
-    return _run_update(ui, Path(package), ref, dry_run=True)
+    overrides = {"strategy": strategy, "original": original, "accept_upstream": accept_upstream}
+    return _run_update(Path(package), ref, policy, options, overrides, allow_dirty, dry_run=True)
 
 
 def update(
@@ -135,25 +126,27 @@ def update(
     Collisions are refused (PkgUpdateError `collisions`) where the settings or a rule say `fail` or
     `ask`. Raises what `plan` raises, and ApplyError.
     """
-    from pkgupdate.operations.keyword_frontend import KeywordFrontend
-
-    ui = KeywordFrontend(
-        options | {"allow_dirty": allow_dirty or None},
-        policy,
-        strategy=strategy,
-        original=original,
-        accept_upstream=accept_upstream,
-    )
-    return _run_update(ui, Path(package), ref, commit=commit)
+    overrides = {"strategy": strategy, "original": original, "accept_upstream": accept_upstream}
+    return _run_update(Path(package), ref, policy, options, overrides, allow_dirty, commit=commit)
 
 
 def _run_update(
-    ui: Frontend, root: Path, ref: str | None, *, dry_run: bool = False, commit: bool = False
+    root: Path,
+    ref: str | None,
+    policy: Policy | None,
+    options: dict[str, Any],
+    overrides: dict[str, Any],
+    allow_dirty: bool,
+    *,
+    dry_run: bool = False,
+    commit: bool = False,
 ) -> Plan:
+    from pkgupdate.operations.keyword_frontend import KeywordFrontend
     from pkgupdate.operations.target import PackageTarget, Targets
     from pkgupdate.operations.update import PackageUpdates
     from pkgupdate.planning.refusals import check_package
 
+    ui = KeywordFrontend(options | {"allow_dirty": allow_dirty or None}, policy, **overrides)
     check_package(root)
     targets = Targets((PackageTarget(root, ref),), are_many=False)
     updates = PackageUpdates(ui, targets, dry_run, commit)

@@ -46,7 +46,7 @@ class Interrupted(BaseException):
     """Carries a KeyboardInterrupt past Typer, which would exit silently."""
 
 
-def run_reporting_errors(run: Callable[[], int]) -> int:  # noqa: C901
+def run_reporting_errors(run: Callable[[], int]) -> int:
     """Run a command; every failure ends here, with a message on stderr."""
     _open_closed_streams()
     for stream in (sys.stdout, sys.stderr):
@@ -67,22 +67,27 @@ def run_reporting_errors(run: Callable[[], int]) -> int:  # noqa: C901
             return _handle_closed_pipe()
         raise
     except Exception as e:
-        if isinstance(e, OSError) and e.errno in _ENVIRONMENT_ERRORS:
-            return _report_error(_convert_os_error(e))
-        if isinstance(e, FileNotFoundError) and _cwd_is_deleted():
-            return _report_error(_CWD_DELETED)
-        if isinstance(e, RuntimeError) and _has_no_home():
-            from pkgupdate.user_folders import no_home_error
+        return _report_other_exception(e)
 
-            return _report_error(no_home_error())
-        import typer
 
-        usage_error = typer.BadParameter.__base__  # Typer has no public name for it
-        if isinstance(e, usage_error or ()):
-            return _report_error(_convert_usage_error(e))
-        if isinstance(e, typer.Abort):  # Typer's wrapper for Ctrl-C
-            return _report_interruption(e.__cause__ or e)
-        return _report_crash(e)
+def _report_other_exception(e: Exception) -> int:
+    """Report a problem of the environment or the command line, or else a bug."""
+    if isinstance(e, OSError) and e.errno in _ENVIRONMENT_ERRORS:
+        return _report_error(_convert_os_error(e))
+    if isinstance(e, FileNotFoundError) and _cwd_is_deleted():
+        return _report_error(_CWD_DELETED)
+    if isinstance(e, RuntimeError) and _has_no_home():
+        from pkgupdate.user_folders import no_home_error
+
+        return _report_error(no_home_error())
+    import typer
+
+    usage_error = typer.BadParameter.__base__  # Typer has no public name for it
+    if isinstance(e, usage_error or ()):
+        return _report_error(_convert_usage_error(e))
+    if isinstance(e, typer.Abort):  # Typer's wrapper for Ctrl-C
+        return _report_interruption(e.__cause__ or e)
+    return _report_crash(e)
 
 
 def _cwd_is_deleted() -> bool:

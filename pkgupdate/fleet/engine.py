@@ -10,7 +10,7 @@ import sys
 import threading
 import traceback
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Generator, Iterable, Iterator
 from concurrent.futures import (
     FIRST_COMPLETED,
     BrokenExecutor,
@@ -73,7 +73,7 @@ class Engine(AbstractContextManager["Engine"]):
             self._executor = None
         self._stack.close()
 
-    def map_unordered(  # noqa: C901
+    def map_unordered(
         self, work: Callable[[_T], _R], items: Iterable[_T], *, only_reads: bool = False
     ) -> Iterator[tuple[_T, _R | PkgUpdateError]]:
         """Run `work` on each item and yield the results as they complete.
@@ -103,18 +103,7 @@ class Engine(AbstractContextManager["Engine"]):
                     except PkgUpdateError as error:  # the scheduler is gone
                         while waiting:
                             yield waiting.popleft()[0], error
-                for future in wait(running, return_when=FIRST_COMPLETED).done:
-                    item, tries = running.pop(future)
-                    try:
-                        yield item, future.result()
-                    except BrokenExecutor:
-                        is_broken = True
-                        if tries == RETRIES:
-                            yield item, _worker_lost_error()
-                        else:
-                            waiting.append((item, tries + 1))
-                    except Exception as error:  # a bug in one item must not stop the others
-                        yield item, reportable_error(error)
+                is_broken |= yield from _finished_results(running, waiting)
         if interrupted:
             raise KeyboardInterrupt
 
@@ -137,6 +126,26 @@ class Engine(AbstractContextManager["Engine"]):
         finally:
             for number, handler in before.items():
                 signal.signal(number, handler)
+
+
+def _finished_results(
+    running: dict[Future[_R], tuple[_T, int]], waiting: deque[tuple[_T, int]]
+) -> Generator[tuple[_T, _R | PkgUpdateError], None, bool]:
+    """Wait for results, queue lost items again, and return whether the executor broke."""
+    is_broken = False
+    for future in wait(running, return_when=FIRST_COMPLETED).done:
+        item, tries = running.pop(future)
+        try:
+            yield item, future.result()
+        except BrokenExecutor:
+            is_broken = True
+            if tries == RETRIES:
+                yield item, _worker_lost_error()
+            else:
+                waiting.append((item, tries + 1))
+        except Exception as error:  # a bug in one item must not stop the others
+            yield item, reportable_error(error)
+    return is_broken
 
 
 def reportable_error(error: Exception) -> PkgUpdateError:

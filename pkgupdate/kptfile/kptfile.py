@@ -60,7 +60,8 @@ NEW_KPTFILE: Final = _BARE_KPTFILE + f'  annotations:\n    {_LOCAL_CONFIG}: "tru
 TRACKING_PREFIX: Final = "pkgupdate.dev/"
 SOURCE_KEYS: Final = ("type", "source", "path", "version", "commit", "digest", "base", "helm")
 """Annotations that replace `upstream` and `upstreamLock`, where kpt accepts only Git folders."""
-TRACKING_KEYS: Final = (*SOURCE_KEYS, "file", "files", "paths", "pending", "policy-file", "where")
+PENDING: Final = "pending"
+TRACKING_KEYS: Final = (*SOURCE_KEYS, "file", "files", "paths", PENDING, "policy-file", "where")
 """All annotations that belong to the local package and are never merged from upstream."""
 GIT_FILE: Final = "git-file"
 GIT_FILES: Final = "git-files"

@@ -10,7 +10,7 @@ from pkgupdate.document.encoding import decode, lenient_text
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import NEW_KPTFILE, read_kptfile
+from pkgupdate.kptfile.kptfile import NEW_KPTFILE, PENDING, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.krm.annotations import KUSTOMIZE_ID, PATHS, SET, scalar_annotations
 from pkgupdate.krm.function_config import MERGE, Mode, read_config
@@ -201,7 +201,7 @@ class _FunctionRun:
 
     def _record_skipped_files(self, changes: list[FileChange]) -> list[FileChange]:
         """Record the skipped files in each Kptfile, so that `pkgupdate update` merges them."""
-        from pkgupdate.planning.pending_files import PENDING, pending_annotation
+        from pkgupdate.planning.pending_files import pending_annotation
         from pkgupdate.planning.trees import Workspace
 
         workspace = Workspace(self._local)

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Hashable
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
 from typing import Final
 
@@ -26,13 +28,14 @@ _MAX_DEPTH: Final = 3
 
 def check_policies_are_visible(package: ItemPackage) -> None:
     """Raise PolicyError `policy-unreadable` if a merge would ignore a package's own policy."""
+    on_disk = cache(_nearby_packages)
     for path in filter(is_kptfile, package.files):
         content = package.read(path)
         is_visible = find_policy_file(package.files, path.rpartition("/")[0])
         if (
             declares_policy(content)
             and not is_visible
-            and _may_have_policy(read_kptfile(content, path))
+            and _may_have_policy(on_disk().get(_package_identity(read_kptfile(content, path)), []))
         ):
             raise PolicyError(
                 "policy-unreadable",
@@ -44,12 +47,11 @@ def check_policies_are_visible(package: ItemPackage) -> None:
             )
 
 
-def _may_have_policy(kptfile: Kptfile) -> bool:
+def _may_have_policy(folders: list[Path]) -> bool:
     """Return false only if the package is on disk and has no policy file.
 
     The annotation says where a policy would be; `adopt` writes it before there is one.
     """
-    folders = [path.parent for path in _nearby_kptfiles() if _is_same_package(kptfile, path)]
     return not folders or any(os.path.lexists(folder / UNDEPLOYED_POLICY) for folder in folders)
 
 
@@ -66,13 +68,15 @@ def _nearby_kptfiles() -> list[Path]:
     return [path for depth in range(_MAX_DEPTH) for path in Path().glob("*/" * depth + KPTFILE)]
 
 
-def _is_same_package(kptfile: Kptfile, path: Path) -> bool:
-    with suppress(OSError, PkgUpdateError), open_file(path) as file:
-        return _package_identity(read_kptfile(read_limited(file, str(path)))) == _package_identity(
-            kptfile
-        )
-    return False
+def _nearby_packages() -> dict[Hashable, list[Path]]:
+    """Return the folders of the readable packages on disk, by `_package_identity`."""
+    folders: dict[Hashable, list[Path]] = {}
+    for path in _nearby_kptfiles():
+        with suppress(OSError, PkgUpdateError), open_file(path) as file:
+            kptfile = read_kptfile(read_limited(file, str(path)))
+            folders.setdefault(_package_identity(kptfile), []).append(path.parent)
+    return folders
 
 
-def _package_identity(kptfile: Kptfile) -> tuple[object, ...]:
-    return kptfile.name, kptfile.tracking, kptfile.lock
+def _package_identity(kptfile: Kptfile) -> Hashable:
+    return kptfile.name, frozenset(kptfile.tracking.items()), kptfile.lock

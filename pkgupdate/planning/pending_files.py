@@ -9,10 +9,10 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from pkgupdate.errors import Location, PackageError
-from pkgupdate.kptfile.kptfile import TRACKING_PREFIX, Kptfile, LockSection
+from pkgupdate.kptfile.kptfile import PENDING, TRACKING_PREFIX, Kptfile, LockSection
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import EMPTY_TREE, Tree, read_file_state
 from pkgupdate.planning.selected_files import locked_tree
@@ -23,7 +23,6 @@ from pkgupdate.upstream.refs import is_commit_id
 if TYPE_CHECKING:
     from pkgupdate.upstream.repository import Upstream
 
-PENDING: Final = "pending"
 _Bases = dict[tuple[str, str], list[str]]
 """The files of each merge base, which is a commit and a path in the repository."""
 

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
+    PENDING,
     Kptfile,
     LockSection,
     UpstreamSection,
@@ -157,7 +158,7 @@ class Planner:
             strategy=plan.strategy if self._options.save_strategy else follows.strategy,
         )
         has_work = has_own_bases(kptfile) or request.path in self._options.moved
-        has_work = has_work or "pending" in kptfile.tracking
+        has_work = has_work or PENDING in kptfile.tracking
         if lock and _is_target_already_locked(follows, lock, resolved) and not has_work:
             plan.newer = self._newer_ref(upstream, wanted, request.path, lock, resolved)
             if plan.strategy not in RESETTING:
@@ -180,8 +181,8 @@ class Planner:
         policy = policy_for_subdirectory(self._options.policy, plan.directory)
         plan.warnings += apply_warning_rules(version.warnings, policy)
         kptfile = self.kptfile(plan.directory)
-        if version.tracking or "pending" in kptfile.tracking:
-            content = set_tracking(kptfile, kptfile.tracking | version.tracking | {"pending": ""})
+        if version.tracking or PENDING in kptfile.tracking:
+            content = set_tracking(kptfile, kptfile.tracking | version.tracking | {PENDING: ""})
             self.workspace.rewrite(path_in(plan.directory, KPTFILE), content)
 
     def _resolve_base_and_target(
@@ -394,7 +395,7 @@ class Planner:
         if lock is not None:
             holder, lock = self._fetch_base(lock, request)
             original = locked_tree(holder, lock, kptfile)
-            if "pending" in kptfile.tracking and not self._has_explicit_original(directory):
+            if PENDING in kptfile.tracking and not self._has_explicit_original(directory):
                 from pkgupdate.planning.pending_files import apply_pending_bases
 
                 original = apply_pending_bases(original, holder, lock, kptfile)

@@ -141,11 +141,27 @@ def test_dead_dask_scheduler_is_reported_once_with_a_summary(fleet: Fleet, run: 
     assert outcome.err.count("error[") == outcome.err.count("error[dask-unreachable]") == 1
 
 
+def interrupt_until_delivered(pid: int) -> None:
+    """Send SIGINT to a process group, and wait for its leader to receive it; pending ones merge."""
+    os.killpg(pid, signal.SIGINT)
+    status = Path(f"/proc/{pid}/status")  # Linux only
+    while status.exists() and "(zombie)" not in (text := status.read_text()):
+        if not int(text.partition("ShdPnd:")[2].split()[0], 16) & 1 << (signal.SIGINT - 1):
+            return
+
+
 def interrupted(fleet: Fleet, number: int) -> tuple[int, str, str]:
     """Send a signal once the first repository is submitted; return exit code, stdout and stderr.
 
     An interrupt reaches all processes, like Ctrl-C, and is sent twice.
     """
+    held = Path("held").resolve()  # while it exists, the first push does not return
+    if number == signal.SIGINT:
+        held.touch()
+    hook = fleet.folder / "team-0.git" / "hooks" / "post-receive"
+    hook.parent.mkdir(exist_ok=True)
+    hook.write_text(f"#!/bin/sh\nwhile [ -e '{held}' ]; do sleep 0.01; done\n")
+    hook.chmod(0o755)
     command = [sys.executable, "-m", "pkgupdate", "fleet", "update", "--workers", "1"]
     program = subprocess.Popen(
         [*command, "--log", "log.jsonl"],
@@ -158,9 +174,11 @@ def interrupted(fleet: Fleet, number: int) -> tuple[int, str, str]:
     while not made.exists() and program.poll() is None:
         time.sleep(0.01)
     if number == signal.SIGINT:
-        os.killpg(program.pid, signal.SIGINT)
-        time.sleep(0.2)
-        os.killpg(program.pid, signal.SIGINT)
+        try:
+            interrupt_until_delivered(program.pid)
+            interrupt_until_delivered(program.pid)
+        finally:
+            held.unlink()
     else:
         program.send_signal(number)
     out, err = program.communicate()  # its workers have the pipes, too: they are gone by then

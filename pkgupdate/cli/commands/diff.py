@@ -50,7 +50,7 @@ class DiffFormat(StrEnum):
     HTML = "html"
 
 
-def diff(  # noqa: C901
+def diff(
     context: typer.Context,
     packages: Annotated[
         list[str] | None,
@@ -157,19 +157,25 @@ def diff(  # noqa: C901
         from pkgupdate.review.page import render_pages
 
         console.print_data(render_pages(pages, "" if len(pages) == 1 else f"{len(pages)} packages"))
-    elif not tool and wanted is DiffFormat.TEXT and console.is_quiet():
-        console.print_result(_summary_line(list(found.values())))
     elif not tool:
-        (first, *_) = found.values()
-        alone = first.text if isinstance(first, FormattedDiff) and not targets.are_many else None
-        console.print_result(
-            _join_package_diffs(found, wanted) if alone is None else alone, paged=True
-        )
+        _print_diffs(found, wanted, are_many=targets.are_many)
     failed = {name: one for name, one in found.items() if isinstance(one, PkgUpdateError)}
     print_errors(failed.items())
     differs = any(one.differs for one in found.values() if isinstance(one, FormattedDiff))
     codes = [error.exit_code for error in failed.values()]
     return max([*codes, int(exit_code and differs)])
+
+
+def _print_diffs(
+    found: Mapping[str, FormattedDiff | PkgUpdateError], form: DiffFormat, *, are_many: bool
+) -> None:
+    (first, *_) = found.values()
+    if form is DiffFormat.TEXT and console.is_quiet():
+        console.print_result(_summary_line(list(found.values())))
+    elif isinstance(first, FormattedDiff) and not are_many:
+        console.print_result(first.text, paged=True)
+    else:
+        console.print_result(_join_package_diffs(found, form), paged=True)
 
 
 _BY_PATH: Final = (DiffFormat.TEXT, DiffFormat.JSON, DiffFormat.MARKDOWN)

@@ -117,7 +117,7 @@ class ChangeSet:
         return self.by_collection.setdefault(id(collection), Changes(collection))
 
 
-def group_edits(edits: Iterable[Edit]) -> ChangeSet:  # noqa: C901
+def group_edits(edits: Iterable[Edit]) -> ChangeSet:
     """Group edits by collection. The last edit of an entry wins, but a delete always wins.
 
     Edits of the document's own comments are not among them (see `document_comments`).
@@ -144,15 +144,18 @@ def group_edits(edits: Iterable[Edit]) -> ChangeSet:  # noqa: C901
             case SetComment():
                 changes.comments[edit.index, edit.place] = edit.lines
     for changes in result.by_collection.values():
-        for index in changes.deletes:
-            changes.sets.pop(index, None)
-            changes.keys.pop(index, None)
-        for index, place in [*changes.comments]:
-            if index in changes.deletes or (
-                place in ("opening", "closing") and index in changes.sets
-            ):
-                del changes.comments[index, place]
+        _drop_overridden_edits(changes)
     return result
+
+
+def _drop_overridden_edits(changes: Changes) -> None:
+    """Drop the edits of deleted entries, and of the comments inside replaced values."""
+    for index in changes.deletes:
+        changes.sets.pop(index, None)
+        changes.keys.pop(index, None)
+    for index, place in [*changes.comments]:
+        if index in changes.deletes or (place in ("opening", "closing") and index in changes.sets):
+            del changes.comments[index, place]
 
 
 def source_document(content: Content) -> Document | None:

@@ -15,7 +15,7 @@ from pkgupdate.document.nodes import Collection, Mapping, Node, Sequence
 from pkgupdate.document.stream import has_start_marker
 from pkgupdate.document.style import DEFAULT
 from pkgupdate.document.values import AS_WRITTEN, Typed, Value, resolve_plain
-from pkgupdate.document.write.changeset import ChangeSet, group_edits
+from pkgupdate.document.write.changeset import Changes, ChangeSet, group_edits
 from pkgupdate.document.write.edits import (
     Edit,
     FromData,
@@ -149,16 +149,19 @@ def dump_with_ruamel(intent: Intent) -> str | None:
     return text if document.newline == "\n" else text.replace("\n", "\r\n")
 
 
-def _apply_to_ruamel_tree(node: Node | None, tree: Any, intent: Intent) -> None:  # noqa: C901
+def _apply_to_ruamel_tree(node: Node | None, tree: Any, intent: Intent) -> None:
     """Make the changes at and below `node` on the matching part of ruamel.yaml's tree."""
     if not isinstance(node, Mapping | Sequence):
         return
     keys = list(tree.keys()) if isinstance(node, Mapping) else list(range(len(node.entries)))
     for entry, key in zip(node.entries, keys, strict=True):
         _apply_to_ruamel_tree(entry.value, tree[key], intent)
-    own = intent.changes.find_changes(node)
-    if own is None:
-        return
+    if (own := intent.changes.find_changes(node)) is not None:
+        _edit_ruamel_collection(tree, keys, own, intent)
+
+
+def _edit_ruamel_collection(tree: Any, keys: list[Any], own: Changes, intent: Intent) -> None:
+    """Make one collection's own changes. keys: its keys or positions before them."""
     old = {index: tree[key] for index, key in enumerate(keys)}
     for index, content in own.sets.items():
         old[index] = _quote_if_needed(intent.content_value(content))
@@ -179,7 +182,7 @@ def _apply_to_ruamel_tree(node: Node | None, tree: Any, intent: Intent) -> None:
             if isinstance(slot, InsertEntry)
             else old[slot]
         )
-        if isinstance(node, Sequence):
+        if isinstance(own.collection, Sequence):
             tree.insert(position, value)
         elif isinstance(slot, InsertEntry):
             assert slot.key is not None

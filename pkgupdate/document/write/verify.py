@@ -73,7 +73,7 @@ class Expectation:
                 continue
             yield from ranges
 
-    def _changed_ranges(self, changes: Changes) -> Iterator[tuple[int, int]]:  # noqa: C901
+    def _changed_ranges(self, changes: Changes) -> Iterator[tuple[int, int]]:
         geometry, collection = self.document.geometry, changes.collection
         for index in changes.deletes:
             start = geometry.entry_start(collection, index)
@@ -98,6 +98,10 @@ class Expectation:
                 )
             elif not is_block_scalar(value):
                 yield value.start, value.end
+        yield from self._changed_comment_ranges(changes)
+
+    def _changed_comment_ranges(self, changes: Changes) -> Iterator[tuple[int, int]]:
+        geometry, collection = self.document.geometry, changes.collection
         for index, place in changes.comments:
             if place in ("opening", "closing") or collection.flow:
                 if span := comment_span(geometry, collection, index, place):

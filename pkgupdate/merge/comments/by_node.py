@@ -52,7 +52,7 @@ from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import InsertionPoint, Slot, SlotSides
 from pkgupdate.merge.text.diff3 import TextMerge, merge_lines
-from pkgupdate.merge.three_way import Winner, decide_three_way
+from pkgupdate.merge.three_way import Outcome, Winner, decide_three_way
 from pkgupdate.paths import Path, Segment
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import Schema
@@ -309,7 +309,7 @@ def _comments_of_slot(slot: Slot | Missing, *, is_deleted: bool) -> Iterator[str
                 yield text
 
 
-def merge_comment(  # noqa: C901
+def merge_comment(
     record: Record,
     lines: Sides[tuple[str, ...]],
     path: Path,
@@ -326,15 +326,9 @@ def merge_comment(  # noqa: C901
         return lines.local
     block, values = None, lines.map(_lines_as_value)
     is_setter = any("kpt-set:" in line for line in (*lines.upstream, *lines.original))
-    winner = (
-        _value_winner(record, path, is_setter=is_setter)
-        if subject is Subject.COMMENT_LINE
-        else None
-    )
-    if winner == "local":
-        outcome = outcome._replace(kind=Kind.KEPT, winner="local")
-    elif winner == "upstream" and outcome.kind is Kind.COLLISION and lines.upstream:
-        outcome = outcome._replace(kind=Kind.APPLIED, winner="upstream")
+    is_inline = subject is Subject.COMMENT_LINE
+    winner = _value_winner(record, path, is_setter=is_setter) if is_inline else None
+    outcome = _follow_value(outcome, winner, lines)
     if outcome.kind is Kind.COLLISION:
         if not is_setter and record.policy.refinements.merges_comments:
             merged = _merge_comment_lines(lines)
@@ -364,6 +358,17 @@ def merge_comment(  # noqa: C901
         case = record.make_case(path, _colliding_lines(block), subject)
         record.decisions.append(note_decision(case, Rule.COMMENT, "both sides changed these lines"))
     return result
+
+
+def _follow_value(
+    outcome: Outcome, winner: Winner | None, lines: Sides[tuple[str, ...]]
+) -> Outcome:
+    """Keep an inline comment with the side that won the collision of its value."""
+    if winner == "local":
+        return outcome._replace(kind=Kind.KEPT, winner="local")
+    if winner == "upstream" and outcome.kind is Kind.COLLISION and lines.upstream:
+        return outcome._replace(kind=Kind.APPLIED, winner="upstream")
+    return outcome
 
 
 def _value_winner(record: Record, path: Path, *, is_setter: bool) -> Winner | None:
