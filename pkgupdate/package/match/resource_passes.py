@@ -425,7 +425,7 @@ def _package_scope(_: Resource) -> Hashable:
 
 
 _identity, _fetched, _file, _directory = map(
-    attrgetter, ("identity", "fetched", "path", "directory")
+    attrgetter, ("identity", "fetched_identity", "path", "directory")
 )
 
 ResourcePass: TypeAlias = Pass[ResourceMatcher, Resource]
