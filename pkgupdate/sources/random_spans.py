@@ -150,7 +150,7 @@ def _find_matching_word_position(new: _Words, slot: int, old: _Words) -> int | N
         return theirs[0]
     is_reshaped = len(ours) != len(theirs)
     for count in range(2, MAX_CONTEXT):
-        if narrow_candidates(lambda side, at, count=count: side.before(at, count)):  # type: ignore[misc]
+        if narrow_candidates(lambda side, at, n=count: side.preceding_words(at, n)):  # type: ignore[misc]
             # Earlier lines may belong to a neighbour, if an entry was inserted or removed.
             is_far = (
                 "\n"

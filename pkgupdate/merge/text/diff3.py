@@ -70,7 +70,7 @@ class TextMerge(NamedTuple):
                 continue
             start = hunk.line - 1
             end = start + len(lines_of(hunk.local))
-            new = hunk.upstream if winner == "upstream" else hunk.written(winner)
+            new = hunk.upstream if winner == "upstream" else hunk.format_answer(winner)
             lines[start:end] = [new.replace("\r\n", "\n").replace("\n", newline)]
         has_end = not self.text or self.text.endswith("\n")
         return "".join(lines) if has_end else "".join(lines).removesuffix(newline)
