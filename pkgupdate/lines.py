@@ -30,3 +30,13 @@ def match_line_endings(other: str, text: str) -> str:
     if detect_newline(text) == detect_newline(other):
         return text
     return text.replace("\r\n", "\n").replace("\n", detect_newline(other))
+
+
+def is_blank_or_comment(line: str) -> bool:
+    """Return whether a line is blank or a comment."""
+    return line.lstrip()[:1] in ("", "#")
+
+
+def indent_width(line: str) -> int:
+    """Count the spaces at the start of a line."""
+    return len(line) - len(line.lstrip(" "))

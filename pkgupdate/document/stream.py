@@ -31,6 +31,7 @@ _NOTHING = regex(r"[ \t]*(?:#[^\n]*)?\r?\n")
 _DIRECTIVES = regex(r"(?:[ \t]*(?:#[^\n]*)?\r?\n)*+%")
 _ALIAS = regex(r"\*(?<=[\s,:\[{]\*)[\w-]")
 _ANCHOR = regex(r"&(?<=[\s,:\[{]&)[\w-]")
+_INDENT = regex(r"\n *")
 _STRIDE = 8
 _PAIRS = (b"[]", b"{}")
 _NOT_BRACKETS = bytes(range(256)).translate(None, b"".join(_PAIRS))
@@ -270,13 +271,18 @@ def _may_be_too_large(text: str) -> bool:
     half = MAX_DEPTH // 2
     if len(text) > min(LIMITS.max_yaml_size, 2 * LIMITS.max_values):
         return True
-    may_be_indented = " " * (half // _STRIDE) in text[::_STRIDE]  # ten times faster to search
-    if (may_be_indented and " " * half in text) or "- " * (half // 2) in text:
+    if _has_indentation_levels(text, half) or "- " * (half // 2) in text:
         return True
     if "&" in text and "*" in text and _ALIAS.search(text) and _ANCHOR.search(text):
         return True
     brackets = text.encode(errors="replace").translate(None, _NOT_BRACKETS)
     return len(brackets) >= half and sum(_bracket_depth(brackets, pair) for pair in _PAIRS) >= half
+
+
+def _has_indentation_levels(text: str, count: int) -> bool:
+    """Return whether the lines begin in at least `count` different columns."""
+    may_be_indented = " " * (count // _STRIDE) in text[::_STRIDE]  # ten times faster to search
+    return may_be_indented and " " * count in text and len({*_INDENT.findall(text)}) >= count
 
 
 def _bracket_depth(brackets: bytes, pair: bytes) -> int:

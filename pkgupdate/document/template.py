@@ -17,7 +17,7 @@ from pkgupdate.document.nodes import Mapping, Node, Scalar, key_data, walk_nodes
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.template_tags import TAG, count_closed_and_open_blocks, is_statement
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import lines_of
+from pkgupdate.lines import indent_width, is_blank_or_comment, lines_of
 from pkgupdate.regex import regex
 
 _BLANK: Final = "\ue000"
@@ -76,16 +76,6 @@ def is_template(text: str) -> bool:
     """Return whether tags make a text invalid YAML, or parse as a map that is used as a key."""
     has_tags = "{{" in text or "{%" in text or "{#" in text
     return has_tags and any(TAG.search(p.text) and not _is_yaml(p) for p in Stream(text).parts)
-
-
-def is_blank_or_comment(line: str) -> bool:
-    """Return whether a line is blank or a comment."""
-    return line.lstrip()[:1] in ("", "#")
-
-
-def indent_width(line: str) -> int:
-    """Count the spaces at the start of a line."""
-    return len(line) - len(line.lstrip(" "))
 
 
 def read_template(source: str) -> Template | None:

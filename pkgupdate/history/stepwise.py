@@ -47,7 +47,14 @@ from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update import UpdateResult, write_update
 from pkgupdate.printable import printable
 from pkgupdate.report.message import path_text
-from pkgupdate.report.report import ReplayLine, Report, StepLine, net_effect_of_steps, report_plan
+from pkgupdate.report.report import (
+    Item,
+    ReplayLine,
+    Report,
+    StepLine,
+    net_effect_of_steps,
+    report_plan,
+)
 from pkgupdate.repository import path_in_repository
 
 if TYPE_CHECKING:
@@ -178,19 +185,23 @@ class Walk:
             return
         write_update(result, is_step=True)
         trailers = self._replay.trailers(path_in_repository(self.root))
-        message = (
-            stepwise_commit_message(report_plan("update", plan), step.commit, step.ref) + trailers
-        )
+        report = report_plan("update", plan)
+        message = stepwise_commit_message(report, step.commit, step.ref) + trailers
         commit = commit_updates({plan.root: plan.changes}, message, date=step.commit.date)
-        self._record_step(step, outcome, plan, commit)
+        self._record_step(step, outcome, plan, commit, report.items)
         self.state = self.state._replace(base="", head=commit, made=(*self.state.made, commit))
 
     def _record_step(
-        self, step: UpstreamStep, outcome: StepOutcome, plan: Plan, made: str = ""
+        self,
+        step: UpstreamStep,
+        outcome: StepOutcome,
+        plan: Plan,
+        made: str = "",
+        items: tuple[Item, ...] = (),
     ) -> None:
         is_written = not self.dry_run and outcome not in _STOPS
         if plan.packages:
-            report = report_plan("update", plan, dry_run=not is_written)
+            report = report_plan("update", plan, dry_run=not is_written, items=items)
         else:
             report = Report("update", dry_run=True)
         self.reports.append(report)

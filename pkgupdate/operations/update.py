@@ -22,7 +22,7 @@ from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, run_update
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.report.report import PackageReport, report_plan
+from pkgupdate.report.report import Item, PackageReport, Report, report_plan
 from pkgupdate.repository import find_repository
 from pkgupdate.settings.config import Config
 from pkgupdate.settings.policy_file import read_policy_file
@@ -116,12 +116,18 @@ class PackageUpdates:
                 root, ui.update_options(config, ref, choices)._replace(planned=planned), opened
             )
 
+        items: tuple[Item, ...] = ()  # the commit message and the report share them
+
         def commit_result(result: UpdateResult) -> None:
+            nonlocal items
             plan = result.plan
             plan.notes += (f"now protected: {place}" for place in result.protected)
             save_walk_progress(root, None)
             if self.commit and plan.changes and not (self.one_commit and self.targets.are_many):
-                plan.notes.append(f"committed as {_commit_written_updates([(plan, options)])}")
+                committed = report_plan("update", plan)
+                items = committed.items
+                commit = _commit_written_updates([(plan, options)], [committed])
+                plan.notes.append(f"committed as {commit}")
 
         if self.commit:
             _check_commit(root, options)
@@ -145,6 +151,7 @@ class PackageUpdates:
             dry_run=self.dry_run or bool(error),
             next_steps=steps,
             only_counts=ui.only_counts,
+            items=items,
         )
         return PackageReport(
             str(root), ui.add_upstream_data(report, plan, options), error, config.policy()
@@ -191,13 +198,15 @@ def _check_commit(root: Path, settings: UpdateOptions) -> None:
         )
 
 
-def _commit_written_updates(updates: Sequence[tuple[Plan, UpdateOptions]]) -> str:
+def _commit_written_updates(
+    updates: Sequence[tuple[Plan, UpdateOptions]], reports: Sequence[Report]
+) -> str:
     """Commit the updates together and return the short commit id."""
     from pkgupdate.git.commit import commit_message, commit_updates, read_changelog
 
     plans = [plan for plan, _ in updates]
     changelogs = [read_changelog(plan.packages, settings) for plan, settings in updates]
-    message = commit_message([report_plan("update", plan) for plan in plans], changelogs)
+    message = commit_message(reports, changelogs)
     return commit_updates({plan.root: plan.changes for plan in plans}, message)[:12]
 
 
@@ -205,8 +214,13 @@ def _commit_together(
     ui: Frontend, done: Sequence[PackageReport], written: dict[str, tuple[Plan, UpdateOptions]]
 ) -> Sequence[PackageReport]:
     """Commit all written updates. On failure they are reverted, and the reports say so."""
+    items = {package.folder: package.report.items for package in done if package.report}
     try:
-        ui.show_note(f"committed as {_commit_written_updates(list(written.values()))}")
+        reports = [
+            report_plan("update", plan, items=items.get(folder, ()))
+            for folder, (plan, _) in written.items()
+        ]
+        ui.show_note(f"committed as {_commit_written_updates(list(written.values()), reports)}")
         return done
     except PkgUpdateError as error:
         undone = {

@@ -416,14 +416,16 @@ def make_report(
     directory: str = "",
     warnings: Iterable[MergeWarning] = (),
     only_counts: bool = False,
+    items: tuple[Item, ...] = (),
 ) -> Report:
     """Build a redacted report, expanding replaced resources into their changed fields.
 
     only_counts: leave out the items, so that no value has to be searched for secrets.
+    items: those of an earlier report on the same decisions, which are slow to compute.
     """
     changes, decisions = tuple(changes), tuple(decisions)
-    items: tuple[Item, ...] = ()
-    if decisions:
+    only_counts = only_counts and not items
+    if decisions and not items:
         from pkgupdate.report.detail import expand_to_fields, rbac_permission_changes
 
         stored = [change.as_stored for change in changes]
@@ -477,6 +479,7 @@ def report_plan(
     changelog: Changelog | None = None,
     versions: Mapping[str, Tree] | None = None,
     only_counts: bool = False,
+    items: tuple[Item, ...] = (),
 ) -> Report:
     """Return the report of an update, its decisions placed relative to the root package."""
     report = make_report(
@@ -492,6 +495,7 @@ def report_plan(
         standing=_describe_up_to_date(plan),
         directory=path_in_repository(plan.root),
         only_counts=only_counts,
+        items=items,
     )
     return report._replace(versions=versions or {}, builds=tuple(plan.builds))
 

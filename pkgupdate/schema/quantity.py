@@ -1,8 +1,13 @@
 """Parse Kubernetes resource quantities."""
 
-from fractions import Fraction
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
 
 from pkgupdate.regex import regex
+
+if TYPE_CHECKING:
+    from fractions import Fraction
 
 _QUANTITY = regex(r"([+-]?(?:\d+\.?\d*|\.\d+))(?:([eE][+-]?\d+)|(m|u|n|k|[MGTPE]|[KMGTPE]i)?)\Z")
 _DECIMAL = {"n": -9, "u": -6, "m": -3, "k": 3, "M": 6, "G": 9, "T": 12, "P": 15, "E": 18}
@@ -17,6 +22,8 @@ def parse_quantity(value: object) -> Fraction | None:
     match = _QUANTITY.match(str(value))
     if match is None:
         return None
+    from fractions import Fraction  # few updates compare quantities
+
     number, exponent, suffix = match.groups()
     amount = Fraction(number)
     if suffix in _BINARY:

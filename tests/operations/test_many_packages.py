@@ -13,6 +13,7 @@ from pkgupdate.inspect.status import package_statuses, render_status
 from pkgupdate.package import workers
 from pkgupdate.package.workers import map_in_workers
 from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.report import detail
 from tests.cli.test_schemas import validated_json
 from tests.support.example import git
 from tests.support.program import Run
@@ -128,6 +129,18 @@ def test_worst_exit_code_wins(fork: Path, run: Run) -> None:
     assert run(*command).code == 0
     assert run(*command, "--exit-code").code == 1
     assert run(*command, "--exit-code", "--on-conflict", "fail").code == 3
+
+
+@pytest.mark.parametrize("flag", ["--commit", "--one-commit"])
+def test_commit_message_and_report_share_the_field_comparison(fork, run, monkeypatch, flag):
+    comparisons = []
+    expand = detail.expand_to_fields
+    monkeypatch.setattr(
+        detail, "expand_to_fields", lambda *a, **k: comparisons.append(a) or expand(*a, **k)
+    )
+    assert run("update", "apps@v2", flag).code == 0
+    assert "readinessProbe" in git(fork, "log", "-1", "--format=%B")
+    assert len(comparisons) == 3  # one per package
 
 
 @pytest.mark.slow

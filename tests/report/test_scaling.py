@@ -3,6 +3,8 @@
 import pytest
 
 from pkgupdate import credentials
+from pkgupdate.document.parse import MAX_DEPTH
+from pkgupdate.document.stream import Stream
 from pkgupdate.printable import redact
 from pkgupdate.report import applied
 from pkgupdate.report.fitting import Page
@@ -148,3 +150,9 @@ def test_assignments_without_a_credential_name_are_not_searched(calls):
 )
 def test_assignment_is_redacted_under_every_case_folding(name):
     assert redact(f"run --{name}=hunter2") == f"run --{name}=***"
+
+
+def test_deep_schema_within_the_limit_is_not_parsed(monkeypatch):
+    monkeypatch.setattr("pkgupdate.document.stream.parse_tree", pytest.fail)
+    text = "".join(f"{'  ' * level}properties:\n" for level in range(MAX_DEPTH // 3))
+    assert len(Stream(text).check_limits().parts) == 1

@@ -27,12 +27,10 @@ from pkgupdate.document.template import (
     Hidden,
     Template,
     UnsafeTemplate,
-    indent_width,
-    is_blank_or_comment,
 )
 from pkgupdate.document.template_tags import TAG, count_tags
 from pkgupdate.document.values import Value
-from pkgupdate.lines import detect_newline, lines_of
+from pkgupdate.lines import detect_newline, indent_width, is_blank_or_comment, lines_of
 from pkgupdate.regex import regex
 
 _INDENT: Final = regex(r"indent\b\D{1,9}(\d{1,3})")

@@ -9,7 +9,7 @@ from collections import Counter
 from functools import lru_cache
 from typing import Final, NamedTuple, TypeAlias
 
-from pkgupdate.lines import detect_newline, lines_of
+from pkgupdate.lines import detect_newline, indent_width, lines_of
 from pkgupdate.merge.comments.gaps import entry_name, is_comment, is_content_line, line_counts
 from pkgupdate.merge.sides import Sides
 
@@ -40,9 +40,9 @@ def find_commented_examples(text: str) -> dict[Route, Example]:
     ancestors: list[tuple[int, str]] = []
     route: Route = ()
     for number, line in enumerate(lines_of(text)):
-        indent = _indent_width(line)
+        indent = indent_width(line)
         if is_content_line(line):
-            if route and indent >= _indent_width(
+            if route and indent >= indent_width(
                 found[route].lines[0] if found[route].lines else line
             ):
                 found[route] = Example(found[route].above)  # the comment belongs to this line
@@ -63,10 +63,6 @@ def find_commented_examples(text: str) -> dict[Route, Example]:
         else:
             route = ()
     return {route: example for route, example in found.items() if seen[route] == 1}
-
-
-def _indent_width(line: str) -> int:
-    return len(line) - len(line.lstrip(" "))
 
 
 def apply_upstream_examples(texts: Sides[str], text: str) -> str:

@@ -8,9 +8,8 @@ from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.document.merge_comment import is_fetched_copy
-from pkgupdate.document.template import indent_width, is_blank_or_comment
 from pkgupdate.document.template_tags import TAG, count_closed_and_open_blocks
-from pkgupdate.lines import lines_of
+from pkgupdate.lines import indent_width, is_blank_or_comment, lines_of
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.regex import regex
