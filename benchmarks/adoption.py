@@ -91,7 +91,7 @@ def accuracy(address, copies, rng, changes):
     with Upstream(address.repo) as upstream:
 
         def manifests(revision):
-            upstream.ensure([revision.commit], revision.path)
+            upstream.cache_commits([revision.commit], revision.path)
             return {
                 p: upstream.read_one(oid).decode()
                 for p, oid in revision.blobs.items()

@@ -13,7 +13,7 @@ from synthetic import resource
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.write.apply import apply_edits
-from pkgupdate.document.write.joined_check import check_text, expected_documents
+from pkgupdate.document.write.joined_check import check_joined_documents, expected_documents
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -49,7 +49,7 @@ def test_splice_with_its_check(per_kb: Any) -> None:
 
 def test_check_before_writing(per_kb: Any) -> None:
     def run() -> None:
-        check_text("r.yaml", LOCAL, expected_documents([ORIGINAL], {0: LOCAL}, ()))
+        check_joined_documents("r.yaml", LOCAL, expected_documents([ORIGINAL], {0: LOCAL}, ()))
 
     per_kb("check before writing", LOCAL, run)
 

@@ -150,7 +150,7 @@ def _run_update(
     check_package(root)
     targets = Targets((PackageTarget(root, ref),), are_many=False)
     updates = PackageUpdates(ui, targets, dry_run, commit)
-    (done,) = updates.run()
+    (done,) = updates.update_all()
     if done.error and not dry_run:
         raise done.error
     return updates.plans[root]

@@ -39,10 +39,10 @@ def find_credentials(text: str) -> list[Credential]:
     """Return the credentials in a text, in order. Overlapping ones are joined."""
     if len(text) < _SHORTEST:
         return []
-    lower, table = _lower_same_length(text), _detectors_by_keyword()
+    lower, table = _lowercase_keeping_length(text), _detectors_by_keyword()
     searches = {
         (detector, (0, len(text)) if detector.is_multiline else line)
-        for keyword in _keywords_in(lower, table)
+        for keyword in _find_keywords(lower, table)
         for line in _lines_with_keyword(keyword, lower)
         for detector in table[keyword]
     }
@@ -85,11 +85,11 @@ def is_flag_credential(flag: object, value: object) -> bool:
 
 def may_have_password_flag(text: str) -> bool:
     """Check cheaply whether YAML or JSON text may have a list item such as `--password`."""
-    lower = _lower_same_length(text)
+    lower = _lowercase_keeping_length(text)
     pattern = regex(rf"(?m)[\s'\"\[,]{_password_flag_pattern()}['\"]?[ \t\r]{{0,99}}(?:[,#]|$)")
     return any(
         pattern.search(lower, *line)
-        for keyword in _keywords_in(lower, _credential_name_search()[0])
+        for keyword in _find_keywords(lower, _credential_name_search()[0])
         for line in _lines_with_keyword(keyword, lower)
     )
 
@@ -100,12 +100,12 @@ def _password_flag_pattern() -> str:
 
 def may_name_credential(text: str) -> bool:
     """Check cheaply whether YAML or JSON text may have a key or variable with such a name."""
-    lower = _lower_same_length(text)
+    lower = _lowercase_keeping_length(text)
     keywords, pattern = _credential_name_search()
     # The end of a name may be followed by its `:` or `value` on the next line.
     return any(
         pattern.search(lower, start, end + 120)
-        for keyword in _keywords_in(lower, keywords)
+        for keyword in _find_keywords(lower, keywords)
         for start, end in _lines_with_keyword(keyword, lower)
     )
 
@@ -161,7 +161,7 @@ def _detectors_by_keyword() -> dict[str, list[_Detector]]:
     return table
 
 
-def _lower_same_length(text: str) -> str:
+def _lowercase_keeping_length(text: str) -> str:
     """Lowercase a text without changing its length, as `str.lower` may."""
     if text.isascii():
         return text.lower()
@@ -170,7 +170,7 @@ def _lower_same_length(text: str) -> str:
     return text.encode("ascii", "replace").decode().lower()
 
 
-def _keywords_in(text: str, keywords: Iterable[str]) -> list[str]:
+def _find_keywords(text: str, keywords: Iterable[str]) -> list[str]:
     """Return the keywords that a text may contain."""
     if len(text) <= _LONG_TEXT:
         return [keyword for keyword in keywords if keyword in text]

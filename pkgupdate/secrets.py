@@ -133,7 +133,7 @@ def _unwrap_typed_value(value: Any) -> Any:
     return value.value if isinstance(value, Typed) else value
 
 
-def _item_contexts(part: _Context, items: Iterable[Any]) -> Iterator[_Context]:
+def _list_item_contexts(part: _Context, items: Iterable[Any]) -> Iterator[_Context]:
     """Yield the context of each list item, which is hidden after a flag such as `--password`."""
     for before, item in pairwise([None, *map(_unwrap_typed_value, items)]):
         yield _Context.HIDDEN if is_flag_credential(before, item) else _child_context(part, None)
@@ -214,9 +214,9 @@ class Mask:
 
     def mask_text(self, text: str) -> str:
         """Return the text with a label for everything secret in it."""
-        return _Redactor(self._label).redact_text(text)
+        return _Redactor(self._placeholder).redact_text(text)
 
-    def _label(self, value: Value) -> str:
+    def _placeholder(self, value: Value) -> str:
         return self._labels.setdefault(repr(value), f"(hidden {len(self._labels) + 1})")
 
 
@@ -247,7 +247,7 @@ class _Redactor:
         if part is _Context.HIDDEN or (isinstance(value, list) and part is _Context.SECRET):
             return value if value in _NULLS else self._label(value)
         if isinstance(value, list):
-            contexts = zip(value, _item_contexts(part, value), strict=True)
+            contexts = zip(value, _list_item_contexts(part, value), strict=True)
             items = [
                 self.redact_value(item, inner, (*steps, None), places) for item, inner in contexts
             ]
@@ -362,7 +362,7 @@ class _Spans:
             if node.data != NULL:
                 self._labels[node.start, node.end] = self._label(node.data)
         elif isinstance(node, Map | List):
-            contexts = _item_contexts(part, (entry.value.data for entry in node.entries))
+            contexts = _list_item_contexts(part, (entry.value.data for entry in node.entries))
             for entry, next_start in _entries_with_ends(node, end):
                 self.visit(entry.value, next(contexts), next_start)
         else:
@@ -452,7 +452,7 @@ def _collect_secret_locations(value: Any, steps: _Steps, found: dict[_Steps, _Co
         for key, item in value.items():
             _collect_secret_locations(item, (*steps, _segment_key(key)), found)
     elif isinstance(value, list):
-        for item, part in zip(value, _item_contexts(_Context.ORDINARY, value), strict=True):
+        for item, part in zip(value, _list_item_contexts(_Context.ORDINARY, value), strict=True):
             if part is _Context.HIDDEN:
                 found[_flag_location((*steps, None), item)] = part
             _collect_secret_locations(item, (*steps, None), found)

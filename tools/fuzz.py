@@ -60,7 +60,7 @@ def check_merge(original: str, upstream: str, local: str) -> None:
     """The merge of documents is written as intended; the laws of one-sided and equal changes."""
     from pkgupdate.document.document import Document
     from pkgupdate.document.write.apply import apply_edits
-    from pkgupdate.document.write.intent import apply_to_data
+    from pkgupdate.document.write.intent import expected_data_after_edits
     from pkgupdate.merge.decisions import Place
     from pkgupdate.merge.policy import Policy
     from pkgupdate.merge.sides import Sides
@@ -76,7 +76,7 @@ def check_merge(original: str, upstream: str, local: str) -> None:
         if not edits:
             return three.local.text
         text = apply_edits(three.local, edits)
-        assert Document(text).data == apply_to_data(three.local, edits)
+        assert Document(text).data == expected_data_after_edits(three.local, edits)
         return text
 
     merged = Document(merge(sides))

@@ -107,7 +107,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ("merge/match/order.py", MERGE): (("return above if wrong[above] == least else", "return"),),
     ("package/match/resources.py", MATCH): (
         ("near or [r for r in found if are_similar(old, r)]", "found"),
-        (".run(ADDITION_PASSES)", ".run(NAME_PASSES)"),
+        (".run_passes(ADDITION_PASSES)", ".run_passes(NAME_PASSES)"),
     ),
     ("package/match/resource_passes.py", MATCH): (
         ('profile("retired_group"))', "())"),
@@ -121,7 +121,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("if is_retired and any(", "if any("),
         (" - had_new.keys()", ""),
         ("namesakes_followed and", ""),
-        ("and not _users_with_name({**had_new, **has_new}, names[1])", ""),
+        ("and not _referrers_with_name({**had_new, **has_new}, names[1])", ""),
         ("and is_own", ""),
         (
             "if now and common_strings(user.key_strings, now.key_strings, old, new) is not None",
@@ -214,7 +214,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("if response.length:", "if False:"),
     ),
     ("sources/versions.py", "tests/sources/test_versions.py"): (
-        ("compare(found[-1], now) <= 0", "compare(found[-1], now) == 0"),
+        ("compare_versions(found[-1], now) <= 0", "compare_versions(found[-1], now) == 0"),
     ),
     ("sources/base_file.py", "tests/sources/test_base_file.py"): (
         ("check_upstream_paths(frozenset(base.files))", "pass"),

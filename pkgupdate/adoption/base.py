@@ -104,7 +104,7 @@ class BaseFinder:
         self._original = original
         self._search = BaseSearch(upstream, local, progress)
 
-    def find(self, until: float, coverage: Coverage) -> FoundBase:
+    def find_base(self, until: float, coverage: Coverage) -> FoundBase:
         """Search the versions up to a time. Raises UpstreamError, such as `directory-missing`."""
         revisions = self._candidate_revisions(until)
         is_file = self._upstream.is_file(revisions[-1].commit, revisions[-1].path)
@@ -118,10 +118,14 @@ class BaseFinder:
             return revisions
         self._original = self._original or upstream.resolve(self._address.ref, path)
         commit = self._original.commit
-        upstream.ensure_past_trees([commit])
+        upstream.cache_history_trees([commit])
         if not upstream.content_id(commit, path):
-            known = (c for c in reversed(upstream.changes_to(path)) if upstream.content_id(c, path))
-            path = upstream.path_at(commit, path, next(known, commit))
+            known = (
+                c
+                for c in reversed(upstream.commit_times_for_path(path))
+                if upstream.content_id(c, path)
+            )
+            path = upstream.path_at_commit(commit, path, next(known, commit))
         upstream.require_path(commit, path)
         return [read_revision(upstream, commit, path)]
 
@@ -187,10 +191,10 @@ class BaseFinder:
         own, common = (
             distinct_revisions_of_files(each, [copied.name]) for each in (revisions, [folder])
         )
-        distance = self._search.distance(common[0], copied.local) if common else (inf,)
+        distance = self._search.distance_to_revision(common[0], copied.local) if common else (inf,)
         if own and any(distance):
             found, ranking = self._rank_candidates(own, copied.local)
-            if self._search.distance(ranking.best[0].revision, copied.local) < distance:
+            if self._search.distance_to_revision(ranking.best[0].revision, copied.local) < distance:
                 base = found.candidates[0]
         return FileBase(copied.local, f"{base.path.rstrip('/')}/{copied.name}", base)
 
@@ -203,7 +207,7 @@ class BaseFinder:
             oid = upstream.refs().tags[tag]
         elif self._original and self._original.kind == "tag":
             tag = self._original.ref
-        (commit,) = upstream.commits_named([oid])
+        (commit,) = upstream.commits_by_id([oid])
         nearest = tag or upstream.nearest_tag(commit.commit)
         return Candidate(
             commit.commit, commit.date, tag, nearest, ranked.explained, path, ranked.contrast

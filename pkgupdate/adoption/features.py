@@ -51,7 +51,7 @@ class FeatureReader:
         self._documents: dict[int, Features] = {}
         self._normalize = cache(_normalize_line)
 
-    def read(self, content: bytes) -> list[Features]:
+    def read_features(self, content: bytes) -> list[Features]:
         """Return the non-empty documents of a file; a binary file has none."""
         found = []
         for text in split_documents(content):
@@ -65,7 +65,7 @@ class FeatureReader:
         if self._parses:
             with suppress(DocumentError):
                 if isinstance(data := Document(text).data, dict):
-                    lines = list(_flatten_to_labels("", data))
+                    lines = list(_flatten_to_key_paths("", data))
         for raw, number in Counter(lines).items():
             line, masked, comment = self._normalize(raw)
             if line:
@@ -108,14 +108,14 @@ def _normalize_line(raw: str) -> tuple[str, str, str]:
     return line, _VERSION.sub("*", line), comment[0].strip() if comment else ""
 
 
-def _flatten_to_labels(label: str, value: Value) -> Iterator[str]:
+def _flatten_to_key_paths(label: str, value: Value) -> Iterator[str]:
     if isinstance(value, dict):
         yield label
         for key, child in value.items():
-            yield from _flatten_to_labels(f"{key_text(key)}: ", child)
+            yield from _flatten_to_key_paths(f"{key_text(key)}: ", child)
     elif isinstance(value, list):
         yield label
         for child in value:
-            yield from _flatten_to_labels("", child)
+            yield from _flatten_to_key_paths("", child)
     else:
         yield from f"{label}{key_text(value)}".split("\n")

@@ -55,7 +55,7 @@ class PathSearch:
     ) -> None:
         self._upstream, self._contents, self._progress = upstream, local, progress
         self._reader = FeatureReader()
-        self._local = {path: self._reader.read(content) for path, content in local.items()}
+        self._local = {path: self._reader.read_features(content) for path, content in local.items()}
         self._keys = {d.key for documents in self._local.values() for d in documents if all(d.key)}
         self._stems = set(map(bare_file_name, local))
         self._blobs: dict[str, list[Features]] = {}
@@ -134,7 +134,7 @@ class PathSearch:
             return
         keys = map(kind_and_name, split_documents(content))
         if bare_file_name(name) in self._stems or not self._keys.isdisjoint(keys):
-            yield from self._reader.read(content)
+            yield from self._reader.read_features(content)
 
 
 def _copied_path(copied: list[CopiedFile], *, is_file: bool) -> str:

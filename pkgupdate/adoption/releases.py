@@ -12,7 +12,7 @@ from pkgupdate.adoption.revisions import Revision
 from pkgupdate.adoption.scoring import Contrast, Documents, Scorer
 from pkgupdate.upstream.refs import package_versions
 from pkgupdate.upstream.repository import Upstream
-from pkgupdate.upstream.versions import Version, compare
+from pkgupdate.upstream.versions import Version, compare_versions
 
 CLOSE_LINES: Final = 10
 """A release that the copy names wins if it is at most this many lines further from the copy."""
@@ -68,7 +68,7 @@ class Releases:
         """
         best = ranked[0]
         for index in map(ranked.index, self.revisions_in_referenced_releases(ranked)):
-            if not index or self._was_release_copied(
+            if not index or self._is_copy_of_release(
                 ranked[index], ranked[:index], scorer, versions
             ):
                 named = versions[ranked[index]]
@@ -85,7 +85,7 @@ class Releases:
                     return index
         return 0
 
-    def _was_release_copied(
+    def _is_copy_of_release(
         self,
         release: Revision,
         closer: Sequence[Revision],
@@ -106,7 +106,7 @@ class Releases:
         for other in closer:
             if (
                 self.containing_revision(other)
-                and compare(
+                and compare_versions(
                     self.containing_revision(other)[0][0], self.containing_revision(release)[0][0]
                 )
                 < 0

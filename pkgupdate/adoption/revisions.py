@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.upstream.moves import MAX_MOVES, former_name, path_history
+from pkgupdate.upstream.moves import MAX_MOVES, path_history, previous_path_name
 from pkgupdate.upstream.repository import Upstream
 
 
@@ -32,15 +32,15 @@ def list_path_revisions(
 
     Renames are followed in both directions. Commits after `until` count only if all are.
     """
-    changes = {path: upstream.changes_to(path)}
+    changes = {path: upstream.commit_times_for_path(path)}
     name = path
     while changes[name] and name != "/" and len(changes) <= MAX_MOVES:
-        name = former_name(upstream, name, next(iter(changes[name])))
+        name = previous_path_name(upstream, name, next(iter(changes[name])))
         if not name or name in changes:
             break
-        changes[name] = upstream.changes_to(name)
+        changes[name] = upstream.commit_times_for_path(name)
     for name in _later_path_names(upstream, path, changes[path], until):
-        changes[name] = changes.get(name) or upstream.changes_to(name)
+        changes[name] = changes.get(name) or upstream.commit_times_for_path(name)
     commits = [(time, c, name) for name, times in changes.items() for c, time in times.items()]
     if len(changes) > 1:
         commits.sort(key=lambda each: each[0])

@@ -60,7 +60,7 @@ class Scorer:
     def __init__(self, local: Documents) -> None:
         self._local = local
         self._difference = cache(_feature_distance)
-        self._pooled = _pooled_features(local)
+        self._pooled = _combined_features(local)
 
     def matches_by_name(self, version: Documents) -> bool:
         """Return whether enough resources have the same kind and name on both sides."""
@@ -79,15 +79,15 @@ class Scorer:
         has_names = len(shared) >= MIN_SAME_NAMES * kinds.total() > 0
         return has_names and Scorer(matched).matched_line_share(version) >= MIN_SAME_LINES
 
-    def distance(self, version: Documents, *, by_name: bool) -> tuple[float, ...]:
+    def distance_to_version(self, version: Documents, *, by_name: bool) -> tuple[float, ...]:
         """Return the distance with versions masked, then unmasked, then in comments.
 
         The logarithm keeps one heavily edited document from outweighing many exact ones.
         """
         if not by_name:
-            return _feature_distance(self._pooled, _pooled_features(version), OMISSION_COST)
+            return _feature_distance(self._pooled, _combined_features(version), OMISSION_COST)
         costs, used = [], set()
-        for _, document, matches in self._counterpart_features(version):
+        for _, document, matches in self._matching_document_features(version):
             best = min(matches, key=partial(self._difference, document), default=_NOTHING)
             costs.append(self._difference(document, best))
             used.add(best)
@@ -101,13 +101,17 @@ class Scorer:
         """Return the share of local lines found in a version, ignoring purely local files."""
         ours = self._pooled
         if self.matches_by_name(version):
-            paths = {path for path, _, matches in self._counterpart_features(version) if matches}
-            ours = _pooled_features({path: self._local[path] for path in paths})
-        return (ours.masked & _pooled_features(version).masked).total() / (ours.masked.total() or 1)
+            paths = {
+                path for path, _, matches in self._matching_document_features(version) if matches
+            }
+            ours = _combined_features({path: self._local[path] for path in paths})
+        return (ours.masked & _combined_features(version).masked).total() / (
+            ours.masked.total() or 1
+        )
 
     def compare_with_base(self, version: Documents, base: Documents) -> Contrast:
         """Count the lines in which a version differs from a base."""
-        ours, one, other = self._pooled, _pooled_features(version), _pooled_features(base)
+        ours, one, other = self._pooled, _combined_features(version), _combined_features(base)
         gained, lost = one.masked - other.masked, other.masked - one.masked
         shared, before = ours.masked & one.masked, ours.masked & other.masked
         found, missed = (shared - before).total(), (before - shared).total()
@@ -121,7 +125,7 @@ class Scorer:
             one.lines != other.lines,
         )
 
-    def _counterpart_features(
+    def _matching_document_features(
         self, version: Documents
     ) -> Iterator[tuple[str, Features, list[Features]]]:
         """Yield each local document's counterparts: by kind and name, else by kind and file."""
@@ -146,11 +150,11 @@ def copied_files(local: Documents, versions: Iterable[Documents]) -> list[str]:
     lines: Counter[str] = Counter()
     keys: set[Key] = set()
     for version in versions:
-        lines |= _pooled_features(version).masked
+        lines |= _combined_features(version).masked
         keys |= _resource_keys(version)
 
     def similarity(path: str) -> tuple[bool, float]:
-        own = _pooled_features({path: local[path]}).masked
+        own = _combined_features({path: local[path]}).masked
         shared = (own & lines).total()
         return any(d.key in keys for d in local[path]), shared * shared / (own.total() or 1)
 
@@ -170,7 +174,7 @@ def _resource_keys(files: Documents) -> set[Key]:
     return {d.key for documents in files.values() for d in documents if all(d.key)}
 
 
-def _pooled_features(files: Documents) -> Features:
+def _combined_features(files: Documents) -> Features:
     pooled = Features(("", ""), Counter(), Counter(), set())
     for document in chain.from_iterable(files.values()):
         pooled.lines.update(document.lines)

@@ -85,13 +85,13 @@ class BaseSearch:
         scorer = Scorer(local)
         named = releases.revisions_in_referenced_releases(revisions) if releases else []
         versions = self._read_revision_documents(
-            [*self._initial_shortlist(revisions, local), *named]
+            [*self._revisions_to_score_first(revisions, local), *named]
         )
         by_name = any(map(scorer.matches_by_name, versions.values()))
 
         @cache
         def sort_key(revision: Revision, scorer: Scorer = scorer) -> tuple[float, ...]:
-            distance = scorer.distance(versions[revision], by_name=by_name)
+            distance = scorer.distance_to_version(versions[revision], by_name=by_name)
             return *distance, -self._count_identical_files(revision), age[revision]
 
         for _ in range(MAX_ROUNDS):
@@ -134,15 +134,15 @@ class BaseSearch:
         """Guess the base without reading any file: the newest with the most identical files."""
         return max(reversed(revisions), key=self._count_identical_files)
 
-    def distance(self, revision: Revision, paths: Collection[str]) -> tuple[float, ...]:
+    def distance_to_revision(self, revision: Revision, paths: Collection[str]) -> tuple[float, ...]:
         """Return the distance of some local files from a revision, ignoring comments."""
         version = self._read_revision_documents([revision])[revision]
-        return Scorer(self._local_documents(paths)).distance(version, by_name=True)[:2]
+        return Scorer(self._local_documents(paths)).distance_to_version(version, by_name=True)[:2]
 
     def _local_documents(self, paths: Iterable[str], *, parses: bool = False) -> Documents:
-        return {path: self._readers[parses].read(self._local[path]) for path in paths}
+        return {path: self._readers[parses].read_features(self._local[path]) for path in paths}
 
-    def _initial_shortlist(
+    def _revisions_to_score_first(
         self, revisions: Sequence[Revision], paths: Collection[str]
     ) -> Sequence[Revision]:
         """Choose all revisions if that is affordable, else those with the most identical files."""
@@ -169,7 +169,7 @@ class BaseSearch:
         }
         self._upstream.ensure_all(wanted.values())
         for number, oid in enumerate(wanted, 1):  # one by one: a batch of large files takes memory
-            blobs[oid] = self._readers[parses].read(self._upstream.read_one(oid))
+            blobs[oid] = self._readers[parses].read_features(self._upstream.read_one(oid))
             if self._progress:
                 self._progress(f"comparing {len(revisions)} versions: file {number}/{len(wanted)}")
         return {r: {path: blobs[oid] for path, oid in r.blobs.items()} for r in revisions}

@@ -94,7 +94,7 @@ def check_builds(
 
     known: the warnings about the package's files. All warnings have paths from the package.
     """
-    return _BuildCheck(update, folders, policy, known).run(is_enabled=is_enabled)
+    return _BuildCheck(update, folders, policy, known).check_affected_builds(is_enabled=is_enabled)
 
 
 class _BuildCheck:
@@ -120,7 +120,7 @@ class _BuildCheck:
         )
         self._targets = [target for target in targets if self._uses_package(target)]
 
-    def run(self, *, is_enabled: bool) -> BuildReport:
+    def check_affected_builds(self, *, is_enabled: bool) -> BuildReport:
         self._add_new_findings(self._report_unlisted_new_files())
         affected = [t for t in self._targets if t.inputs[0].files != t.inputs[1].files]
         if self._targets and self._changed_crds[1]:  # any build may have custom resources
@@ -197,7 +197,7 @@ class _BuildCheck:
             built_resources(output.text, inputs) if output and not output.error else None
             for output, inputs in zip((old, new), target.inputs, strict=True)
         ]
-        before = self._build_version(target, 0) if old else self._files_outside_builds(target)
+        before = self._run_build_of_side(target, 0) if old else self._files_outside_builds(target)
         if new.error and before and (old or not new.needs_plugins):
             message = f"the build of {target.name} now fails: {new.error}"
             self._add_new_findings([MergeWarning("build-failed", "", "", (), message)], target)
@@ -212,7 +212,7 @@ class _BuildCheck:
         message = f"{count} resource{'s' * (count > 1)} changed" if count else ""
         return Build(target.name, "changed" if count else "unchanged", message)
 
-    def _build_version(self, target: _Target, side: int) -> BuildVersion | None:
+    def _run_build_of_side(self, target: _Target, side: int) -> BuildVersion | None:
         if (built := target.built[side]) is None:
             return None
         files = source_resources(target.inputs[side])
@@ -228,7 +228,7 @@ class _BuildCheck:
 
     def _compare_build_outputs(self, target: _Target, before: BuildVersion) -> int:
         """Add the findings of a working build, and return the number of changed resources."""
-        after, update = self._build_version(target, 1), self._update
+        after, update = self._run_build_of_side(target, 1), self._update
         assert after
         comparison = BuildComparison(
             target.name,

@@ -108,7 +108,7 @@ class BuildComparison:
             (local, self.after.files.find_source_resource(new), old, new), original
         ):
             is_edited = field.unedited != field.old_source
-            if is_edited and field.gains_override and not _only_adds_affix(field, path):
+            if is_edited and field.starts_overriding and not _only_adds_affix(field, path):
                 message = f"the build of {self.name} now overrides this local value"
                 yield self._make_warning("stale-override", new, path, message)._replace(
                     hint=_HIDES_EDIT
@@ -192,13 +192,13 @@ def _describe_override(field: FieldVersions, path: Path) -> str:
     """Describe an override that the update disables or redirects. Values may be secret."""
     if path == ("metadata", "name"):  # the hash of a generated name
         return ""
-    if field.loses_override:
+    if field.stops_overriding:
         if field.old_built is None:
             return "no longer removes this"
         return "no longer adds this" if field.new_built is None else "no longer overrides this"
-    if field.gains_override and field.new_built is None:
+    if field.starts_overriding and field.new_built is None:
         return "now removes this"
-    return HIDDEN_CHANGE if field.hides_change else ""
+    return HIDDEN_CHANGE if field.hides_input_change else ""
 
 
 def _only_adds_affix(field: FieldVersions, path: Path) -> bool:

@@ -28,7 +28,7 @@ class FieldVersions(NamedTuple):
     unedited: Any = None
 
     @property
-    def loses_override(self) -> bool:
+    def stops_overriding(self) -> bool:
         """Whether the build used to change the field, and now passes the input through."""
         is_dropped_upstream = self.new_source is None and self.old_source is not None
         return (
@@ -37,12 +37,12 @@ class FieldVersions(NamedTuple):
         )
 
     @property
-    def gains_override(self) -> bool:
+    def starts_overriding(self) -> bool:
         """Whether the input is unchanged, and the build only now changes it."""
         return bool(self.old_built == self.old_source == self.new_source != self.new_built)
 
     @property
-    def hides_change(self) -> bool:
+    def hides_input_change(self) -> bool:
         """Whether the input changed and the build did not."""
         return bool(self.old_source != self.new_source != self.new_built == self.old_built)
 

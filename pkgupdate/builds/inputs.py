@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.builds.usage import Reader, RepositoryFile
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.package.checks.context import split_manifests
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.sources import is_below, path_in
@@ -127,7 +127,7 @@ class _Collector:
         if not path or not (file := self._read(path)):
             return None
         self.inputs.files[path] = file
-        return lenient_text(file.content)
+        return decode_lenient(file.content)
 
     def _resolve_symlinks(self, path: str) -> str | None:
         """Follow and record the symlinks in a path. Return None if it leaves the repository."""
@@ -162,7 +162,7 @@ def _referenced_paths(data: Any, keys: tuple[str, ...]) -> Iterator[tuple[tuple[
     elif (
         isinstance(data, str)
         and keys[-1] in _path_field_names()
-        and _data_fields().isdisjoint(keys)
+        and _inline_data_fields().isdisjoint(keys)
     ):
         has_key = keys[-1] in profiles.names("file_references", "keyed_field")
         yield keys, data.split("=", 1)[-1] if has_key and not _REMOTE.match(data) else data
@@ -175,5 +175,5 @@ def _path_field_names() -> set[str]:
 
 
 @lru_cache(maxsize=1)
-def _data_fields() -> set[str]:
+def _inline_data_fields() -> set[str]:
     return {name.lower() for name in profiles.names("file_references", "data_field")}

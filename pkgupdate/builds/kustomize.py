@@ -17,7 +17,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.usage import RepositoryFile
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.printable import sanitize_lines
 from pkgupdate.regex import regex
 from pkgupdate.secrets import Mask
@@ -119,7 +119,7 @@ def _error_message(error: str, inputs: BuildInputs) -> str:
     """Return the innermost cause on one line. Kustomize quotes its input, so secrets are masked."""
     secrets: set[str] = set()
     for path, file in inputs.files.items():
-        text = lenient_text(file.content)
+        text = decode_lenient(file.content)
         shown = "" if path in inputs.secrets else Mask().mask_text(text)
         if shown != text:
             secrets |= set(_WORD.findall(text)) - set(_WORD.findall(shown))

@@ -9,7 +9,7 @@ from typing import Final
 
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.kustomize import origin_path
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.package.checks.context import split_manifests
 from pkgupdate.package.checks.resources import is_deployed
@@ -70,7 +70,7 @@ def source_resources(inputs: BuildInputs) -> list[Manifest]:
 @lru_cache(maxsize=4096)
 def deployable_resources(path: str, content: bytes) -> list[Manifest]:
     """Return the resources in a file that are meant for a cluster."""
-    return list(filter(is_deployed, split_manifests(path, lenient_text(content))))
+    return list(filter(is_deployed, split_manifests(path, decode_lenient(content))))
 
 
 def _name_without_hash(resource: Manifest) -> str:

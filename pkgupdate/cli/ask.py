@@ -49,8 +49,8 @@ from pkgupdate.review.answers import (
     can_share_answer,
     decision_to_protect,
     enclosing_list,
-    initial_draft,
-    place_to_protect,
+    initial_edit_value,
+    protection_target,
     read_value,
 )
 from pkgupdate.secrets import HIDDEN
@@ -165,7 +165,7 @@ def prompt_for_decisions(
     are_lines: bool = False,
     read: Callable[[str], str] = lambda file: "",
     versions: Callable[[Decision], Decision] | None = None,
-    begin_with: Callable[[Decision], MaybeValue] = initial_draft,
+    begin_with: Callable[[Decision], MaybeValue] = initial_edit_value,
     is_done: bool = False,
 ) -> dict[DecisionKey, Choice]:
     """Prompt for decisions and return the answers by key, omitting skipped ones.
@@ -214,7 +214,7 @@ def prompt_for_decisions(
             dialog.write("  this is the first one")
     if protected is not None:
         protected += (
-            place_to_protect(answer.decision) for answer in given if answer.adds_protection
+            protection_target(answer.decision) for answer in given if answer.adds_protection
         )
     found: dict[DecisionKey, Choice] = {}
     for decision in decisions:
@@ -301,7 +301,7 @@ def revise_decisions(
     protected: dict[DecisionKey, Target] | None = None,
     *,
     read: Callable[[str], str] = lambda file: "",
-    begin_with: Callable[[Decision], MaybeValue] = initial_draft,
+    begin_with: Callable[[Decision], MaybeValue] = initial_edit_value,
     is_done: bool = False,
 ) -> tuple[Outcome, dict[DecisionKey, Choice]]:
     """Let the user revise decisions repeatedly; return the last outcome and the answers.
@@ -384,7 +384,7 @@ def _prompt_for_decision(
         if word in ("b", "back"):
             return None
         if word in ("p", "protect") and can_protect:
-            if whole := enclosing_list(place_to_protect(decision)):
+            if whole := enclosing_list(protection_target(decision)):
                 dialog.write(f"  {NOTHING_TELLS}: pkgupdate protect {whole}")
                 continue
             if what := _describe_protected_scope(shown):

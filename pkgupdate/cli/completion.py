@@ -70,7 +70,7 @@ def _sorted_package_refs(root: Path, cache_dir: Path | None) -> list[str]:
     `get` caches only its own ref; `status` caches all. Raises PackageError, UpstreamError, OSError.
     """
     from pkgupdate.kptfile.kptfile import read_package_kptfile
-    from pkgupdate.upstream.address import normal_directory
+    from pkgupdate.upstream.address import normalize_directory
     from pkgupdate.upstream.cache import Cache, cache_name, default_cache_dir
     from pkgupdate.upstream.refs import fetched_tag, package_versions, parse_refs
     from pkgupdate.upstream.remote import parse_remote
@@ -80,7 +80,7 @@ def _sorted_package_refs(root: Path, cache_dir: Path | None) -> list[str]:
     name = cache_name(parse_remote(follows.repo))
     cache = Cache((cache_dir or default_cache_dir()).absolute(), name)
     refs = parse_refs((cache.load_ref_list() or b"") + cache.load_fetched_refs())
-    directory = normal_directory(follows.directory)
+    directory = normalize_directory(follows.directory)
     tag = fetched_tag(refs, directory, kptfile.lock) if kptfile.lock else ""
     try:
         versions = [version.tag for version in package_versions(refs, directory, tag)]

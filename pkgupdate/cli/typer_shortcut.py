@@ -40,16 +40,16 @@ def _convert_value(parameter: Any, value: Any) -> Any:
         return list(value)
     if isinstance(wanted, EnumType):
         return wanted(value)
-    if wanted is Path and _accepts_paths(parameter, [value]):
+    if wanted is Path and _are_paths_valid(parameter, [value]):
         return Path(value)
-    if wanted == list[Path] and _accepts_paths(parameter, value):
+    if wanted == list[Path] and _are_paths_valid(parameter, value):
         return [Path(item) for item in value]
     if type(value) is not wanted:
         raise ValueError(value)
     return value
 
 
-def _accepts_paths(parameter: Any, paths: Iterable[Any]) -> bool:
+def _are_paths_valid(parameter: Any, paths: Iterable[Any]) -> bool:
     """Return whether Typer takes these paths as they are. It refuses unreadable ones."""
     info = parameter.type_descriptor.parameter_info
     is_checked = info.exists or info.resolve_path or not (info.file_okay and info.dir_okay)

@@ -38,7 +38,9 @@ def align(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
         if not anchors and len(left) * len(right) <= _EXACT_CELLS:
             pairs += ((a0 + i, b0 + j) for i, j in _longest_common_subsequence(left, right))
             continue
-        anchors = anchors or _anchor_pairs(_number_repeats(left), _number_repeats(right))
+        anchors = anchors or _ordered_unique_pairs(
+            _number_duplicates(left), _number_duplicates(right)
+        )
         if not anchors:
             continue
         i, j = a0, b0
@@ -70,7 +72,7 @@ def align_longest(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
 
 def align_unique(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
     """Align only the elements that occur once on each side."""
-    return _anchor_pairs(_unique_positions(a), _unique_positions(b))
+    return _ordered_unique_pairs(_unique_positions(a), _unique_positions(b))
 
 
 def align_best(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
@@ -91,7 +93,7 @@ def _unique_positions(part: Sequence[Hashable]) -> dict[Hashable, int]:
     return {item: i for i, item in enumerate(part) if counts[item] == 1}
 
 
-def _number_repeats(part: Sequence[Hashable]) -> dict[Hashable, int]:
+def _number_duplicates(part: Sequence[Hashable]) -> dict[Hashable, int]:
     """Number repeated elements, so that the third `x` matches the third `x`."""
     seen: Counter[Hashable] = Counter()
     ranked: dict[Hashable, int] = {}
@@ -101,7 +103,7 @@ def _number_repeats(part: Sequence[Hashable]) -> dict[Hashable, int]:
     return ranked
 
 
-def _anchor_pairs(left: dict[Hashable, int], right: dict[Hashable, int]) -> Pairs:
+def _ordered_unique_pairs(left: dict[Hashable, int], right: dict[Hashable, int]) -> Pairs:
     return _longest_increasing_run((i, right[item]) for item, i in left.items() if item in right)
 
 

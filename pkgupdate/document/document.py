@@ -140,7 +140,7 @@ class Document:
         return parents
 
     @cached_property
-    def json_collections(self) -> dict[int, bool]:
+    def is_json_cache(self) -> dict[int, bool]:
         """The cache of `json_style.is_json`."""
         return {}
 
@@ -192,7 +192,7 @@ def last_block_scalar(document: Document) -> Scalar | None:
     return None if document.text[node.end :].strip() else node
 
 
-def indicator_end(document: Document, scalar: Scalar) -> int:
+def block_indicator_end(document: Document, scalar: Scalar) -> int:
     """Return the offset just after the ``|`` or ``>`` of a block scalar."""
     start = scalar.start
     if scalar.anchor or scalar.tag:
@@ -211,7 +211,7 @@ def edit_before_final_newline(document: Document) -> tuple[int, int, str] | None
     scalar = last_block_scalar(document)
     if scalar is None or scalar.text.endswith("\n"):
         return None
-    start = indicator_end(document, scalar)
+    start = block_indicator_end(document, scalar)
     indicators = _INDICATORS.match(document.text, start)
     assert indicators is not None
     if "-" in indicators[0]:

@@ -32,7 +32,7 @@ def decode_utf8(data: bytes) -> str | None:
     return decode(data) if detect_encoding(data) == UTF_8 else None
 
 
-def lenient_text(data: bytes) -> str:
+def decode_lenient(data: bytes) -> str:
     """Return the text of a file, with U+FFFD for each invalid byte."""
     return data.decode(_detect_codec(data), "replace")
 
@@ -60,7 +60,7 @@ def decoding_problem(data: bytes) -> tuple[int, str]:
         before = data.decode(_detect_codec(data)).partition("\0")[0]
         problem = "a NUL character"
     except UnicodeDecodeError as error:
-        before, byte = lenient_text(data[: error.start]), data[error.start]
+        before, byte = decode_lenient(data[: error.start]), data[error.start]
         problem = f"the byte 0x{byte:02X} ({chr(byte)!r} in Latin-1)"
     line = before.count("\n") + 1
     return line, f"it is not UTF-8 text: line {line} has {problem}"

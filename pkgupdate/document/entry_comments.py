@@ -69,7 +69,7 @@ def entry_comments(geometry: Geometry, collection: Collection, index: int) -> Co
             head = [line.strip() for line in lines]
         span = geometry.line_comment(collection, index)
         foot = geometry.lines(
-            geometry.content_end(collection, index), geometry.entry_end(collection, index)
+            geometry.entry_content_end(collection, index), geometry.entry_end(collection, index)
         )
     except SpliceError:
         return NO_COMMENTS

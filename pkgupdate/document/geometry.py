@@ -166,7 +166,7 @@ class Geometry:
         lead = self.indicator_end_offset(collection, index)
         return self.offset_after_properties(value) if value.anchor or value.tag else lead
 
-    def content_end(self, collection: Collection, index: int) -> int:
+    def entry_content_end(self, collection: Collection, index: int) -> int:
         """Return the end (after the newline) of the lines of a block entry, its foot not
         included.
         """
@@ -198,7 +198,7 @@ class Geometry:
         return self._tails[key]
 
     def _find_trailing_comments_end(self, collection: Collection, index: int) -> int:
-        end = position = self.content_end(collection, index)
+        end = position = self.entry_content_end(collection, index)
         column = self.column(self.entry_start(collection, index))
         while position < len(self.text):
             match = _COMMENT_OR_BLANK.match(self.text, position)

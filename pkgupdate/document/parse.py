@@ -19,7 +19,7 @@ from pkgupdate.document.nodes import (
     map_data,
     tagged_value,
 )
-from pkgupdate.document.values import Typed, Value, resolve_plain
+from pkgupdate.document.values import Typed, Value, parse_plain_scalar
 from pkgupdate.errors import DocumentError, Location
 from pkgupdate.limits import LIMITS
 
@@ -133,7 +133,7 @@ class _Builder:
                     node = self._build_scalar(event, start, end)
                 else:
                     value = event.value
-                    node = Scalar(start, end, value, "", "", "", resolve_plain(value))
+                    node = Scalar(start, end, value, "", "", "", parse_plain_scalar(value))
                     if "#" in value:
                         tree.hashes.append((start, end))
             elif code in (_MAP, _SEQ):
@@ -198,7 +198,7 @@ class _Builder:
             end = start
         elif style in ("|", ">"):
             end = _block_scalar_end(text, start, end, value)
-        data = _styled_scalar_value(value, tag) if style or tag else resolve_plain(value)
+        data = _styled_scalar_value(value, tag) if style or tag else parse_plain_scalar(value)
         node = Scalar(start, end, value, style, tag, event.anchor or "", data)
         if "#" in value or style in ("|", ">"):
             self.tree.hashes.append((start, end))

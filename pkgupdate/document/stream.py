@@ -73,7 +73,7 @@ def split_header(text: str) -> tuple[str, str]:
     """
     bom = BOM if text.startswith(BOM) else ""
     marker = _MARKER_LINE.match(text, len(bom))
-    end = _prelude_end(text, marker.end() if marker else len(bom))
+    end = _leading_comments_end(text, marker.end() if marker else len(bom))
     if end == len(text) or _DIRECTIVES.match(text, len(bom)) or (marker and _ENDS.match(text, end)):
         end = len(bom)
     return text[:end], text[end:]
@@ -113,7 +113,7 @@ class Part:
     def is_empty(self) -> bool:
         """Whether the part has only comments, directives and blank lines."""
         text = self.text.removeprefix(BOM)
-        position = _prelude_end(text)
+        position = _leading_comments_end(text)
         if text.startswith("---", position):
             position += 3
         return _NO_CONTENT_TO_END.match(text, position) is not None
@@ -167,7 +167,7 @@ class Stream:
         """
         texts: list[str | None] = [part.text for part in self.parts]
         for i, new in replacements.items():
-            texts[i] = None if new is None else self._match_document_prefix(i, new)
+            texts[i] = None if new is None else self._copy_document_prefix(i, new)
         added = [
             (after, self._with_start_marker(self._with_file_line_endings(text)))
             for after, text in additions
@@ -197,7 +197,7 @@ class Stream:
             pieces += following[position]
         return self._join_documents(header, pieces) if pieces else ""
 
-    def _match_document_prefix(self, index: int, new: str) -> str:
+    def _copy_document_prefix(self, index: int, new: str) -> str:
         """New text for a part, with the same byte order mark and ``---`` line as the old."""
         old = self.parts[index].text
         text = new.removeprefix(BOM)
@@ -292,7 +292,7 @@ def _bracket_depth(brackets: bytes, pair: bytes) -> int:
     return max(accumulate(memoryview(steps).cast("b"), initial=0))
 
 
-def _prelude_end(text: str, start: int = 0) -> int:
+def _leading_comments_end(text: str, start: int = 0) -> int:
     """Return the end of the comments, directives and blank lines that begin at `start`."""
     match = _PRELUDE.match(text, start)
     return match.end() if match else start
@@ -345,7 +345,7 @@ def _split_documents(text: str) -> list[str]:
         if match[1] == "...":
             line_end = text.find("\n", position)
             ended = len(text) if line_end < 0 else line_end + 1
-        elif position > start and not _is_only_prelude(text, start, position):
+        elif position > start and not _has_only_comments(text, start, position):
             cuts.append(position)
             start = position
     if ended >= 0 and _has_content(text, ended, len(text)):
@@ -354,7 +354,7 @@ def _split_documents(text: str) -> list[str]:
     return [text[a:b] for a, b in pairwise(edges)]
 
 
-def _is_only_prelude(text: str, start: int, end: int) -> bool:
+def _has_only_comments(text: str, start: int, end: int) -> bool:
     return _PRELUDE.fullmatch(text, start, end) is not None
 
 

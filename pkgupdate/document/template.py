@@ -84,7 +84,7 @@ def read_template(source: str) -> Template | None:
         return None
     with suppress(UnsafeTemplate, DocumentError):
         lines = [*_classify_lines(source.removeprefix(BOM))]
-        _hide_alternatives(lines)
+        _hide_else_branch_keys(lines)
         template = _build_template(source, lines)
         if all(map(_is_yaml, Stream(template.yaml).parts)):
             return template
@@ -115,7 +115,9 @@ def _classify_lines(text: str) -> Iterator[_Line]:
             above = "" if line.strip() else above
             yield _Line(line, line)
         elif only and (count_closed_and_open_blocks(line) != (0, 0) or not only[1]):
-            is_value = not any(map(is_statement, tags)) and _lacks_value(above, blanked, number)
+            is_value = not any(map(is_statement, tags)) and _key_has_no_literal_value(
+                above, blanked, number
+            )
             if is_value:
                 pad = " " * (_key_column(above) + 2 - indent_width(line))
                 pad, above = pad if len(pad) > 1 else "", ""
@@ -142,7 +144,7 @@ def _key_column(line: str) -> int:
     return column if has_key else line.rindex("-", 0, column)
 
 
-def _lacks_value(above: str, blanked: list[str], number: int) -> bool:
+def _key_has_no_literal_value(above: str, blanked: list[str], number: int) -> bool:
     """Return whether the key in the line `above` has no value except for this expression line."""
     if not _NO_VALUE.fullmatch(above):
         return False
@@ -160,7 +162,7 @@ def _parse_nodes(lines: list[_Line]) -> Iterator[tuple[Document, Node]]:
             yield from ((part.document, node) for node in walk_nodes(root))
 
 
-def _hide_alternatives(lines: list[_Line]) -> None:
+def _hide_else_branch_keys(lines: list[_Line]) -> None:
     """Hide each entry that repeats a key after a statement, as an `else` branch does."""
     visible = [i for i, line in enumerate(lines) if line.blanked is not None]
     for document, node in [*_parse_nodes(lines)] if len(visible) < len(lines) else ():

@@ -99,7 +99,7 @@ _LONGEST_INT = 1_000
 _BASES = {"0b": 2, "0o": 8, "0x": 16}
 
 
-def resolve_plain(text: str) -> str | Typed:
+def parse_plain_scalar(text: str) -> str | Typed:
     """Return the canonical value of an unquoted, untagged scalar."""
     if text in _WORDS:
         return _WORDS[text]
@@ -184,7 +184,7 @@ def from_plain(data: Any) -> Value:
     if isinstance(data, bool):
         return Typed("bool", data)
     if isinstance(data, WrittenInt | WrittenFloat) and data.text:
-        return resolve_plain(data.text)
+        return parse_plain_scalar(data.text)
     if isinstance(data, int):
         return Typed("int", data)
     if isinstance(data, float):

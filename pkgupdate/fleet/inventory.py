@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from pkgupdate.errors import Location, PolicyError
 from pkgupdate.limits import read_limited
 from pkgupdate.settings.field_reader import FieldReader, settings_text
-from pkgupdate.upstream.address import check_ref, normal_directory
+from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.remote import parse_remote
 
 if TYPE_CHECKING:
@@ -31,7 +31,7 @@ def matches_directory(glob: str, directory: str) -> bool:
 
     A literal match also counts, because `discover` writes `apps/[old]` without escaping.
     """
-    wanted, place = normal_directory(glob), normal_directory(directory)
+    wanted, place = normalize_directory(glob), normalize_directory(directory)
     return wanted == place or fnmatchcase(place, wanted)
 
 
@@ -111,7 +111,7 @@ class Wave(NamedTuple):
     max_failures: int = 0
     pause: float | None = None
 
-    def capacity(self, group_size: int) -> int:
+    def max_packages(self, group_size: int) -> int:
         """Return the wave's maximum size in a group of this size."""
         number = int(self.size.removesuffix("%"))
         return -(-group_size * number // 100) if self.size.endswith("%") else number
@@ -218,7 +218,7 @@ class _InventoryReader(FieldReader):
         packages = self._read_strings(found, "packages")
         with self.locate_errors(found.get("packages", node)):
             for glob in packages:
-                normal_directory(glob)
+                normalize_directory(glob)
         return Member(url, branch, packages)
 
     def _read_group(self, node: nodes.Node) -> PackageGroup:
@@ -259,7 +259,7 @@ class _InventoryReader(FieldReader):
             raise self.error("policy-shape", "labels must be a map: `tier: web`", fields["labels"])
         repo, directory = self._read_string(fields, "repo"), self._read_string(fields, "directory")
         with self.locate_errors(node):
-            normal_directory(directory)
+            normalize_directory(directory)
             if repo:
                 parse_remote(repo)
         return Selector(repo, directory, tuple(labels.items()))

@@ -64,7 +64,7 @@ def text_details(report: Report, width: int) -> str:
     return "\n\n".join(filter(None, (rendered, *(f"note: {printable(n)}" for n in report.notes))))
 
 
-def names_table(width: int | None, rows: Sequence[Sequence[str]]) -> str:
+def render_name_table(width: int | None, rows: Sequence[Sequence[str]]) -> str:
     """Render a table whose last column holds names. They wrap below the rows if it is too wide."""
     from textwrap import wrap
 
@@ -136,7 +136,7 @@ def render_outcomes(
         )
     if outcomes:
         text.write(
-            f"{names_table(width, outcome_table_rows(outcomes, short, verbose=verbose))}\n\n"
+            f"{render_name_table(width, outcome_table_rows(outcomes, short, verbose=verbose))}\n\n"
         )
     for outcome in outcomes:
         for name in map(printable, outcome.taken_over):

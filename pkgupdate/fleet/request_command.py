@@ -46,7 +46,7 @@ _schedules: dict[str, _Schedule] = {}
 
 
 @contextmanager
-def _open_host_schedule(host: str) -> Iterator[_Schedule]:
+def _open_rate_limit_state(host: str) -> Iterator[_Schedule]:
     schedule, file = _schedules.setdefault(host, _Schedule()), None
     with ExitStack() as stack:
         with suppress(OSError, ValueError, PkgUpdateError):
@@ -97,7 +97,7 @@ class RequestCommand(NamedTuple):
                 return failed, output
             delay = min(waited + _FIRST_WAIT, self.settings.max_wait - waited)
             waited += delay
-            with _open_host_schedule(self.host) as schedule:
+            with _open_rate_limit_state(self.host) as schedule:
                 schedule.start = max(schedule.start, time.time() + delay)
                 if not delay:
                     schedule.abandoned_by = self.run
@@ -108,7 +108,7 @@ class RequestCommand(NamedTuple):
         """Wait for the host's next slot. Return False if this run has given up on the host."""
         longest = max(self.settings.interval, self.settings.max_wait)
         while True:
-            with _open_host_schedule(self.host) as schedule:
+            with _open_rate_limit_state(self.host) as schedule:
                 if schedule.abandoned_by == self.run:
                     return False
                 delay = schedule.start - time.time()

@@ -22,7 +22,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.regex import regex
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 
 if TYPE_CHECKING:
     from pkgupdate.upstream.downstream import Downstream
@@ -123,10 +123,10 @@ def read_requests(
     requests = []
     for request in found:
         if not request.is_managed:
-            request = _complete_from_messages(request, messages[request.commit])
+            request = _read_unmanaged_request(request, messages[request.commit])
         if request.has_landed and request.commit in new:
             is_update = request.is_branch or bool(request.purpose.package)
-            place = normal_directory(request.purpose.package).strip("/")
+            place = normalize_directory(request.purpose.package).strip("/")
             # Every update changes the Kptfile, and other commits rarely do.
             path = path_in(place, KPTFILE) if request.is_managed else ""
             has_landed = is_update and repository.was_squashed_or_rebased(tip, request.commit, path)
@@ -157,7 +157,7 @@ def _parse_managed_request(repository: Downstream, ref: str, commit: str, tip: s
     return Request(ref, commit)
 
 
-def _complete_from_messages(request: Request, messages: Sequence[str]) -> Request:
+def _read_unmanaged_request(request: Request, messages: Sequence[str]) -> Request:
     """Complete an unsealed request from its commit messages, newest first."""
     if request.ref.startswith("refs/changes/"):  # each commit is a change of its own
         messages = messages[:1]
@@ -189,7 +189,7 @@ def group_by_package(
     branches: all branch names, to recognize a renamed default branch.
     """
     found = defaultdict(list)
-    end = _base_suffix("" if is_default else base)
+    end = _target_branch_suffix("" if is_default else base)
     for request in requests:
         purpose = request.purpose
         if not purpose.package and request.ref.endswith(end):
@@ -199,7 +199,7 @@ def group_by_package(
         elif (
             is_default
             and purpose.base not in branches
-            and _base_suffix(purpose.base) not in request.ref
+            and _target_branch_suffix(purpose.base) not in request.ref
         ):
             purpose = purpose._replace(base=base)
         if purpose.package and purpose.base == base:
@@ -224,10 +224,10 @@ def update_branch_ref(start: str, version: str, base: str = "") -> str:
 
     `start` comes from `branch_prefix`. `base` is empty for the default branch.
     """
-    return f"{start}{version}{_base_suffix(base)}".removesuffix(".lock")
+    return f"{start}{version}{_target_branch_suffix(base)}".removesuffix(".lock")
 
 
-def _base_suffix(base: str) -> str:
+def _target_branch_suffix(base: str) -> str:
     return f"-for-{base}" if base else ""
 
 

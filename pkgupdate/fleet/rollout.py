@@ -41,7 +41,7 @@ from pkgupdate.printable import printable
 from pkgupdate.report.display import abbreviate_names, count
 from pkgupdate.report.fitting import WIDTH
 from pkgupdate.settings.config import load_config
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.downstream import STALE, RefChange
 from pkgupdate.upstream.remote import same_repo
 
@@ -105,11 +105,11 @@ class Rollout:
                 outcome = replace(_package_outcome(package), state=UpdateState.CURRENT)
             else:
                 try:
-                    order = self._make_update_order(number)
+                    order = self._make_update_task(number)
                 except PkgUpdateError as error:  # from a subpackage's upstream
                     self.outcomes[number] = replace(_package_outcome(package), error=error)
                     continue
-                state = _order_state(order)
+                state = _state_of_existing_request(order)
                 if state is UpdateState.PLANNED and number in with_parent:
                     self.outcomes[number] = replace(
                         _package_outcome(package), state=UpdateState.WAITING
@@ -127,14 +127,14 @@ class Rollout:
         """The number of updates to prepare."""
         return len(self._orders)
 
-    def run(self, engine: Engine, *, dry_run: bool) -> Iterator[PackageOutcome]:
+    def update_packages(self, engine: Engine, *, dry_run: bool) -> Iterator[PackageOutcome]:
         """Yield outcomes as updates complete. A dry run includes waves that have to wait."""
         self._is_dry = dry_run
         for wave in sorted({self.packages[number].wave for number in self._orders}):
             numbers = [n for n in self._orders if self.packages[n].wave == wave]
             groups = {self.packages[n].group for n in numbers}
             empty = {group: self._empty_wave_error(group, wave) for group in groups}
-            blocked = {group: self._why_wave_blocked(group, wave) for group in groups}
+            blocked = {group: self._why_wave_must_wait(group, wave) for group in groups}
             for group, why in blocked.items():
                 if why and group:
                     name = printable(group.name)
@@ -247,7 +247,7 @@ class Rollout:
                     )
                     yield order.number, _with_branch_details(outcome, package, tuple(taken))
 
-    def _make_update_order(self, number: int) -> Order:
+    def _make_update_task(self, number: int) -> Order:
         package = self.packages[number]
         survey, fork, group, target = package.survey, package.fork, package.group, package.target
         assert group and target
@@ -301,13 +301,13 @@ class Rollout:
         for order in self._orders.values():
             follows, lock = order.fork.follows, order.fork.lock
             assert follows and lock
-            directory = normal_directory(follows.directory)
+            directory = normalize_directory(follows.directory)
             needs[follows.repo][order.target.commit, directory] = None
             if same_repo(lock.repo, follows.repo):
-                needs[follows.repo][lock.commit, normal_directory(lock.directory)] = None
+                needs[follows.repo][lock.commit, normalize_directory(lock.directory)] = None
         return {repo: sorted(places) for repo, places in needs.items()}
 
-    def _why_wave_blocked(self, group: PackageGroup | None, wave: int) -> str:
+    def _why_wave_must_wait(self, group: PackageGroup | None, wave: int) -> str:
         """Return why a wave has to wait; empty if it may start."""
         assert group
         members = [n for n, package in enumerate(self.packages) if package.group == group]
@@ -318,7 +318,9 @@ class Rollout:
             failed = len(numbers) - len(left)
             if failed > earlier.max_failures:
                 return f"{count(failed, 'package')} of wave {number} could not be updated"
-            if len(numbers) < earlier.capacity(len(members)):  # a full wave takes no more packages
+            if len(numbers) < earlier.max_packages(
+                len(members)
+            ):  # a full wave takes no more packages
                 selectors = (group.select, earlier.select)
                 failed += sum(all(s.may_match(text) for s in selectors) for text in unread)
             if failed > earlier.max_failures:
@@ -367,7 +369,7 @@ class Rollout:
             return sys.maxsize
 
 
-def _order_state(order: Order) -> UpdateState:
+def _state_of_existing_request(order: Order) -> UpdateState:
     """Return an order's state from its existing request."""
     present = order.present
     if present is None:

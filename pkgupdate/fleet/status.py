@@ -6,12 +6,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.overview import format_location, names_table, short_names, version_text
+from pkgupdate.fleet.overview import format_location, render_name_table, short_names, version_text
 from pkgupdate.fleet.targets import fetch_histories
 from pkgupdate.kptfile.kptfile import format_upstream, normalized_source
 from pkgupdate.report.as_json import API_VERSION, error_json
 from pkgupdate.report.display import abbreviate_names, count
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 
 if TYPE_CHECKING:
     from pkgupdate.fleet.survey import Survey
@@ -116,7 +116,7 @@ def _count_commits_behind(package: Package, repositories: Repositories) -> int |
         upstream = repositories.open(follows.repo)
         if package.fork.selected:
             return len(commits_to_files(upstream, package.fork.selected, target.commit))
-        directory = normal_directory(follows.directory)
+        directory = normalize_directory(follows.directory)
         return len(upstream.history(lock.commit, target.commit, directory))
     except PkgUpdateError:
         return None
@@ -160,7 +160,7 @@ def render_fleet_status(standing: Standing, width: int | None, *, verbose: bool)
 
 def _text_blocks(standing: Standing, width: int | None, *, verbose: bool) -> Iterator[str]:
     if standing.versions or standing.without_upstream:
-        yield names_table(width, status_rows(standing, all_names=verbose))
+        yield render_name_table(width, status_rows(standing, all_names=verbose))
     yield status_summary(standing)
 
 

@@ -73,7 +73,7 @@ def submit_updates(
                 outcomes[number] = replace(outcomes[number], state=UpdateState.IN_REVIEW)
                 del tips[number]
                 continue
-        refreshes = _needs_request_refresh(repository, order)
+        refreshes = _needs_description_update(repository, order)
         prepared[number] = replace(prepared[number], order=order._replace(refreshes=refreshes))
     if batch.dry_run:
         return outcomes
@@ -115,7 +115,7 @@ def _push_and_open_requests(
                     why == STALE and outcomes[number].state is UpdateState.HANDED_IN
                 ):  # by another run
                     outcomes[number] = replace(outcomes[number], state=UpdateState.WAITING)
-    _open_requests(batch, repository, prepared, outcomes, tips, markers, unopened)
+    _open_pull_requests(batch, repository, prepared, outcomes, tips, markers, unopened)
     return outcomes
 
 
@@ -136,14 +136,16 @@ def _concurrently_pushed_updates(
     for number, order in orders.items():
         marker = refs.get(_pending_ref(order), "")
         is_new = marker not in ("", order.pending)
-        if is_new and _marker_message(repository, marker) == _marker_subject(batch, order):
+        if is_new and _read_pending_marker(repository, marker) == _pending_marker_subject(
+            batch, order
+        ):
             prepared[number] = replace(prepared[number], order=order._replace(pending=marker))
         elif not order.is_open and refs.get(order.branch) == tips[number]:
             found[number] = UpdateState.WAITING if marker else UpdateState.IN_REVIEW
     return found
 
 
-def _marker_message(repository: Downstream, marker: str) -> str:
+def _read_pending_marker(repository: Downstream, marker: str) -> str:
     try:
         repository.fetch_trees([marker])
         return repository.read_commit_message(marker)[1]
@@ -151,19 +153,19 @@ def _marker_message(repository: Downstream, marker: str) -> str:
         return ""
 
 
-def _needs_request_refresh(repository: Downstream, order: Order) -> bool:
+def _needs_description_update(repository: Downstream, order: Order) -> bool:
     """Return whether an existing branch needs `updateCommand` instead of `command`."""
     if order.pending:
-        return _marker_message(repository, order.pending).startswith(_REFRESH)
+        return _read_pending_marker(repository, order.pending).startswith(_REFRESH)
     return bool(order.hand_in.update_command)
 
 
-def _marker_subject(batch: Batch, order: Order) -> str:
+def _pending_marker_subject(batch: Batch, order: Order) -> str:
     """Return the commit message of a marker."""
     return f"{_REFRESH if order.refreshes else 'Hand in: '}run {batch.run}\n"
 
 
-def _retry_ref_change(
+def _ref_change_for_retry(
     repository: Downstream, order: Order, tip: str, marker: str
 ) -> RefChange | None:
     """Return the ref change that makes the next run retry a failed command."""
@@ -186,7 +188,7 @@ def _make_pending_markers(
         return {}
     author = f"pkgupdate <> {int(time.time()) + TIMEOUT + _COMMAND_SECONDS * len(numbers)} +0000"
     notes = [
-        CommitDraft(tips[n], author, author, _marker_subject(batch, prepared[n].order), ())
+        CommitDraft(tips[n], author, author, _pending_marker_subject(batch, prepared[n].order), ())
         for n in numbers
     ]
     return dict(zip(numbers, repository.make_commits(notes), strict=True))
@@ -311,7 +313,7 @@ def _concurrent_push_outcome(
     return replace(prepared.outcome, state=UpdateState.TAKEN_OVER, taken_over=(name,))
 
 
-def _open_requests(
+def _open_pull_requests(
     batch: Batch,
     repository: Downstream,
     prepared: Sequence[Prepared],
@@ -341,7 +343,7 @@ def _open_requests(
                 outcomes[number] = replace(outcomes[number], answer=answer)
             except PkgUpdateError as error:
                 outcomes[number] = replace(outcomes[number], state=UpdateState.FAILED, error=error)
-                end = _retry_ref_change(repository, order, tip, marker)
+                end = _ref_change_for_retry(repository, order, tip, marker)
         if end:
             done.append(end)
     if done:

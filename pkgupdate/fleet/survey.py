@@ -32,7 +32,7 @@ from pkgupdate.printable import printable
 from pkgupdate.regex import regex
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import is_policy_file
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.downstream import Downstream
 
 _REVIEW: Final = regex(r"refs/(?:pull/(\d+)/head|changes/\d+/(\d+)/(\d+))")
@@ -166,7 +166,7 @@ def _survey_repository(member: Member, repository: Downstream, reviews: bool) ->
         orphans=tuple(
             request
             for place in gone
-            if f"{normal_directory(place)}/{KPTFILE}".lstrip("/") not in files
+            if f"{normalize_directory(place)}/{KPTFILE}".lstrip("/") not in files
             for request in requests[place]
             if request.is_branch and request.is_managed
         ),

@@ -19,7 +19,7 @@ from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.version_range import newer_in_range
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import SettingsFile, parse_policy
-from pkgupdate.upstream.address import check_ref, normal_directory
+from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.gateway import run_concurrently
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.remote import same_repo
@@ -69,7 +69,7 @@ class Package(NamedTuple):
             and self.target.commit.startswith(lock.commit)
             and not (self.has_older_files or self.fork.pending_files)
             and same_repo(lock.repo, follows.repo)
-            and normal_directory(lock.directory) == normal_directory(follows.directory)
+            and normalize_directory(lock.directory) == normalize_directory(follows.directory)
         )
 
 
@@ -111,7 +111,7 @@ def find_fleet_packages(
 def _unreadable_forks(survey: Survey) -> Iterator[Fork]:
     if survey.error:
         for glob in survey.member.packages or ("*",):
-            yield Fork(normal_directory(glob).strip("/"), error=survey.error)
+            yield Fork(normalize_directory(glob).strip("/"), error=survey.error)
 
 
 def unmatched_selector_notes(
@@ -179,10 +179,12 @@ def _assign_target(
     result = found[key]
     if isinstance(result, PkgUpdateError):
         return package._replace(error=result)
-    return package._replace(target=result, has_older_files=_has_older_files(fork, repositories))
+    return package._replace(
+        target=result, has_older_files=_has_files_behind_lock(fork, repositories)
+    )
 
 
-def _has_older_files(fork: Fork, repositories: Repositories) -> bool:
+def _has_files_behind_lock(fork: Fork, repositories: Repositories) -> bool:
     assert fork.follows and fork.lock
     upstream, locked = repositories.open(fork.follows.repo), fork.lock.commit
     bases = {file.commit for file in fork.selected} - {locked}
@@ -201,8 +203,8 @@ def _resolve_target(
 ) -> ResolvedRef:
     assert lock is not None  # checked by the survey
     upstream = repositories.open(follows.repo)
-    directory = normal_directory(follows.directory)
-    ask, ref = upstream.resolve if wanted else upstream.newest, wanted or check_ref(follows.ref)
+    directory = normalize_directory(follows.directory)
+    ask, ref = upstream.resolve if wanted else upstream.newest_ref, wanted or check_ref(follows.ref)
     found = ask(ref, directory, fetched=lock, prereleases=prereleases)
     if is_constraint(ref) and found.commit != lock.commit and is_downgrade(upstream, found, lock):
         return ResolvedRef(lock.commit, lock.ref, found.kind, found.ref)  # a range never downgrades
@@ -256,7 +258,7 @@ def _target_and_tree_id(
     repositories: Repositories,
 ) -> tuple[ResolvedRef, str]:
     """Return the target and its tree ID. The target is the lock if the tree has not changed."""
-    paths, content = paths or [normal_directory(follows.directory)], ""
+    paths, content = paths or [normalize_directory(follows.directory)], ""
     with suppress(PkgUpdateError):  # the update reports it
         upstream = repositories.open(follows.repo)
         content = " ".join(upstream.tree_id(target.commit, path) for path in paths)
@@ -280,8 +282,8 @@ def _assign_waves(packages: Sequence[Package]) -> list[Package]:
     for group, numbers in members.items():
         left = list(numbers)
         for wave_number, wave in enumerate(group.waves):
-            capacity = wave.capacity(len(numbers))
-            selected = [n for n in left if _is_selected(packages[n], group, wave_number)][:capacity]
+            capacity = wave.max_packages(len(numbers))
+            selected = [n for n in left if _is_in_wave(packages[n], group, wave_number)][:capacity]
             for number in selected:
                 placed[number] = packages[number]._replace(wave=wave_number)
             taken = set(selected)
@@ -291,7 +293,7 @@ def _assign_waves(packages: Sequence[Package]) -> list[Package]:
     return placed
 
 
-def _is_selected(package: Package, group: PackageGroup, wave: int) -> bool:
+def _is_in_wave(package: Package, group: PackageGroup, wave: int) -> bool:
     follows = package.fork.follows
     return follows is not None and group.waves[wave].select.matches(follows, package.fork.labels)
 
@@ -313,7 +315,7 @@ def packages_updated_by_parent(packages: Sequence[Package], repositories: Reposi
     ]
     wanted: dict[str, dict[tuple[str, str], None]] = defaultdict(dict)
     for _, outer in pairs:
-        follows, versions = _lock_and_target(outer)
+        follows, versions = _locked_and_target_commits(outer)
         wanted[follows.repo] |= dict.fromkeys(versions)
     for repo, places in wanted.items():
         with suppress(PkgUpdateError):  # the update reports it
@@ -332,16 +334,16 @@ def _follows_branch(package: Package) -> bool:
     return bool(follows and target and target.kind == "branch" and target.ref == follows.ref)
 
 
-def _lock_and_target(package: Package) -> tuple[UpstreamSection, list[tuple[str, str]]]:
+def _locked_and_target_commits(package: Package) -> tuple[UpstreamSection, list[tuple[str, str]]]:
     """Return the upstream, and the commit and directory of the lock and the target."""
     follows, lock, target = package.fork.follows, package.fork.lock, package.target
     assert follows and lock and target
-    directory = normal_directory(follows.directory)
-    return follows, [(lock.commit, normal_directory(lock.directory)), (target.commit, directory)]
+    directory = normalize_directory(follows.directory)
+    return follows, [(lock.commit, normalize_directory(lock.directory)), (target.commit, directory)]
 
 
 def _updates_subpackage(outer: Package, inner: Fork, repositories: Repositories) -> bool:
-    follows, versions = _lock_and_target(outer)
+    follows, versions = _locked_and_target_commits(outer)
     assert outer.target
     place = inner.directory.removeprefix(outer.fork.directory).lstrip("/")
     with suppress(PkgUpdateError):

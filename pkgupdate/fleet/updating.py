@@ -162,7 +162,7 @@ def _prepare_update(
     if batch.dry_run and not order.replaces_open_request:
         return Prepared(order, outcome, report)
     return Prepared(
-        order, outcome, report, [_draft_commit(batch, order, plan.changes, report, changelog)]
+        order, outcome, report, [_build_commit(batch, order, plan.changes, report, changelog)]
     )
 
 
@@ -173,7 +173,7 @@ def _read_helm_values(repository: Downstream, tip: str, package: str, name: str)
     path = os.path.normpath(f"./{package}/{name}")
     if not repository.is_file(tip, path):
         raise unreadable_values_error(name, "it is not a file in the repository")
-    repository.ensure([tip], path)
+    repository.cache_commits([tip], path)
     return repository.read_one(repository.tree_id(tip, path))
 
 
@@ -224,7 +224,7 @@ def _prepare_stepwise_update(
     )
     state = StoppedWalk(order.target.ref, {}, "", "")
     walk = Walk(Path(), way, options, upstreams, decide_step, state, dry_run=True, tree=tree)
-    is_complete = walk.run()
+    is_complete = walk.merge_all_steps()
     report = walk.report((), ())._replace(directory=order.fork.directory)
     outcome = replace(
         _initial_outcome(batch, order),
@@ -248,7 +248,9 @@ def _prepare_stepwise_update(
         )
         for step, plan, replay in walk.merged
     ]
-    drafts[-1] = drafts[-1]._replace(message=_full_message(batch, order, drafts[-1].message))
+    drafts[-1] = drafts[-1]._replace(
+        message=_message_with_trailers(batch, order, drafts[-1].message)
+    )
     return Prepared(order, outcome, report, drafts)
 
 
@@ -286,7 +288,7 @@ def _upstream_changelog(plan: Plan, upstreams: Repositories) -> Changelog:
     return found
 
 
-def _draft_commit(
+def _build_commit(
     batch: Batch,
     order: Order,
     changes: Sequence[FileChange],
@@ -294,12 +296,12 @@ def _draft_commit(
     changelog: Changelog,
 ) -> CommitDraft:
     """Return the commit of an update. Raises WriteCheckError `write-check`."""
-    message = _full_message(batch, order, commit_message([report], [changelog]))
+    message = _message_with_trailers(batch, order, commit_message([report], [changelog]))
     edits = list(_file_edits(order.fork.directory, changes))
     return CommitDraft(batch.tip, batch.author, batch.committer, message, edits)
 
 
-def _full_message(batch: Batch, order: Order, message: str) -> str:
+def _message_with_trailers(batch: Batch, order: Order, message: str) -> str:
     if order.hand_in.for_review:  # lets Gerrit group the versions of a change
         message = f"{message.rstrip()}\n\nChange-Id: {order.change}\n"
     return with_trailers(message, order.purpose, order.plan)

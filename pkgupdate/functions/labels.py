@@ -27,7 +27,7 @@ _FIELD_SPEC: Final = ("group", "version", "kind", "path", "create")
 def set_annotations(resources: Sequence[Map], config: Map) -> None:
     """Annotate all resources and their pod templates, including local config."""
     specs = [
-        *_custom_specs(config, "additionalAnnotationFields"),
+        *_custom_field_specs(config, "additionalAnnotationFields"),
         *_profile_field_specs("annotations"),
     ]
     _set_by_field_specs(resources, config, "annotations", specs)
@@ -35,7 +35,10 @@ def set_annotations(resources: Sequence[Map], config: Map) -> None:
 
 def set_labels_v01(resources: Sequence[Map], config: Map) -> None:
     """Label all resources, including local config, and extend every selector that exists."""
-    specs = [*_custom_specs(config, "additionalLabelFields"), *_profile_field_specs("labels-v0.1")]
+    specs = [
+        *_custom_field_specs(config, "additionalLabelFields"),
+        *_profile_field_specs("labels-v0.1"),
+    ]
     _set_by_field_specs(resources, config, "labels", specs)
 
 
@@ -94,7 +97,7 @@ def _profile_field_specs(implementation: str) -> Iterator[Map]:
                     yield {**selector, "path": path, "create": mode == "create"}
 
 
-def _custom_specs(config: Map, field: str) -> Iterator[Map]:
+def _custom_field_specs(config: Map, field: str) -> Iterator[Map]:
     if field in config and "fieldSpecs" in config:
         raise InvalidConfig(f"it has both {field} and fieldSpecs")
     for item in optional_list(config.get(field, config.get("fieldSpecs")), field):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.functions.resources import Resources, replace_files
 from pkgupdate.functions.selection import map_at_path
 from pkgupdate.kptfile import PACKAGE_CONTEXT_NAME
@@ -26,7 +26,7 @@ def package_context(tree: Tree, name: str) -> bytes:
     """Return the package's context file with `data.name` set, keeping its other content."""
     content = tree.read(PACKAGE_CONTEXT) if PACKAGE_CONTEXT in tree.entries else b""
     tree = replace_files(EMPTY_TREE, {PACKAGE_CONTEXT: content})
-    if PACKAGE_CONTEXT_NAME not in (text := lenient_text(content)):
+    if PACKAGE_CONTEXT_NAME not in (text := decode_lenient(content)):
         text = f"{_TEMPLATE}---\n{text}" if text else _TEMPLATE
         tree = replace_files(tree, {PACKAGE_CONTEXT: text.encode()})
     resources = Resources(tree)

@@ -13,7 +13,7 @@ from copy import deepcopy
 from typing import Any, Final, NamedTuple, TypeAlias
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
-from pkgupdate.document.values import resolve_plain
+from pkgupdate.document.values import parse_plain_scalar
 from pkgupdate.functions.failures import (
     InvalidConfig,
     Unsupported,
@@ -71,7 +71,7 @@ def apply_replacements(resources: Sequence[Map], config: Map, *, match_all: bool
             target = require_known_fields(
                 entry, ("select", "reject", "fieldPaths", "options"), "a target"
             )
-            options = _options(target)._replace(match_all=match_all)
+            options = _parse_options(target)._replace(match_all=match_all)
             for resource in _selected_resources(resources, target):
                 for path in optional_list(target.get("fieldPaths"), "fieldPaths") or [
                     _DEFAULT_PATH
@@ -79,7 +79,7 @@ def apply_replacements(resources: Sequence[Map], config: Map, *, match_all: bool
                     _replace_field(resource, str(path), value, options)
 
 
-def _options(parent: Map) -> _Options:
+def _parse_options(parent: Map) -> _Options:
     given = require_known_fields(parent.get("options"), ("delimiter", "index", "create"), "options")
     index, create = given.get("index") or 0, given.get("create") or False
     if not isinstance(index, int) or not isinstance(create, bool):
@@ -98,7 +98,7 @@ def _source_value(resources: Sequence[Map], source: Map) -> Any:
     )
     if value in (None, {}, []):
         raise InvalidConfig(f"the source has no value at {path}")
-    options = _options(source)
+    options = _parse_options(source)
     if not options.delimiter:
         return value
     parts = _scalar_to_string(value).split(options.delimiter)
@@ -168,7 +168,7 @@ def _new_value(old: Any, value: Any, options: _Options) -> Any:
 
 
 def _convert_to_type_of(model: Any, text: str) -> Any:
-    return text if isinstance(model, str) else kubernetes_data(resolve_plain(text))
+    return text if isinstance(model, str) else kubernetes_data(parse_plain_scalar(text))
 
 
 def _scalar_to_string(value: Any) -> str:

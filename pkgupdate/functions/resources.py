@@ -38,11 +38,11 @@ class FileResource:
     def read(self) -> Map:
         """Return a copy of the resource as plain data."""
         data: Map = resource_data(self.document.data, self.path)
-        for field, key, word in self._boolean_words():
+        for field, key, word in self._boolean_like_labels():
             data["metadata"][field][key] = key_text(word)
         return data
 
-    def _boolean_words(self) -> Iterator[tuple[str, str, Typed]]:
+    def _boolean_like_labels(self) -> Iterator[tuple[str, str, Typed]]:
         """Yield labels and annotations such as `yes`, which functions read as strings."""
         for field in ("labels", "annotations") if not is_kptfile(self.path) else ():
             for key, value in map_at_path(self.document.data, "metadata", field).items():
@@ -52,7 +52,7 @@ class FileResource:
     def write(self, data: Map) -> None:
         """Edit the document so that it holds this data."""
         if not json_equal(self.read(), data):
-            for field, key, word in self._boolean_words():
+            for field, key, word in self._boolean_like_labels():
                 if (found := map_at_path(data, "metadata", field)).get(key) == key_text(word):
                     unquoted = {field: found | {key: kubernetes_data(word)}}
                     data = data | {"metadata": data["metadata"] | unquoted}

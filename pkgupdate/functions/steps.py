@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from posixpath import dirname, normpath
 from typing import Final, NamedTuple
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import Location, PackageError
@@ -88,7 +88,7 @@ class PipelineStep(NamedTuple):
 
 def read_items(tree: Tree, path: str) -> list[FileResource]:
     """Return the documents of a file; none if it is missing."""
-    text = lenient_text(tree.read(path)) if path in tree.entries else ""
+    text = decode_lenient(tree.read(path)) if path in tree.entries else ""
     return file_resources(Stream(text, name=path), path)
 
 

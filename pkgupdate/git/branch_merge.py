@@ -102,10 +102,10 @@ def adapt_rules_to_branch_merge(rules: Sequence[PolicyRule]) -> tuple[PolicyRule
     that cannot be evaluated applies.
     """
 
-    def guard_rule(rule: PolicyRule, earlier: Sequence[PolicyRule]) -> PolicyRule:
+    def make_conflict_rule(rule: PolicyRule, earlier: Sequence[PolicyRule]) -> PolicyRule:
         exemptions = [r for r in earlier if r.then is Then.UPSTREAM and not r.asks_history]
 
-        def guard_applies(asked: Asked) -> bool:
+        def conflict_rule_matches(asked: Asked) -> bool:
             try:
                 is_exempt = any(r.holds(asked) for r in exemptions)
                 return not is_exempt and (rule.asks_history or rule.holds(asked))
@@ -113,10 +113,10 @@ def adapt_rules_to_branch_merge(rules: Sequence[PolicyRule]) -> tuple[PolicyRule
                 return True
 
         name = rule.name + " (it reads history, which a merge cannot evaluate)" * rule.asks_history
-        return PolicyRule(name, guard_applies, Then.WITHHOLD)
+        return PolicyRule(name, conflict_rule_matches, Then.WITHHOLD)
 
     return tuple(
-        guard_rule(r, rules[:i]) for i, r in enumerate(rules) if r.then is not Then.UPSTREAM
+        make_conflict_rule(r, rules[:i]) for i, r in enumerate(rules) if r.then is not Then.UPSTREAM
     )
 
 
@@ -162,7 +162,7 @@ def merge_with_each_winner(
             else is_comment_or_order_conflict(d)
         )
     ]
-    if not (disputed or collided or surely_differ or any(map(_drops_edit, decisions))):
+    if not (disputed or collided or surely_differ or any(map(_decision_drops_edit, decisions))):
         return local, local, decisions
     if disputed:
         local, _ = merge(_policy_with_winner("local", policy, disputed))
@@ -193,7 +193,7 @@ def is_comment_or_order_conflict(decision: Decision) -> bool:
     )
 
 
-def _drops_edit(decision: Decision) -> bool:
+def _decision_drops_edit(decision: Decision) -> bool:
     """Return whether a deletion or protection drops an edit, even without a collision."""
     rules = (Rule.EDIT_DELETE, Rule.DELETE_EDIT, *_GUARDED)
     return any(place.rule in rules for place in decision.places)

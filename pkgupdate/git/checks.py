@@ -70,7 +70,7 @@ def check_package(tree: Tree) -> list[PackageProblem]:
         findings += _check_functions(kptfile)
         findings += _check_pipeline(kptfile, tree)
         findings += _check_lock(kptfile)
-        findings += _check_base(tree, kptfile)
+        findings += _check_stored_base(tree, kptfile)
     return findings
 
 
@@ -87,7 +87,7 @@ def check_merge(tree: Tree, base: Tree, parents: Sequence[Tree]) -> list[Package
     if documents[0] is not None and len(parents) > 1:
         merged, origin, *sides = documents
         findings += _check_lost_functions(merged, origin, sides)
-        findings += _check_mixed_lock(merged, sides, findings)
+        findings += _check_lock_from_both_sides(merged, sides, findings)
     return findings
 
 
@@ -174,7 +174,7 @@ def _check_pipeline(kptfile: Kptfile, tree: Tree) -> Iterator[PackageProblem]:
         )
 
 
-def _check_base(tree: Tree, kptfile: Kptfile) -> Iterator[PackageProblem]:
+def _check_stored_base(tree: Tree, kptfile: Kptfile) -> Iterator[PackageProblem]:
     """Report a stored base that does not belong to the Kptfile."""
     try:
         if kptfile.stores_base:
@@ -207,7 +207,7 @@ def _check_lock(kptfile: Kptfile) -> Iterator[PackageProblem]:
 
 def _lock_field_agrees(key: str, follows: dict[Value, Value], fetched: dict[Value, Value]) -> bool:
     """Return whether a field of `upstreamLock` is consistent with `upstream`."""
-    from pkgupdate.upstream.address import normal_directory
+    from pkgupdate.upstream.address import normalize_directory
     from pkgupdate.upstream.refs import may_resolve_to_lock
     from pkgupdate.upstream.remote import same_repo
 
@@ -216,14 +216,14 @@ def _lock_field_agrees(key: str, follows: dict[Value, Value], fetched: dict[Valu
         if key == "repo":
             return followed == locked or same_repo(followed, locked)
         if key == "directory":
-            return normal_directory(followed) == normal_directory(locked)
+            return normalize_directory(followed) == normalize_directory(locked)
         directory = complete_porch_directory(str(follows.get("directory", "")), locked)
         return may_resolve_to_lock(followed, locked, directory)
     except UpstreamError:  # an invalid address or constraint
         return False
 
 
-def _check_mixed_lock(
+def _check_lock_from_both_sides(
     merged: Kptfile | None, sides: Sequence[Kptfile | None], known: Sequence[PackageProblem]
 ) -> Iterator[PackageProblem]:
     """Report a lock that has the ref of one side and the commit of the other."""
@@ -279,7 +279,7 @@ def find_packages(paths: Iterable[Path]) -> list[Path]:
     for path in paths:
         if not path.exists():
             raise PackageError("path-missing", f"there is no file or folder {path}")
-        roots |= dict.fromkeys(_packages_at(path))
+        roots |= dict.fromkeys(_packages_at_path(path))
     return list(roots)
 
 
@@ -347,7 +347,7 @@ def config_after_merge(root: Path, fail: bool | None = None) -> Config:
         return load_config(None, flags)
 
 
-def _packages_at(path: Path) -> Iterator[Path]:
+def _packages_at_path(path: Path) -> Iterator[Path]:
     full = path.resolve()
     for folder in (full, *full.parents):
         if (folder / KPTFILE).is_file():

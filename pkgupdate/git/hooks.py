@@ -102,10 +102,10 @@ def install(directory: Path) -> None:
         directory.mkdir(parents=True, exist_ok=True)
         for name in HOOKS:
             place = _hook_file(directory, name)
-            for path in _files_with_block(directory, name):
+            for path in _hooks_with_managed_block(directory, name):
                 if path != place:  # a hook manager moved it to a file that never runs
-                    _remove_block(path, name)
-            _install_block(place, name)
+                    _remove_managed_block(path, name)
+            _install_managed_block(place, name)
     except OSError as error:
         raise _not_writable_error(directory, error) from error
 
@@ -114,8 +114,8 @@ def uninstall(directory: Path) -> None:
     """Remove our hooks and restore earlier ones. Raises ApplyError `hooks-not-writable`."""
     try:
         for name in HOOKS:
-            for path in _files_with_block(directory, name):
-                _remove_block(path, name)
+            for path in _hooks_with_managed_block(directory, name):
+                _remove_managed_block(path, name)
     except OSError as error:
         raise _not_writable_error(directory, error) from error
 
@@ -126,7 +126,7 @@ def _hook_file(directory: Path, name: str) -> Path:
     return legacy if _has_managed_block(_read_hook_text(legacy), name) else directory / name
 
 
-def _files_with_block(directory: Path, name: str) -> list[Path]:
+def _hooks_with_managed_block(directory: Path, name: str) -> list[Path]:
     return [
         path
         for path in sorted(directory.glob(name + "*"))
@@ -157,7 +157,7 @@ def _without_managed_block(text: str, name: str) -> str:
     return "" if end == _MADE and before + after == _SHEBANG else before + after
 
 
-def _hook_block(name: str, *, made: bool) -> str:
+def _managed_block_text(name: str, *, made: bool) -> str:
     """Return our block. made: we created the file, so it also runs any hook moved aside."""
     return "".join(
         (
@@ -170,7 +170,7 @@ def _hook_block(name: str, *, made: bool) -> str:
     )
 
 
-def _install_block(path: Path, name: str) -> None:
+def _install_managed_block(path: Path, name: str) -> None:
     text, aside = _read_hook_text(path), _backup_path(path, name)
     is_new = _exists_or_is_symlink(path) and not _has_managed_block(text, name)
     if is_new and _exists_or_is_symlink(aside) and not _are_hooks_identical(path, aside):
@@ -186,13 +186,13 @@ def _install_block(path: Path, name: str) -> None:
         _link_backup_under_hook_name(aside, name)
     if first and os.access(path, os.X_OK):
         end = first.end()
-        lines = _hook_block(name, made=_exists_or_is_symlink(aside))
+        lines = _managed_block_text(name, made=_exists_or_is_symlink(aside))
         _write_hook_file(path, others[:end] + lines + others[end:], path.stat().st_mode)
         return
     if is_new:
         path.replace(aside)
         _link_backup_under_hook_name(aside, name)
-    _write_hook_file(path, _SHEBANG + _hook_block(name, made=True), 0o755)
+    _write_hook_file(path, _SHEBANG + _managed_block_text(name, made=True), 0o755)
 
 
 def _link_backup_under_hook_name(aside: Path, name: str) -> None:
@@ -202,7 +202,7 @@ def _link_backup_under_hook_name(aside: Path, name: str) -> None:
     link.symlink_to(Path("..") / aside.name)
 
 
-def _remove_block(path: Path, name: str) -> None:
+def _remove_managed_block(path: Path, name: str) -> None:
     rest, aside = _without_managed_block(_read_hook_text(path), name), _backup_path(path, name)
     if rest:
         _write_hook_file(path, rest, path.stat().st_mode)

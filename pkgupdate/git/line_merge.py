@@ -21,7 +21,7 @@ from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.match import cli_flags
 from pkgupdate.merge.match.guesses import lists_subjects_or_tenants, principal_fields
 from pkgupdate.merge.match.item_names import profile
-from pkgupdate.merge.match.lists import profile_key
+from pkgupdate.merge.match.lists import item_key_from_profile
 from pkgupdate.merge.rules.unions import exclusive_field_groups
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import to_hashable
@@ -145,9 +145,9 @@ def _duplicate_keys(value: Value, schema: Schema, schemas: SchemaSet) -> Iterato
     if isinstance(value, list):
         flags = cli_flags.flags_with_values(Sides(value, [], []))
         items = cli_flags.join_flags_with_values(flags, value).values()
-        yield from _repeated_keys([_list_key(item, schema) for item in items])
+        yield from _repeated_keys([_list_item_key(item, schema) for item in items])
         for row in profiles.rows("matching", "key"):
-            yield from _repeated_keys([profile_key(row, item) for item in value])
+            yield from _repeated_keys([item_key_from_profile(row, item) for item in value])
         for item in value:
             yield from _duplicate_keys(item, schema.items(), schemas)
     elif isinstance(value, dict):
@@ -162,7 +162,7 @@ def _duplicate_keys(value: Value, schema: Schema, schemas: SchemaSet) -> Iterato
             yield from _duplicate_keys(part, schema.field(key_text(key)), schemas)
 
 
-def _list_key(item: Value, schema: Schema) -> Hashable:
+def _list_item_key(item: Value, schema: Schema) -> Hashable:
     """Identify an item by its merge keys, its name or its entire value."""
     if isinstance(item, dict):
         if (rule := schema.list_rule) and rule.keys:

@@ -44,12 +44,12 @@ class MergeSearch:
         """
         merges = chain([commits_being_merged(self._git)], self._past_merges() if in_history else ())
         for merge in filter(None, merges):
-            kptfiles = Sides(*self._kptfiles_at(*merge))
+            kptfiles = Sides(*self._kptfiles_at_commits(*merge))
             locks = kptfiles.map(locked_commit)
             if both_branches_updated(kptfiles) and self._lock in locks[1:]:
                 base, *sides = merge
                 ordered = sides if locks.local == self._lock else sides[::-1]
-                return Sides(*map(self._package_at, (base, *ordered)))
+                return Sides(*map(self._package_at_commit, (base, *ordered)))
         found = next(self._replayed_updates(), None) if in_history else None
         if in_history and not found and len(self._merge_parents) > MAX_MERGES:
             raise UncheckedMerge(f"only {MAX_MERGES} merges since the last update were searched")
@@ -65,7 +65,7 @@ class MergeSearch:
         for ours, theirs in self._merge_parents[:MAX_MERGES] + squashes:
             if base := self._git.run("merge-base", ours, theirs).text:
                 yield Sides(base, theirs, ours)
-        yield from _recent_rebases(self._git) if self._since else ()
+        yield from _recent_rebases(self._git) if self._commit_that_set_lock else ()
 
     def _replayed_updates(self) -> Iterator[Sides[Tree]]:
         """Yield the updates whose message shows that they were made from an earlier lock.
@@ -73,7 +73,7 @@ class MergeSearch:
         A host's squash, and a rebase in a different clone, keep the message but not the commit.
         """
         for commit, parent, message in self._single_parent_commits:
-            [kptfile] = self._kptfiles_at(parent)
+            [kptfile] = self._kptfiles_at_commits(parent)
             if not kptfile or not (before := locked_commit(kptfile)):
                 continue
             names = kptfile.name, self._folder.rpartition("/")[2]
@@ -81,11 +81,14 @@ class MergeSearch:
             if before[:7] in (*steps, *steps.values()):
                 continue
             for old, new in product(steps.keys() - steps.values(), {*steps.values()} - {*steps}):
-                if not (replaced := self._commit_that_changed(old, parent)):
+                if not (replaced := self._last_commit_changing_lock(old, parent)):
                     continue
-                base, ours = self._package_at(f"{replaced}^"), self._package_at(parent)
+                base, ours = (
+                    self._package_at_commit(f"{replaced}^"),
+                    self._package_at_commit(parent),
+                )
                 if self._lock.startswith(new):
-                    yield Sides(base, ours, self._package_at(commit))
+                    yield Sides(base, ours, self._package_at_commit(commit))
                 elif self._lock == before:  # only the message has the lock that lost
                     text = kptfile.document.text.replace(before, new)
                     yield Sides(base, MemoryTree({KPTFILE: text.encode()}), ours)
@@ -104,26 +107,26 @@ class MergeSearch:
 
     def _log_since_lock(self, path: str, *options: str) -> list[str]:
         """List the commits to a path from the one that set the lock."""
-        span = ("HEAD", "--not", f"{self._since}^@")
+        span = ("HEAD", "--not", f"{self._commit_that_set_lock}^@")
         return (
             self._git.run(*_LOG, "-z", *options, *span, "--", path).output_names
-            if self._since
+            if self._commit_that_set_lock
             else []
         )
 
     @cached_property
-    def _since(self) -> str:
-        return self._commit_that_changed(self._lock, "HEAD")
+    def _commit_that_set_lock(self) -> str:
+        return self._last_commit_changing_lock(self._lock, "HEAD")
 
-    def _commit_that_changed(self, lock: str, head: str) -> str:
+    def _last_commit_changing_lock(self, lock: str, head: str) -> str:
         """Return the latest commit that set or replaced a lock; empty if there is none."""
         return self._git.run(*_LOG, "-1", "--format=%H", f"-S{lock}", head, "--", self._path).text
 
-    def _kptfiles_at(self, *commits: str) -> list[Kptfile | None]:
+    def _kptfiles_at_commits(self, *commits: str) -> list[Kptfile | None]:
         blobs = self._git.read_blobs(names := [f"{commit}:{self._path}" for commit in commits])
         return [find_kptfile(MemoryTree({KPTFILE: blobs.get(name, b"")})) for name in names]
 
-    def _package_at(self, commit: str) -> Tree:
+    def _package_at_commit(self, commit: str) -> Tree:
         return tree_of_commit(self._git, commit).subtree(self._folder)
 
 

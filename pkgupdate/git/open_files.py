@@ -18,7 +18,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode, encode_for_file
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue, key_text
-from pkgupdate.document.write.joined_check import check_pieces
+from pkgupdate.document.write.joined_check import check_joined_segments
 from pkgupdate.errors import DocumentError
 from pkgupdate.git.markers import (
     GIT_SIDES,
@@ -108,7 +108,9 @@ class OpenFile:
             known = [*base_text_of_conflicts(self.text, self.base)]
         places = list(self._conflict_locations(self.text, conflicts))
         return [
-            self._block_decision(conflict, conflict.base if base is None else base, place, hidden)
+            self._conflict_decision(
+                conflict, conflict.base if base is None else base, place, hidden
+            )
             for conflict, base, place in zip(conflicts, known, places, strict=True)
         ]
 
@@ -150,18 +152,18 @@ class OpenFile:
             side = "ours" if conflict.ours else "theirs"
             yield _locate_lines(streams[side], sides[side][1][number]) if is_yaml else ("", ())
 
-    def _block_decision(
+    def _conflict_decision(
         self,
         conflict: Conflict,
         base: str | None,
         place: tuple[str, tuple[Segment, ...]],
         hidden: Set[str],
     ) -> Decision:
-        def block_value(text: str | None) -> MaybeValue:
+        def conflict_side_value(text: str | None) -> MaybeValue:
             return textwrap.dedent(text).removesuffix("\n") if text else MISSING
 
-        values = self._conflict_sides(conflict).map(block_value)
-        values = values._replace(original=_NO_BASE if base is None else block_value(base))
+        values = self._conflict_sides(conflict).map(conflict_side_value)
+        values = values._replace(original=_NO_BASE if base is None else conflict_side_value(base))
         rule = Rule.EDIT_EDIT if conflict.ours and conflict.theirs else Rule.DELETE_EDIT
         resource, path = place
         case = Case(Place(f"{self.path}:{conflict.start + 1}", resource), path, values=values)
@@ -276,7 +278,7 @@ def resolve_files(
     texts = {file.path: file.resolved_text(answers) for file in files if file.text is not None}
     for file in files:
         if file.text is not None:
-            check_pieces(file.path, texts[file.path], file.resolved_text_segments(answers))
+            check_joined_segments(file.path, texts[file.path], file.resolved_text_segments(answers))
     done: list[str] = []
     broken: list[str] = []
     for file in files:

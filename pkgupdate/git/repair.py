@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 from shlex import quote
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.leftovers import (
@@ -118,7 +118,7 @@ def _restore_stored_base(root: Path) -> list[FileChange]:
 
     def matches_lock(content: bytes) -> bool:
         with suppress(PkgUpdateError):
-            return parse_base(lenient_text(content)).content_hash == locked_commit(kptfile)
+            return parse_base(decode_lenient(content)).content_hash == locked_commit(kptfile)
         return False
 
     before = read_file_state(local, BASE_FILE)

@@ -68,7 +68,7 @@ class _Search:
     on_trial: Callable[[Trial], None]
     trials: list[Trial] = field(default_factory=list)
 
-    def run(self, good: str, bad: str) -> Bisection:
+    def bisect_commits(self, good: str, bad: str) -> Bisection:
         """Bisect until one step remains, or only skipped ones."""
         count = len(self.history.steps)
         for number, ref, wanted in ((0, good, BisectVerdict.GOOD), (count, bad, BisectVerdict.BAD)):
@@ -125,7 +125,9 @@ def bisect_package(
     kptfile = read_package_kptfile(root)
     good = good or kptfile.require_lock().commit
     history = find_upstream_steps(kptfile, good, bad, Pace.CHANGES, repositories, options)
-    return _Search(root, history, options, repositories, command, on_trial).run(good, bad)
+    return _Search(root, history, options, repositories, command, on_trial).bisect_commits(
+        good, bad
+    )
 
 
 def _run_test_command(command: Sequence[str], folder: Path) -> int:

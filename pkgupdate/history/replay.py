@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import PackageError
 from pkgupdate.git.merge_state import GitTree, tree_of_commit
@@ -87,7 +87,7 @@ def replay_commits(
         own = [pick for pick in picks if pick.directory == directory]
         if others:
             replayer.cherry_pick(others)
-        elif not all(map(_is_update, own)):
+        elif not all(map(_is_update_commit, own)):
             replayer.reapply_own_commits(own)
         else:
             raise PackageError(
@@ -114,7 +114,7 @@ class _Replayer:
     def cherry_pick(self, picks: Iterable[_Pick]) -> None:
         """Merge other forks' commits under the package's policy."""
         for pick in picks:
-            self._apply(pick.before, pick.after, self.options.policy)
+            self._apply_commit(pick.before, pick.after, self.options.policy)
             self._add_note(f"{pick.title}, from {pick.directory or 'the repository root'}")
 
     def reapply_own_commits(self, picks: Sequence[_Pick]) -> None:
@@ -127,32 +127,32 @@ class _Replayer:
         )
         restored = Workspace(current)
         for pick in picks:
-            if _is_update(pick):  # it would overwrite the restored values again
+            if _is_update_commit(pick):  # it would overwrite the restored values again
                 self._add_note(f"{pick.title}, skipped because it moves the upstream lock")
                 continue
-            sides = Sides(_base_tree_for(pick, current), pick.after, restored.tree(""))
-            restored.add_changes("", self._merge(sides, winning).changes)
+            sides = Sides(_cherry_pick_base(pick, current), pick.after, restored.tree(""))
+            restored.add_changes("", self._merge_package(sides, winning).changes)
             self._add_note(f"{pick.title}, reapplied")
         # Report the net effect, in which nothing collides.
-        self._apply(current, restored.tree(""), replace(policy, protected=(), rules=filters))
+        self._apply_commit(current, restored.tree(""), replace(policy, protected=(), rules=filters))
 
-    def _apply(self, before: Tree, after: Tree, policy: Policy) -> None:
+    def _apply_commit(self, before: Tree, after: Tree, policy: Policy) -> None:
         sides = self.checkout.sides_in_stored_form(
             "", Sides(before, after, self.workspace.tree(""))
         )
-        merge = self._merge(sides, policy)
+        merge = self._merge_package(sides, policy)
         self.workspace.add_changes("", merge.changes)
         self.result.decisions += merge.decisions
         self.result.warnings += merge.warnings
 
-    def _merge(self, sides: Sides[Tree], policy: Policy) -> PackageMerge:
+    def _merge_package(self, sides: Sides[Tree], policy: Policy) -> PackageMerge:
         return merge_trees(sides, policy=policy, schema_entries=self.options.schema_entries)
 
     def _add_note(self, text: str) -> None:
         self.result.notes.append(printable(text))
 
 
-def _base_tree_for(pick: _Pick, current: Tree) -> Tree:
+def _cherry_pick_base(pick: _Pick, current: Tree) -> Tree:
     """Return the commit's parent, plus its new resources that have since changed their namespace.
 
     The merge would otherwise add them a second time, in the old namespace.
@@ -163,7 +163,7 @@ def _base_tree_for(pick: _Pick, current: Tree) -> Tree:
         if file_type(path) is not Route.RESOURCES or entry in unchanged:
             continue
         texts = [
-            lenient_text(tree.read(path)) if path in tree.entries else ""
+            decode_lenient(tree.read(path)) if path in tree.entries else ""
             for tree in (pick.before, pick.after, current)
         ]
         before, after, now = (
@@ -183,13 +183,13 @@ def _changes_to_pick(git: Git, name: str, target: Kptfile) -> Iterator[_Pick]:
     for commit, parent, subject in _list_commits(git, name):
         before, after = tree_of_commit(git, parent), tree_of_commit(git, commit)
         for fork in _changed_packages(before, after):
-            if _is_fork(after, fork, target):
+            if _has_same_upstream(after, fork, target):
                 yield _Pick(
                     f"{commit[:7]} {subject}", fork, before.subtree(fork), after.subtree(fork)
                 )
 
 
-def _is_update(pick: _Pick) -> bool:
+def _is_update_commit(pick: _Pick) -> bool:
     before, after = find_kptfile(pick.before), find_kptfile(pick.after)
     return before is None or after is None or before.lock != after.lock
 
@@ -230,7 +230,7 @@ def _upstream_section(tree: GitTree, directory: str) -> UpstreamSection | None:
     return kptfile.upstream if kptfile else None
 
 
-def _is_fork(tree: GitTree, directory: str, target: Kptfile) -> bool:
+def _has_same_upstream(tree: GitTree, directory: str, target: Kptfile) -> bool:
     upstream = _upstream_section(tree, directory)
     return upstream is not None and normalized_source(upstream) == normalized_source(
         target.require_upstream()

@@ -82,7 +82,7 @@ _WITHOUT_CHANGES: Final = (StepOutcome.NO_EFFECT, *_STOPS)
 
 @dataclass(slots=True)
 class Walk:
-    """A walk of the package at `root`. Call `run` while holding the package lock.
+    """A walk of the package at `root`. Call `merge_all_steps` while holding the package lock.
 
     decide: plans a step with the given function, and accepts or refuses it.
     most: the maximum number of commits. skips: skip the first step.
@@ -111,7 +111,7 @@ class Walk:
         """Whether any step was committed."""
         return any(step.made for step in self.steps)
 
-    def run(self) -> bool:
+    def merge_all_steps(self) -> bool:
         """Merge the steps, and return whether the target was reached. Errors keep earlier steps."""
         steps = self.route.steps
         made = 0
@@ -146,7 +146,7 @@ class Walk:
                 self._save_state(left=len(steps) - number, at=step)
                 return False
             has_effect = _changes_more_than_lock(plan.changes)
-            outcome = self._merged_outcome(plan) if has_effect else StepOutcome.NO_EFFECT
+            outcome = self._outcome_of_merged_step(plan) if has_effect else StepOutcome.NO_EFFECT
             if skipped:
                 outcome = StepOutcome.SKIPPED
             if has_effect or (step is steps[-1] and plan.changes):
@@ -159,7 +159,7 @@ class Walk:
             save_walk_progress(self.root, None)
         return True
 
-    def _merged_outcome(self, plan: Plan) -> StepOutcome:
+    def _outcome_of_merged_step(self, plan: Plan) -> StepOutcome:
         has_run = self._replay.all_functions_ran if self._replay.is_recorded else plan.is_rendered
         return (
             StepOutcome.RENDERED if has_run and not plan.skipped_functions else StepOutcome.MERGED
@@ -281,11 +281,11 @@ def recover_walk(root: Path) -> StoppedWalk:
     is_written = lock is not None and lock.commit == walk.at
     if is_written and git.run_checked("rev-parse", "HEAD").text == walk.head:
         undo_update(root)
-    walk = _with_last_commit(git, walk)
+    walk = _add_unrecorded_commit(git, walk)
     return walk._replace(head=git.run_checked("rev-parse", "HEAD").text)
 
 
-def _with_last_commit(git: Git, walk: StoppedWalk) -> StoppedWalk:
+def _add_unrecorded_commit(git: Git, walk: StoppedWalk) -> StoppedWalk:
     """Add a step that was committed just before the process was killed."""
     head, parents, message = git.run_checked("log", "-1", "--format=%H%n%P%n%B").text.split("\n", 2)
     if (
@@ -319,7 +319,7 @@ def abort_walk(root: Path) -> AbortResult:
     """
     git = Git(work_tree_root(root))
     check_index(git)
-    walk = _with_last_commit(git, require_stopped_walk(root))
+    walk = _add_unrecorded_commit(git, require_stopped_walk(root))
     start, head = walk.start, git.run_checked("rev-parse", "HEAD").text
     if git.run("merge-base", "--is-ancestor", start, head).status:
         raise ApplyError(

@@ -14,9 +14,9 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.planning.trees import CommitTree, changed_tree
-from pkgupdate.upstream.address import check_ref, normal_directory
+from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import Refs, fetched_tag, package_versions
-from pkgupdate.upstream.versions import Version, compare, parse_version
+from pkgupdate.upstream.versions import Version, compare_versions, parse_version
 
 if TYPE_CHECKING:
     from pkgupdate.package.tree import Tree
@@ -94,7 +94,7 @@ def find_upstream_steps(
     `upstream-missing` or `lock-missing`, and the errors of `Upstream.resolve`.
     """
     follows, lock = kptfile.require_upstream(), kptfile.require_lock()
-    directory = normal_directory(follows.directory)
+    directory = normalize_directory(follows.directory)
     upstream = repositories.open(follows.repo)
     upstream.require_history()
     wanted = check_ref(follows.ref if target is None else target)
@@ -109,12 +109,12 @@ def find_upstream_steps(
     )[::-1]
     fork = upstream.merge_base(fetched.commit, resolved.commit) if pace is Pace.ALL else ""
     if fork and not _is_package_identical(upstream, fetched.commit, fork, directory):
-        commits[:0] = upstream.commits_named([fork])  # reverts the release branch's own changes
+        commits[:0] = upstream.commits_by_id([fork])  # reverts the release branch's own changes
     refs = upstream.refs() if not options.offline or resolved.kind != "commit" else Refs({}, {}, {})
     if pace is Pace.TAGS:
         tags = list(_versions_between(upstream, refs, directory, fetched, resolved, options))
         upstream.cache_history(refs.tags[tag] for tag in tags)  # some may be on other branches
-        commits = upstream.commits_named([refs.tags[tag] for tag in tags])
+        commits = upstream.commits_by_id([refs.tags[tag] for tag in tags])
         names = dict(zip((commit.commit for commit in commits), tags, strict=True))
     else:
         names = {refs.tags[v.tag]: v.tag for v in _versions_in_tag_family(refs, directory, fetched)}
@@ -122,7 +122,7 @@ def find_upstream_steps(
         upstream, commits[-1].commit, resolved.commit, directory
     )
     if not is_at_end:
-        commits += upstream.commits_named([resolved.commit])
+        commits += upstream.commits_by_id([resolved.commit])
     is_branch = resolved.kind == "branch"
     steps = [
         UpstreamStep(commit, names[commit.commit])
@@ -140,7 +140,7 @@ def find_upstream_steps(
             else parent_ids[0]
             for commit, parent_ids in parents.items()
         }
-        upstream.ensure(bases.values(), directory)
+        upstream.cache_commits(bases.values(), directory)
         first = _commit_if_has_package(upstream, bases.get(ids[0]), directory)
         if ids[0] == fork or (
             first and _is_package_identical(upstream, first, fetched.commit, directory)
@@ -152,7 +152,7 @@ def find_upstream_steps(
             )
             for step in steps
         ]
-    upstream.ensure([*ids, resolved.commit], directory)
+    upstream.cache_commits([*ids, resolved.commit], directory)
     found = UpstreamRoute(fetched.commit, resolved, steps, directory)
     return found._replace(steps=list(_mark_unreplayable_steps(upstream, found)))
 
@@ -183,7 +183,7 @@ def _is_clean_merge(
     """Return whether a commit is a clean merge of two branches with no changes of its own."""
     if len(parents) != 2 or not (fork := upstream.merge_base(*parents)):
         return False
-    upstream.ensure([fork, *parents, commit], directory)
+    upstream.cache_commits([fork, *parents, commit], directory)
 
     def commit_tree(name: str) -> Tree:
         return CommitTree(upstream, name, directory)
@@ -216,7 +216,7 @@ def _is_package_identical(upstream: Upstream, one: str, other: str, directory: s
     """Return whether the package is identical at both commits."""
     if one == other:
         return True
-    upstream.ensure([one, other], directory)
+    upstream.cache_commits([one, other], directory)
     if not (upstream.content_id(one, directory) and upstream.content_id(other, directory)):
         return False  # the package was moved
     return upstream.tree(one, directory) == upstream.tree(other, directory)
@@ -250,7 +250,9 @@ def _versions_between(
         if version.is_prerelease and not options.prereleases and version != last:
             continue
         if first and last:
-            is_between = compare(first, version) < 0 and compare(version, last) <= 0
+            is_between = (
+                compare_versions(first, version) < 0 and compare_versions(version, last) <= 0
+            )
         else:
             is_between = refs.tags[version.tag] in ids
         if is_between:

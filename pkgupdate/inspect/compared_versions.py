@@ -24,7 +24,7 @@ from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.selected_files import locked_tree
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import local_view
-from pkgupdate.upstream.address import check_ref, normal_directory
+from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef
 
 Side: TypeAlias = Literal["original", "upstream", "local"]
@@ -112,16 +112,18 @@ def _versions_from_git(
     kptfile: Kptfile, kind: DiffType, options: UpdateOptions, repositories: Repositories
 ) -> tuple[dict[Side, Tree], ResolvedRef | None]:
     follows, lock, ref = kptfile.require_upstream(), kptfile.require_lock(), options.ref
-    directory = normal_directory(lock.directory)
+    directory = normalize_directory(lock.directory)
     locked = repositories.open(lock.repo)
     if kind is DiffType.LOCAL:
-        locked.ensure([lock.commit], directory)
+        locked.cache_commits([lock.commit], directory)
         return {"original": locked_tree(locked, lock, kptfile)}, None
-    upstream, place = repositories.open(follows.repo), normal_directory(follows.directory)
+    upstream, place = repositories.open(follows.repo), normalize_directory(follows.directory)
     name = check_ref(follows.ref if ref is None else ref)
     target = upstream.resolve(name, place, fetched=lock, prereleases=options.prereleases)
     is_same_place = (upstream, place) == (locked, directory)
-    locked.ensure([lock.commit, target.commit] if is_same_place else [lock.commit], directory)
+    locked.cache_commits(
+        [lock.commit, target.commit] if is_same_place else [lock.commit], directory
+    )
     new = next_version(upstream, kptfile, lock, target, options.moved).tree
     return {"original": locked_tree(locked, lock, kptfile), "upstream": new}, target
 
@@ -133,11 +135,11 @@ def _versions_from_source(
     options: UpdateOptions,
     repositories: Repositories,
 ) -> tuple[dict[Side, Tree], ResolvedRef | None]:
-    from pkgupdate.planning.snapshots import take_snapshot
+    from pkgupdate.planning.snapshots import fetch_non_git_versions
     from pkgupdate.sources.base_file import read_base_tree
 
     if kind is DiffType.LOCAL:
         return {"original": read_base_tree(local, kptfile)}, None
-    snapshot = take_snapshot(local, kptfile, options.ref, options, repositories)
+    snapshot = fetch_non_git_versions(local, kptfile, options.ref, options, repositories)
     target = ResolvedRef(snapshot.new.content_hash, snapshot.new.version, "tag")
     return {"original": snapshot.original, "upstream": snapshot.upstream}, target

@@ -210,7 +210,7 @@ def render_json(versions: ComparedVersions, kind: DiffType, found: Found) -> str
         "upstream": {"ref": target.ref, "commit": target.commit} if target else None,
         "differences": list(_three_way_json(found) if len(found) > 1 else _two_way_json(found)),
         "leftOut": versions.left_out,
-        "summary": _total_extent(found)._asdict(),
+        "summary": _total_difference_counts(found)._asdict(),
     }
     return json.dumps(data, indent=2) + "\n"
 
@@ -325,7 +325,7 @@ def _not_compared_note(directory: str, versions: ComparedVersions) -> str:
 
 
 def _summary_line(found: Found) -> str:
-    return f"{format_difference_counts(_total_extent(found)).capitalize()}."
+    return f"{format_difference_counts(_total_difference_counts(found)).capitalize()}."
 
 
 def format_difference_counts(size: Extent) -> str:
@@ -337,7 +337,7 @@ def format_difference_counts(size: Extent) -> str:
     return f"{count(size.paths, 'difference')} in {where}"
 
 
-def _total_extent(found: Found) -> Extent:
+def _total_difference_counts(found: Found) -> Extent:
     return count_differences(d for differences in found.values() for d in differences)
 
 

@@ -13,7 +13,7 @@ from pkgupdate.planning.packages import LocalPackage, open_package
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.selected_files import (
     SelectedFile,
-    has_own_bases,
+    has_per_file_merge_bases,
     pending_commits,
     selected_files,
 )
@@ -23,7 +23,7 @@ from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.display import Style, count, unstyled
 from pkgupdate.report.markdown import escape
 from pkgupdate.secrets import hide_secrets
-from pkgupdate.upstream.address import check_ref, normal_directory
+from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.commits import Commit
 from pkgupdate.upstream.moves import AmbiguousMove
 from pkgupdate.upstream.refs import ResolvedRef
@@ -54,30 +54,30 @@ def package_log(root: Path, ref: str | None, options: UpdateOptions) -> PackageL
     """
     package = open_package(root)
     follows, lock = package.kptfile.require_upstream(), package.require_lock()
-    directory = normal_directory(follows.directory)
+    directory = normalize_directory(follows.directory)
     with Repositories(options) as repositories:
         upstream = repositories.open(follows.repo)
         upstream.require_history()
-        find = upstream.newest if ref is None else upstream.resolve
+        find = upstream.newest_ref if ref is None else upstream.resolve
         wanted = check_ref(follows.ref if ref is None else ref)
         target = find(wanted, directory, fetched=lock, prereleases=options.prereleases)
-        if target.commit.startswith(lock.commit) and not has_own_bases(package.kptfile):
+        if target.commit.startswith(lock.commit) and not has_per_file_merge_bases(package.kptfile):
             return PackageLog(package, target, [], False)
         commits = pending_commits(upstream, package.kptfile, target.commit)
         is_backward = not commits
         if is_backward:
             commits = upstream.history(target.commit, lock.commit, directory)
-        warnings = [*_unclear_moves(upstream, package.kptfile, target.commit)]
+        warnings = [*_ambiguous_move_notes(upstream, package.kptfile, target.commit)]
         return PackageLog(package, target, commits, is_backward and bool(commits), warnings)
 
 
-def _unclear_moves(upstream: Upstream, kptfile: Kptfile, target: str) -> Iterator[str]:
+def _ambiguous_move_notes(upstream: Upstream, kptfile: Kptfile, target: str) -> Iterator[str]:
     """Describe each path whose history cannot be followed up to `target`."""
     lock = kptfile.require_lock()
-    whole = [SelectedFile("", normal_directory(lock.directory), lock.commit)]
+    whole = [SelectedFile("", normalize_directory(lock.directory), lock.commit)]
     for file in selected_files(kptfile.tracking) if kptfile.source_type == GIT_FILES else whole:
         try:
-            upstream.path_at(target, file.path, file.commit)
+            upstream.path_at_commit(target, file.path, file.commit)
         except AmbiguousMove as error:
             yield f"the log is incomplete: {error.what}; {error.hint}"
 

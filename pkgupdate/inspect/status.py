@@ -36,7 +36,7 @@ from pkgupdate.planning.packages import (
 from pkgupdate.planning.pending_files import pending_files
 from pkgupdate.planning.refusals import require_clean_work_tree
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.selected_files import has_own_bases, locked_tree, pending_commits
+from pkgupdate.planning.selected_files import has_per_file_merge_bases, locked_tree, pending_commits
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.version_range import newer_in_range
 from pkgupdate.planning.views import local_view
@@ -46,7 +46,7 @@ from pkgupdate.report.display import Style, count, fit_table, unstyled
 from pkgupdate.report.markdown import escape, inline_code, table_lines
 from pkgupdate.report.report import FORM_UNKNOWN, short_ref
 from pkgupdate.settings.config import load_config
-from pkgupdate.upstream.address import check_ref, normal_directory
+from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.gateway import run_concurrently
 from pkgupdate.upstream.refs import is_unversioned_tag
 from pkgupdate.upstream.remote import parse_remote
@@ -215,13 +215,13 @@ class _Survey:
         for status in self._statuses:
             try:
                 follows, lock = _upstream_and_lock(status)
-                place = check_ref(follows.ref), normal_directory(follows.directory)
+                place = check_ref(follows.ref), normalize_directory(follows.directory)
                 status.is_fixed = upstream.is_pinned_ref(*place)
                 prereleases = self._options.prereleases
                 newer = newer_in_range(
                     status.range, follows, lock, self._repositories, prereleases=prereleases
                 )
-                find = upstream.resolve if status.range else upstream.newest
+                find = upstream.resolve if status.range else upstream.newest_ref
                 status.newest = find(
                     newer or place[0], place[1], fetched=lock, prereleases=prereleases
                 )
@@ -237,7 +237,7 @@ class _Survey:
             _, lock = _upstream_and_lock(status)
             if status.newest and self._repositories.open(lock.repo) is upstream:
                 commits += (lock.commit, status.newest.commit)
-                places.append((lock.commit, normal_directory(lock.directory)))
+                places.append((lock.commit, normalize_directory(lock.directory)))
         try:
             upstream.cache_history(commits)
             if self._local:
@@ -258,7 +258,9 @@ class _Survey:
             upstream, locked = map(self._repositories.open, (follows.repo, lock.repo))
             assert status.package
             kptfile = status.package.kptfile
-            if status.newest.commit.startswith(lock.commit) and not has_own_bases(kptfile):
+            if status.newest.commit.startswith(lock.commit) and not has_per_file_merge_bases(
+                kptfile
+            ):
                 status.commits_behind = 0
             elif upstream is locked:
                 status.commits_behind = len(
@@ -267,7 +269,7 @@ class _Survey:
             if status.is_fixed and not status.commits_behind and _is_unversioned_tag(status.newest):
                 status.newest = status.commits_behind = None
             if self._local:
-                locked.ensure([lock.commit], normal_directory(lock.directory))
+                locked.cache_commits([lock.commit], normalize_directory(lock.directory))
         except PkgUpdateError as e:
             status.error = e
 

@@ -118,7 +118,7 @@ class Folder:
 
     def commit_staged_file(self, path: str, temporary: str, *, expected: Found | None) -> None:
         """Rename the staged file to `path`. Raises ChangedError unless `expected` is there."""
-        self._sync_staged()
+        self._sync_staged_files()
         directory, name = os.path.split(path)
         with self._open_subdirectory(directory) as fd:
             self._touched.add(directory)
@@ -186,7 +186,7 @@ class Folder:
                 system_calls.fsync(fd)
         self._touched.clear()
 
-    def _sync_staged(self) -> None:
+    def _sync_staged_files(self) -> None:
         """Sync all staged files, concurrently so that the file system can batch the writes."""
         staged = list(self._unsynced)
         self._unsynced.clear()

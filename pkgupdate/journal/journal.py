@@ -23,7 +23,7 @@ from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import ApplyError, Location, PkgUpdateError
 from pkgupdate.journal import system_calls
 from pkgupdate.journal.change_record import (
@@ -101,7 +101,7 @@ def apply_changes(
         }
         kept = {path: mode for path, mode in record.directories.items() if path in targets}
         earlier = _load_change_record(state / _UNDO) if amends else None
-        _apply_record(folder, state, record, kept)
+        _apply_change_record(folder, state, record, kept)
         if earlier is not None:
             _write_record(state, combine_records(earlier, record, amends=True), _UNDO)
 
@@ -197,7 +197,7 @@ def undo(root: Path, *, whole_walk: bool = False, edited_too: bool = False) -> l
         inverse = new_record(
             folder, ChangePurpose.UNDO, (PathChange(e.path, found, e.before) for e, found in left)
         )
-        _apply_record(folder, state, inverse, record.directories)
+        _apply_change_record(folder, state, inverse, record.directories)
         return sorted(e.path for e in inverse.entries)
 
 
@@ -214,16 +214,18 @@ def can_undo(root: Path) -> bool:
 def protections_from_last_update(root: Path, *, whole_walk: bool = False) -> tuple[Target, ...]:
     """Return the protections added during the last update. Raises like `undo_changes`."""
     entries = _last_record(root, whole_walk=whole_walk).entries
-    return tuple(target for entry in entries for target in _protections_added_by(entry, root))
+    return tuple(
+        target for entry in entries for target in _protections_added_by_change(entry, root)
+    )
 
 
-def _protections_added_by(entry: PathChange, root: Path) -> tuple[Target, ...]:
+def _protections_added_by_change(entry: PathChange, root: Path) -> tuple[Target, ...]:
     if entry.path not in POLICY_FILES or not entry.after:
         return ()
     from pkgupdate.settings.policy_edit import added_protections
 
     before, after = (
-        lenient_text(found.content) if found else "" for found in (entry.before, entry.after)
+        decode_lenient(found.content) if found else "" for found in (entry.before, entry.after)
     )
     return added_protections(before, after, root)
 
@@ -238,7 +240,8 @@ def _entries_to_revert(
     present = (
         (entry, folder.read_file(entry.path))
         for entry in record.entries
-        if entry.changes_file and (everything or not _protections_added_by(entry, folder.root))
+        if entry.changes_file
+        and (everything or not _protections_added_by_change(entry, folder.root))
     )
     return [
         (entry, found) for entry, found in present if not is_same_file_state(found, entry.before)
@@ -249,7 +252,7 @@ def _edited_paths(left: Iterable[tuple[PathChange, Found | None]]) -> list[str]:
     return [entry.path for entry, found in left if not is_same_file_state(found, entry.after)]
 
 
-def _apply_record(
+def _apply_change_record(
     folder: Folder, state: Path, record: ChangeRecord, directories: dict[str, int]
 ) -> None:
     """Apply a record, rolling back on failure.

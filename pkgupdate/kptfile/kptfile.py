@@ -342,10 +342,10 @@ def complete_porch_directory(directory: str, ref: str) -> str:
 
 def normalized_source(section: UpstreamSection | LockSection) -> tuple[tuple[str, str, str], str]:
     """Return the normalized repository and directory. Raises UpstreamError `bad-address`."""
-    from pkgupdate.upstream.address import normal_directory
+    from pkgupdate.upstream.address import normalize_directory
     from pkgupdate.upstream.remote import parse_remote
 
-    return parse_remote(section.repo).key, normal_directory(section.directory)
+    return parse_remote(section.repo).key, normalize_directory(section.directory)
 
 
 def format_upstream(section: UpstreamSection | LockSection) -> str:

@@ -76,7 +76,9 @@ def kptfile_merge_decisions(
     )
     if diverged is not None:
         walk.record.add_verdict(diverged)
-    return walk.run(_KPTFILE if policy.refinements.matches_condition_types else _WITHOUT_TYPES)
+    return walk.merge_document_tree(
+        _KPTFILE if policy.refinements.matches_condition_types else _WITHOUT_TYPES
+    )
 
 
 def _kept_upstream_ref(data: Sides[MaybeValue], place: Place, policy: Policy) -> Verdict | None:

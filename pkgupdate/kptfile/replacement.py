@@ -12,7 +12,7 @@ from pkgupdate.kptfile.function_identity import function_short_name, unversioned
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.judge import Verdict
 from pkgupdate.merge.match.order import common_orders
-from pkgupdate.merge.match.rows import Items, ListMatching, list_items, row_orders
+from pkgupdate.merge.match.rows import Items, ListMatching, list_items, row_order_by_side
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.values import winning_content
 from pkgupdate.merge.sides import Sides
@@ -105,5 +105,5 @@ def _restored_functions(
 
 def _loses_local_order(matching: ListMatching) -> bool:
     """Return whether local reordered the shared functions, and upstream's order differs."""
-    original, upstream, local = common_orders(row_orders(matching.rows)).common
+    original, upstream, local = common_orders(row_order_by_side(matching.rows)).common
     return local not in (original, upstream)

@@ -74,7 +74,7 @@ def remove_tracking_annotations(text: str) -> str:
         edits = [DeleteEntry(metadata, metadata.index("annotations"))]
         if len(metadata.entries) == 1:
             edits = [DeleteEntry(root, root.index("metadata"))]
-    return _edit_or_serialize(document, edits, _data_without_tracking(document.data))
+    return _apply_edits_or_dump(document, edits, _data_without_tracking(document.data))
 
 
 def add_tracking_annotations(text: str, values: Mapping[str, str]) -> str:
@@ -83,7 +83,7 @@ def add_tracking_annotations(text: str, values: Mapping[str, str]) -> str:
     intended = _data_with_annotations(document.data, values)
     if intended == document.data:
         return text
-    return _edit_or_serialize(document, _annotation_insertions(document.root, values), intended)
+    return _apply_edits_or_dump(document, _annotation_insertions(document.root, values), intended)
 
 
 def _annotation_insertions(root: Node | None, values: Mapping[str, str]) -> Iterator[Edit]:
@@ -111,7 +111,7 @@ def _set_key_edits(parent: MapNode, key: str, value: Value) -> Iterator[Edit]:
         yield SetValue(parent, index, FromData(value))
 
 
-def _edit_or_serialize(document: Document, edits: Iterable[Edit], intended: Value) -> str:
+def _apply_edits_or_dump(document: Document, edits: Iterable[Edit], intended: Value) -> str:
     """Apply the edits, or serialize `intended` if the text cannot be edited."""
     try:
         return apply_edits(document, edits)

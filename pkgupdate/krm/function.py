@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final
 
-from pkgupdate.document.encoding import decode, lenient_text
+from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
@@ -88,7 +88,7 @@ def run_function(data: bytes) -> FunctionOutput:
                 "not-a-resource-list", "the input is not UTF-8 text", where=Location(NAME)
             )
         source = read_resource_list(text)
-        items, results = _FunctionRun(source).run()
+        items, results = _FunctionRun(source).process_items()
     except PkgUpdateError as e:
         items, results = None, [error_result(e)]
     except OSError as e:
@@ -114,18 +114,18 @@ class _FunctionRun:
     def __init__(self, source: ResourceList) -> None:
         self._items = source.items
         self._config = read_config(source.function_config)
-        self._sets = self._read_input_sets()
+        self._sets = self._read_supplied_versions()
         in_sets = {number for numbers in self._sets.values() for number in numbers}
         local = [number for number in range(len(self._items)) if number not in in_sets]
         self._local = ItemPackage(self._items, local)
         self._item_trees = ItemTrees(self._local)
 
-    def run(self) -> tuple[list[str], list[Result]]:
+    def process_items(self) -> tuple[list[str], list[Result]]:
         """Return the serialized output items and the results."""
         settings = self._load_settings()
         fails = settings["on_conflict"] in ("fail", "ask")  # a function cannot prompt
         findings = list(self._check_results()) if self._config.mode is Mode.CHECK else []
-        merged = self._merge(settings)
+        merged = self._merge_with_upstream(settings)
         for change in merged.changes:
             check_write(change.path, change.after)
         locate = make_locator(self._result_documents(merged.changes))
@@ -134,7 +134,7 @@ class _FunctionRun:
             results.insert(-1, make_result(_PARENT_POLICY, INFO))  # before the summary
         results += (_skipped_file_result(path) for path in merged.left_out)
         if self._config.mode is Mode.CHECK and merged.changes:
-            results.append(_update_due_result(merged.report))
+            results.append(_update_available_result(merged.report))
         if self._config.mode is not Mode.UPDATE:
             results += (_planned_change_result(change) for change in merged.changes)
             return [item.listed for item in self._items], results
@@ -144,7 +144,7 @@ class _FunctionRun:
         )
         return texts, results
 
-    def _read_input_sets(self) -> dict[str, list[int]]:
+    def _read_supplied_versions(self) -> dict[str, list[int]]:
         """Return the item indexes of `original` and `upstream`; empty for a `PackageUpdate`."""
         if self._config.kind != MERGE:
             return {}
@@ -186,10 +186,10 @@ class _FunctionRun:
             scope=self._config.scope or config.scope,
         )
 
-    def _merge(self, settings: Config) -> _Merged:
+    def _merge_with_upstream(self, settings: Config) -> _Merged:
         dry_run = self._config.mode is not Mode.UPDATE
         if self._config.kind == MERGE:
-            return self._merge_input_sets(settings, dry_run)
+            return self._merge_supplied_versions(settings, dry_run)
         from pkgupdate.planning.plan import plan_tree
         from pkgupdate.planning.update_options import UpdateOptions
 
@@ -212,10 +212,10 @@ class _FunctionRun:
                 after = read_kptfile(workspace.read(path), path)
                 before = read_kptfile(workspace.read_from_disk(path) or NEW_KPTFILE, path)
                 annotation = {PENDING: pending_annotation(before, skipped)}
-                workspace.rewrite(path, set_tracking(after, after.tracking | annotation))
+                workspace.rewrite_file(path, set_tracking(after, after.tracking | annotation))
         return workspace.changes()
 
-    def _merge_input_sets(self, settings: Config, dry_run: bool) -> _Merged:
+    def _merge_supplied_versions(self, settings: Config, dry_run: bool) -> _Merged:
         from pkgupdate.package.package_merge import merge_trees
         from pkgupdate.planning.policy_guard import keep_local_policy
 
@@ -263,7 +263,7 @@ class _FunctionRun:
         """Yield the resources of the changed files, then those of the input."""
         for change in changes:
             if change.after is not None:
-                yield from _file_resources(change.path, lenient_text(change.after.content))
+                yield from _file_resources(change.path, decode_lenient(change.after.content))
         for path in self._local.files:
             yield from _file_resources(path, self._local.read(path).decode())
 
@@ -300,5 +300,5 @@ def _planned_change_result(change: FileChange) -> Result:
     return make_result(f"{change.path}: the update would {what} this file", INFO, file=change.path)
 
 
-def _update_due_result(report: Report) -> Result:
+def _update_available_result(report: Report) -> Result:
     return make_result(f"an update is due: {summary_line(report)}", ERROR, file=KPTFILE)

@@ -72,8 +72,8 @@ def restore_comments(fetched: str, item: str) -> tuple[str, OuterComments] | Non
     if original is None or local is None:
         return None
     (head, _, foot), (own_head, body, own_foot) = original, local
-    head = head if "#" in head and _contains_lines(head, own_head) else own_head
-    foot = foot if "#" in foot and _contains_lines(foot, own_foot) else own_foot
+    head = head if "#" in head and _contains_all_lines(head, own_head) else own_head
+    foot = foot if "#" in foot and _contains_all_lines(foot, own_foot) else own_foot
     if (head, foot) == (own_head, own_foot):
         return None
     before, now = _count_comments(fetched), _count_comments(item)
@@ -99,7 +99,7 @@ def _split_outer_comments(text: str) -> tuple[str, str, str] | None:
     return strip_start_marker(head), text[start:end], foot if foot.strip() else ""
 
 
-def _contains_lines(outer: str, inner: str) -> bool:
+def _contains_all_lines(outer: str, inner: str) -> bool:
     return not _count_lines(inner) - _count_lines(outer)
 
 

@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from urllib.parse import quote
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import Location, PackageError
@@ -42,7 +42,7 @@ def one_resource_per_file(tree: Tree, paths: Iterable[str]) -> Tree:
     """Return the resources of these files, one per file. Raises PackageError `several-packages`."""
     files: dict[str, dict[str, str]] = defaultdict(dict)
     for path in paths:
-        parts = Stream(lenient_text(tree.read(path)), name=path).parts
+        parts = Stream(decode_lenient(tree.read(path)), name=path).parts
         for data in (part.document.data for part in parts if not part.is_empty):
             documents, name = files[synthetic_file_name(data)], str(parse_identity(data))
             if name in documents:

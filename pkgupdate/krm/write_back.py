@@ -11,7 +11,7 @@ from collections.abc import Collection, Hashable, Iterable, Mapping
 from dataclasses import dataclass
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part
 from pkgupdate.krm.annotations import add_tracking_annotations
 from pkgupdate.krm.item_package import ItemPackage
@@ -56,7 +56,7 @@ def apply_changes_to_items(
         (path, index, text)
         for path, state in sorted(after.items())
         if state is not None
-        for index, text in enumerate(plain_documents(lenient_text(state.content), path))
+        for index, text in enumerate(plain_documents(decode_lenient(state.content), path))
     ]
     gone = touched.union(left_out)
     texts: dict[int, str] = {n: item.listed for n, item in enumerate(items) if n not in gone}

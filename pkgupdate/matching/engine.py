@@ -50,7 +50,7 @@ class Matcher(Generic[T]):
         self.ambiguous: dict[T, list[T]] = {}
         """Old items for which a scoring pass found several equally good candidates."""
 
-    def run(self, passes: Iterable[Pass[Self, T]]) -> Self:
+    def run_passes(self, passes: Iterable[Pass[Self, T]]) -> Self:
         """Run the passes in order, until every old item is matched."""
         for step in passes:
             if len(self.pairs) < len(self.old):
@@ -75,7 +75,7 @@ class Matcher(Generic[T]):
         """Return the old items whose match is heuristic."""
         return [old for old, found in self.evidence.items() if found.basis == "heuristic"]
 
-    def result(self, *, guesses: bool) -> dict[T, T]:
+    def matched_pairs(self, *, guesses: bool) -> dict[T, T]:
         """Return the matches, with or without the heuristic ones."""
         omitted = set(() if guesses else self.heuristic_matches())
         return {old: new for old, new in self.pairs.items() if old not in omitted}

@@ -22,7 +22,7 @@ def similarity(one: Features, other: Features) -> float:
     return (one & other).total() / total if total else 1.0
 
 
-def distinctive_similarity(one: Features, other: Features, holders: Features) -> float:
+def unique_feature_similarity(one: Features, other: Features, holders: Features) -> float:
     """Score only the features that no third item has, so that boilerplate proves nothing.
 
     holders: how many items have each feature, including these two.
@@ -74,7 +74,7 @@ def _score_pairs(
         return {}
     similar = [(old, new) for old, new in product(a, b) if similarity(a[old], b[new]) >= threshold]
     holders = Counter(chain(*a.values(), *b.values(), *siblings) if similar else ())
-    return {(old, new): distinctive_similarity(a[old], b[new], holders) for old, new in similar}
+    return {(old, new): unique_feature_similarity(a[old], b[new], holders) for old, new in similar}
 
 
 def match_by_alignment(

@@ -91,7 +91,7 @@ class Record:
         """Return how much upstream may change. Policy rules are evaluated on `values`, if given."""
         if any(place[: len(path)] == path for place in self._shadowing):
             return Restriction(Allowed.NOTHING if is_leaf else Allowed.PART, Rule.SECRET)
-        if is_leaf and values and self.protects_key(path, values):
+        if is_leaf and values and self.may_protect_config_key(path, values):
             return PROTECTED
         found = UNRESTRICTED
         if self.is_restricted:
@@ -107,7 +107,7 @@ class Record:
             return found
         return Restriction(Allowed.NOTHING, Rule.POLICY_RULE, ruling)
 
-    def protects_key(self, path: Path, values: Sides[MaybeValue]) -> bool:
+    def may_protect_config_key(self, path: Path, values: Sides[MaybeValue]) -> bool:
         """Return whether the local value is a config file that may have a protected key."""
         is_file = self.policy.protected and path and config_format_by_name(path[-1])
         return (
@@ -171,7 +171,9 @@ class Record:
         if not self.decisions or not (self._secret_locations or self.lists):
             return self.decisions
         return [
-            d._replace(is_secret=True, parts=(), note=_masked_note(d), matched_by=_masked_match(d))
+            d._replace(
+                is_secret=True, parts=(), note=_masked_note(d), matched_by=_redacted_match(d)
+            )
             if self._is_secret(d.path, (d.original, d.upstream, d.local))
             else self._add_item_names(d)
             for d in self.decisions
@@ -222,7 +224,7 @@ class Record:
         return secret_locations(document.data for document in documents)
 
 
-def _masked_match(decision: Decision) -> MatchedBy | None:
+def _redacted_match(decision: Decision) -> MatchedBy | None:
     """Keep the fact that a Secret value depends on a heuristic match, but not the item names."""
     found = next((d.matched_by for d in (decision, *decision.parts) if d.matched_by), None)
     return found and found._replace(old="", new="", path=decision.path)

@@ -229,7 +229,7 @@ def to_hashable(value: Value) -> Hashable:
     return value
 
 
-def is_untouched_flow(sides: SlotSides) -> bool:
+def is_unedited_flow_collection(sides: SlotSides) -> bool:
     """Return whether it is a flow collection with unchanged local text and same-style parents."""
     if not all(
         isinstance(slot, Slot)

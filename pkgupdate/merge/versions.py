@@ -14,7 +14,7 @@ from pkgupdate import profiles
 from pkgupdate.document.values import MaybeValue, key_text
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.paths import Path
-from pkgupdate.references.image_ref import full_name, image_name, parse_image, split_qualified
+from pkgupdate.references.image_ref import full_name, image_name, parse_image, split_prefixed_image
 from pkgupdate.regex import regex
 
 _NUMBER: Final = regex(r"(?<![\w.])(v?\d{1,9}(?:\.\d{1,14})*)(?!\w|\.\d)((?:[-+][\w.+-]*)?)")
@@ -33,7 +33,9 @@ def compare_versions(one: MaybeValue, other: MaybeValue, path: Path = ()) -> int
     if isinstance(one, dict) and isinstance(other, dict):  # a tag and its digest
         keys = (one.keys() | other.keys()) - {*profiles.names("images", "digest")}
         pairs = ((one.get(k, ""), other.get(k, ""), (key_text(k),)) for k in keys)
-        return _unanimous_order({compare_versions(*pair) for pair in pairs if pair[0] != pair[1]})
+        return _agreed_version_order(
+            {compare_versions(*pair) for pair in pairs if pair[0] != pair[1]}
+        )
     if not isinstance(one, str) or not isinstance(other, str):
         return 0
     return _compare_strings(one, other, path[-1] if path and isinstance(path[-1], str) else "")
@@ -42,7 +44,7 @@ def compare_versions(one: MaybeValue, other: MaybeValue, path: Path = ()) -> int
 def find_downgrades(decisions: Iterable[Decision]) -> Iterator[Decision]:
     """Yield collisions that lower a local version, unless its chart or image is replaced too."""
     places = [place for decision in decisions for place in decision.places]
-    replaced = {(d.file, d.resource, d.path[:-1]) for d in places if _replaces_owner(d)}
+    replaced = {(d.file, d.resource, d.path[:-1]) for d in places if _replaces_chart_or_image(d)}
     for d in places:
         is_automatic = d.kind is Kind.COLLISION and d.rule is not Rule.CHOICE
         is_comparable = not d.is_secret and (d.file, d.resource, d.path[:-1]) not in replaced
@@ -50,7 +52,7 @@ def find_downgrades(decisions: Iterable[Decision]) -> Iterator[Decision]:
             yield d
 
 
-def _replaces_owner(d: Decision) -> bool:
+def _replaces_chart_or_image(d: Decision) -> bool:
     return (
         bool(d.path)
         and d.path[-1] in profiles.names("merge_rules", "versioned_by")
@@ -62,7 +64,10 @@ def _replaces_owner(d: Decision) -> bool:
 
 
 def _compare_strings(one: str, other: str, key: str) -> int:
-    (prefix, image), (other_prefix, other_image) = split_qualified(one), split_qualified(other)
+    (prefix, image), (other_prefix, other_image) = (
+        split_prefixed_image(one),
+        split_prefixed_image(other),
+    )
     a, b = parse_image(image or one), parse_image(other_image or other)
     if a and b and a.tag and b.tag and (key.lower().endswith("image") or (image and other_image)):
         is_same = prefix == other_prefix and is_same_image(a.name, b.name)
@@ -81,7 +86,7 @@ def is_same_image(one: str, other: str) -> bool:
     return long.endswith(short)
 
 
-def _unanimous_order(orders: set[int]) -> int:
+def _agreed_version_order(orders: set[int]) -> int:
     return orders.pop() if len(orders) == 1 else 0
 
 
@@ -97,7 +102,7 @@ def _compare_texts(one: str, other: str) -> int:
                 return 0
             orders.add(_compare_version_parts((a[i], b[i]), (a[i + 1], b[i + 1])))
         before += a[i] + a[i + 1]
-    return _unanimous_order(orders)
+    return _agreed_version_order(orders)
 
 
 def _is_version(number: str, before: str) -> bool:

@@ -33,7 +33,7 @@ from pkgupdate.merge.match.guesses import Guesses
 from pkgupdate.merge.match.item_names import KeyOf, item_policy_selectors, keys_of_all_items
 from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.match.order import common_orders, insertion_points
-from pkgupdate.merge.match.rows import ListMatching, Row, list_items, row_orders, row_slots
+from pkgupdate.merge.match.rows import ListMatching, Row, list_items, row_order_by_side, row_slots
 from pkgupdate.merge.match.split_join import Regrouped
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import EditFilter, Record
@@ -41,20 +41,20 @@ from pkgupdate.merge.rules import maps, partial_policy
 from pkgupdate.merge.rules.additions import report_near_duplicates
 from pkgupdate.merge.rules.context import Context, Node, Options, Proposal
 from pkgupdate.merge.rules.renamed_keys import merge_renamed_key, renamed_keys
-from pkgupdate.merge.rules.secrets import shadowing_paths
+from pkgupdate.merge.rules.secrets import overriding_string_data_paths
 from pkgupdate.merge.rules.setters import (
     Setters,
     Substitution,
 )
 from pkgupdate.merge.rules.shapes import Shape, choose_merge_shape
 from pkgupdate.merge.rules.unions import merge_exclusive_fields
-from pkgupdate.merge.rules.values import propose_outcome, record_value
+from pkgupdate.merge.rules.values import propose_outcome, record_value_decision
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import (
     InsertionPoint,
     Slot,
     SlotSides,
-    is_untouched_flow,
+    is_unedited_flow_collection,
     root_slot,
     slot_collection,
     slot_value,
@@ -95,7 +95,9 @@ def merge_documents(
 
     Raises DocumentError (`duplicate-key`) if both sides changed a map that repeats a key.
     """
-    return DocumentMerge(sides, place, policy, schemas=schemas, setters=setters).run(schema)
+    return DocumentMerge(
+        sides, place, policy, schemas=schemas, setters=setters
+    ).merge_document_tree(schema)
 
 
 class DocumentMerge:
@@ -136,7 +138,7 @@ class DocumentMerge:
 
     def _prepare_merge(self, documents: Sides[Document | None], place: Place) -> None:
         self._documents = documents
-        shadowing = shadowing_paths(documents, self.policy)
+        shadowing = overriding_string_data_paths(documents, self.policy)
         self.record = record = Record(place, self.policy, documents, shadowing, self._ignoring)
         self._commented = entries_with_changed_comments(documents)
         substitution = Substitution(self._options.setters, documents.local)
@@ -157,7 +159,7 @@ class DocumentMerge:
             self._moved_values = swapped_anchor_values(documents)
         self._has_schema_comments = any(IN_COMMENT.search(d.text) for d in self.record.present)
 
-    def run(self, schema: Schema) -> list[Decision]:
+    def merge_document_tree(self, schema: Schema) -> list[Decision]:
         """Merge from the root down."""
         before = list(self.record.decisions)
         with _raised_recursion_limit():
@@ -177,7 +179,7 @@ class DocumentMerge:
     def _merge_root(self, schema: Schema) -> list[Decision]:
         if self.merge_value(self._documents.map(root_slot), (), schema) and self._commented:
             merge_document_comments(self.record, self._documents)
-        self.record.decisions[:] = map(self._guesses.mark, self.record.decisions)
+        self.record.decisions[:] = map(self._guesses.attach_followed_match, self.record.decisions)
         found = self.record.final_decisions()
         return [self._context.substitution.substitute_in_edits(decision) for decision in found]
 
@@ -204,10 +206,10 @@ class DocumentMerge:
         node = Node(self._context, sides, sides.map(slot_value), path, schema, insertion_point)
         first = len(self.record.decisions)
         shape = Shape("atomic") if path in self._guesses.atomic else choose_merge_shape(node)
-        survives = self._merge_with_shape(node, shape)
+        survives = self._merge_with_strategy(node, shape)
         if shape.is_open:
             maps.relabel_map_key_deletions(self.record, first)
-        if len(self.record.decisions) > first and is_untouched_flow(sides):
+        if len(self.record.decisions) > first and is_unedited_flow_collection(sides):
             self._copy_flow_text(first, sides)
         if survives and self._commented:
             merge_comments(self.record, self._commented, entries, path)
@@ -219,7 +221,7 @@ class DocumentMerge:
         """Decide the value at a path as one, so that two different changes collide."""
         self._guesses.atomic.add(path)
 
-    def _merge_with_shape(self, node: Node, shape: Shape) -> bool:
+    def _merge_with_strategy(self, node: Node, shape: Shape) -> bool:
         _, sides, _, path, schema, _ = node
         if shape.by == "atomic":
             return self._merge_atomic(node, shape.collision)
@@ -230,7 +232,7 @@ class DocumentMerge:
         elif shape.by == "custom":
             self._list_merges[path](self, sides, path)
         elif shape.by == "restore":
-            maps.restore_entries(node, shape.matching)
+            maps.recreate_deleted_collection(node, shape.matching)
         elif shape.matching is not None:
             first = len(self.record.decisions)
             self.merge_items(sides, path, schema, shape.matching)
@@ -252,7 +254,7 @@ class DocumentMerge:
             if partial_policy.apply_unprotected_part(node, outcome):
                 return True
             restriction = ASKED
-        return record_value(node, proposal, restriction)
+        return record_value_decision(node, proposal, restriction)
 
     def _copy_flow_text(self, first: int, sides: SlotSides) -> None:
         """Copy upstream's flow collection, with its comments, if all its changes were applied."""
@@ -331,7 +333,7 @@ class DocumentMerge:
         items = sides.map(list_items)
         matching = self._guesses.review_item_matches(matching, items, path)
         self._record_match_evidence(sides, path, matching)
-        places = row_orders(matching.rows)
+        places = row_order_by_side(matching.rows)
         merged, verdict = self._merge_order(matching, places, path)
         after = insertion_points(places, merged)
         self.record.lists[path] = items
@@ -348,7 +350,7 @@ class DocumentMerge:
             self.record.add_note(place, Sides(MISSING, MISSING, MISSING), Rule.UPSTREAM_ONLY, note)
         deleted: set[int] = set()
         for number, (segment, row) in enumerate(rows.items()):
-            slots = self._item_slots(sides, (*path, segment), matching, row)
+            slots = self._item_versions(sides, (*path, segment), matching, row)
             values = slots.map(slot_value)
             if not self._visits_unchanged and values.original == values.upstream == values.local:
                 continue
@@ -370,7 +372,7 @@ class DocumentMerge:
             edits = (Reorder(slot_collection(local), order),) if moved else ()
             self.record.add_verdict(verdict, edits, result=matching.format_row_names(merged))
 
-    def _item_slots(
+    def _item_versions(
         self, sides: SlotSides, path: Path, matching: ListMatching, row: Row
     ) -> SlotSides:
         """Return the versions of an item, adjusting the original of one that depends on others."""

@@ -106,7 +106,11 @@ def _adopt_snapshot(
     copy: LocalCopy, address: SourceAddress, repositories: Repositories, options: UpdateOptions
 ) -> Adoption:
     """Adopt from one given version: without history there is nothing to search."""
-    from pkgupdate.planning.snapshots import record_snapshot, start_tracking, take_snapshot
+    from pkgupdate.planning.snapshots import (
+        fetch_non_git_versions,
+        start_tracking,
+        store_new_merge_base,
+    )
 
     address = address._replace(version=options.original or address.version)
     if copy.kptfile.upstream and not copy.kptfile.source_type:
@@ -121,12 +125,12 @@ def _adopt_snapshot(
             "usage", "this source has no history to search", hint="add the @VERSION that you copied"
         )
     fresh = options._replace(root=copy.root, original=None, accept_upstream=True)
-    snapshot = take_snapshot(
+    snapshot = fetch_non_git_versions(
         copy.tree, read_kptfile(copy.workspace.read(KPTFILE)), ref, fresh, repositories
     )
     reader, tree = FeatureReader(parses=True), snapshot.upstream
-    local = {path: reader.read(content) for path, content in copy.contents.items()}
-    version = {path: reader.read(tree.read(path)) for path in tree.entries}
+    local = {path: reader.read_features(content) for path, content in copy.contents.items()}
+    version = {path: reader.read_features(tree.read(path)) for path in tree.entries}
     files = copied_files(local, [version]) if "file" in snapshot.tracking else []
     explained = Scorer({path: local[path] for path in files or local}).matched_line_share(version)
     new = snapshot.new
@@ -136,9 +140,9 @@ def _adopt_snapshot(
     source = address.source or "the generator's output"
     if options.original is None:
         require_good_match(copy, source, candidates)
-    tracking = snapshot.tracking | copy.tracking(files) | {"base": new.content_hash}
-    record_snapshot(copy.workspace, snapshot._replace(new=new, tracking=tracking))
-    return copy.result(source, candidates, files, tree)
+    tracking = snapshot.tracking | copy.tracking_annotations(files) | {"base": new.content_hash}
+    store_new_merge_base(copy.workspace, snapshot._replace(new=new, tracking=tracking))
+    return copy.compare_with_base(source, candidates, files, tree)
 
 
 def _require_same_folder(copy: LocalCopy, adoption: Adoption) -> None:

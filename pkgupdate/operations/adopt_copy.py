@@ -84,7 +84,7 @@ class LocalCopy:
                 hint="fetch a new copy with: pkgupdate get",
             )
 
-    def tracking(self, files: Sequence[str]) -> dict[str, str]:
+    def tracking_annotations(self, files: Sequence[str]) -> dict[str, str]:
         """Return the annotations for the local layout. A kpt package keeps its policy file name."""
         found = {"file": files[0], "files": "\n".join(files)} if files else {}
         if self.is_file and not files:
@@ -110,7 +110,7 @@ class LocalCopy:
         time = Git(self.root).run("rev-list", "-1", "--timestamp", "HEAD", "--", path).text
         return int(time.split()[0]) if time else math.inf
 
-    def result(
+    def compare_with_base(
         self, source: str, candidates: Sequence[Candidate], files: list[str], base: Tree
     ) -> Adoption:
         """Compare the copy with its base, once the workspace has the new Kptfile."""

@@ -27,19 +27,19 @@ from pkgupdate.planning.selected_files import (
     format_paths,
     locked_tree,
     selected_files,
-    tracked_selection,
+    tracked_upstream_files,
 )
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.views import with_git_upstream
+from pkgupdate.planning.views import record_git_upstream
 from pkgupdate.printable import printable
 from pkgupdate.upstream.address import (
     Address,
     check_ref,
     from_web_url,
-    normal_directory,
+    move_path_prefix_into_ref,
+    normalize_directory,
     parse_address,
-    with_full_ref,
 )
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.repository import Upstream
@@ -58,7 +58,7 @@ def git_address(copy: LocalCopy, text: str | None) -> Address:
         selected = selected_files(copy.kptfile.tracking) if "paths" in copy.kptfile.tracking else []
         if len(own := [file.path for file in selected if file.local == copy.path.name]) == 1:
             return Address(follows.repo, own[0], follows.ref)
-        return Address(follows.repo, normal_directory(follows.directory), follows.ref)
+        return Address(follows.repo, normalize_directory(follows.directory), follows.ref)
     raise UsageError(
         "usage",
         "the address of the upstream is missing",
@@ -76,14 +76,14 @@ def adopt_from_git(
     """Search the history at the address `text`, and record the base in the copy's workspace."""
     address = git_address(copy, text)
     upstream = repositories.open(address.repo)
-    address = with_full_ref(address, [*upstream.refs().branches, *upstream.refs().tags])
+    address = move_path_prefix_into_ref(address, [*upstream.refs().branches, *upstream.refs().tags])
     original, notes = None, list[str]()
     if options.original is not None:
         original = upstream.resolve(check_ref(options.original or address.ref), address.directory)
     if address.directory == "/" and coverage is not Coverage.WHOLE:
         address = _locate_upstream_path(copy, upstream, address, original, options, notes)
     finder = BaseFinder(upstream, address, copy.contents, original, options.progress)
-    found = finder.find(copy.last_commit_time(), coverage)
+    found = finder.find_base(copy.last_commit_time(), coverage)
     base, source = found.candidates[0], address._replace(ref="").redacted()
     if original is None:
         notes += _reasons_to_review(copy, upstream, source, found)
@@ -103,8 +103,10 @@ def adopt_from_git(
     kptfile = read_kptfile(copy.workspace.read(KPTFILE))
     lock = kptfile.require_lock()
     if kptfile.source_type != GIT_FILES:
-        upstream.ensure([lock.commit], lock.directory)
-    adoption = copy.result(source, found.candidates, files, locked_tree(upstream, lock, kptfile))
+        upstream.cache_commits([lock.commit], lock.directory)
+    adoption = copy.compare_with_base(
+        source, found.candidates, files, locked_tree(upstream, lock, kptfile)
+    )
     adoption.notes = notes
     return adoption
 
@@ -121,7 +123,7 @@ def _locate_upstream_path(
     search = PathSearch(upstream, copy.contents, options.progress)
     commits = search.sample_commits(copy.last_commit_time(), address.ref)
     if original:
-        upstream.ensure_past_trees(commits := [original.commit])
+        upstream.cache_history_trees(commits := [original.commit])
     if any(upstream.content_id(commit, f"/{KPTFILE}") for commit in commits):
         return address
     best, *others = search.best_matching_paths(commits, is_file=copy.is_file) or [PathMatch("/", 0)]
@@ -194,7 +196,11 @@ def _write_upstream_and_lock(
     if found.parts:
         selected, files = _select_copied_files(found)
         paths = format_paths(selected, base.commit)
-        tracking = copy.tracking(files) | {"type": GIT_FILES, "file": "", "paths": paths}
+        tracking = copy.tracking_annotations(files) | {
+            "type": GIT_FILES,
+            "file": "",
+            "paths": paths,
+        }
         notes.append(
             f"the copy has {len(selected)} of the folder's {len(selected) + found.omitted} files, "
             "and only those are tracked; --whole-folder would also add upstream's new files"
@@ -206,17 +212,17 @@ def _write_upstream_and_lock(
         )
     elif copy.is_file and not files:
         files = list(copy.contents)
-        tracking = copy.tracking(files) | {"type": GIT_JOINED}
+        tracking = copy.tracking_annotations(files) | {"type": GIT_JOINED}
         notes.append(f"{files[0]} follows all manifests of the folder, including new ones")
     else:
-        tracking = copy.tracking(files)
+        tracking = copy.tracking_annotations(files)
     # kpt needs a folder that exists at the followed ref.
     is_branch = address.ref in upstream.refs().branches
     path = address.directory if is_branch and not files else base.path
     strategy = "" if copy.kptfile.upstream else DEFAULT_STRATEGY
     follows = UpstreamSection(address.public_repo, path, address.ref, strategy)
     lock = LockSection(address.public_repo, base.path, address.ref, base.commit)
-    copy.workspace.rewrite(KPTFILE, with_git_upstream(copy.kptfile, follows, lock, tracking))
+    copy.workspace.rewrite_file(KPTFILE, record_git_upstream(copy.kptfile, follows, lock, tracking))
     return files
 
 
@@ -232,7 +238,7 @@ def _add_files(
         )
     lock, tracking = copy.kptfile.require_lock(), copy.kptfile.tracking
     added, files = _select_copied_files(found)
-    present = [f for f in tracked_selection(upstream, copy.kptfile) if f.local not in files]
+    present = [f for f in tracked_upstream_files(upstream, copy.kptfile) if f.local not in files]
     if twice := {f.path for f in present} & {f.path for f in added}:
         raise PackageError(
             "already-tracked",
@@ -245,7 +251,7 @@ def _add_files(
     changed = {"type": GIT_FILES, "file": "", "files": listed, "paths": paths}
     if copy.kptfile.source_type == GIT_FILE:
         changed["path"] = lock.directory.rpartition("/")[0] or "/"
-    copy.workspace.rewrite(KPTFILE, set_tracking(copy.kptfile, tracking | changed))
+    copy.workspace.rewrite_file(KPTFILE, set_tracking(copy.kptfile, tracking | changed))
     notes.append(f"the package now tracks {listed.replace(chr(10), ', ')}; they update together")
     return files
 
@@ -264,6 +270,6 @@ def _ref_to_follow(
         return base.tag
     pinned = LockSection(address.repo, base.path, base.commit, base.commit)
     with suppress(UpstreamError):
-        if upstream.newest(base.commit, base.path, fetched=pinned).commit == base.commit:
+        if upstream.newest_ref(base.commit, base.path, fetched=pinned).commit == base.commit:
             return branch or upstream.resolve("", base.path).ref
     return base.commit

@@ -16,7 +16,7 @@ from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.policies import add_protection_changes
 from pkgupdate.planning.write_file import store_schema
 from pkgupdate.report.report import Report, make_report
-from pkgupdate.review.answers import place_to_protect
+from pkgupdate.review.answers import protection_target
 
 
 def amend_last_update(
@@ -48,7 +48,7 @@ def list_collisions(last: LastUpdate, root: Path) -> Report:
     lost = [place for place in questions if place.result != place.local]
     command, steps = f"pkgupdate choose {quote(str(root))}", []
     if lost:
-        resource, path, _ = place_to_protect(lost[0])
+        resource, path, _ = protection_target(lost[0])
         place = quote(f"{resource}:{format_path(path)}" if path else resource)
         steps.append(f"{command} --protect {place}   # keeps this local value")
         steps.append(f"{command} --on-conflict local   # local wins everywhere")

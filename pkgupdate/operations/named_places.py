@@ -45,7 +45,7 @@ from pkgupdate.planning.packages import convert_read_errors, find_updatable_pack
 from pkgupdate.printable import printable
 from pkgupdate.report.brief import kind_and_name, resource_location, short_field_name, short_name
 from pkgupdate.report.message import pipeline_location
-from pkgupdate.review.answers import place_to_protect
+from pkgupdate.review.answers import protection_target
 from pkgupdate.schema import Schema
 from pkgupdate.settings.policy_file import SettingsFile, parse_target, read_policy_file
 
@@ -178,7 +178,7 @@ class NamedPlaces:
             if target.names(entry.policy_name, entry.file):
                 for place in self._list_values(entry):
                     if place.about.path == target.path:
-                        return target._replace(path=place_to_protect(place.about).path)
+                        return target._replace(path=protection_target(place.about).path)
         return target
 
     def as_target_text(self, text: str) -> str:

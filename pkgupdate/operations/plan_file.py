@@ -15,7 +15,7 @@ from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING, Any, Final
 
-from pkgupdate.document.encoding import decode_utf8, lenient_text
+from pkgupdate.document.encoding import decode_lenient, decode_utf8
 from pkgupdate.errors import DocumentError, Location, PackageError, UsageError, newer_format_error
 from pkgupdate.journal.state import make_state_directory
 from pkgupdate.kptfile import KPTFILE
@@ -64,14 +64,18 @@ def _policy_hash(root: Path) -> str:
     """Hash the policy files of the parent folders, which `package_hash` does not cover."""
     files = [(below, policy_path(folder)) for folder, below in folder_and_parents(root) if below]
     texts = [
-        (below, plain_lines(lenient_text(f.read_bytes()))) for below, f in files if f.is_file()
+        (below, plain_lines(decode_lenient(f.read_bytes()))) for below, f in files if f.is_file()
     ]
     return hashlib.sha256(json.dumps(texts).encode()).hexdigest()
 
 
 def _check_policy(folder: Path, planned: str | None, changes: Sequence[FileChange]) -> None:
     """Raise PackageError `plan-outdated` if the inherited policy has changed."""
-    if _overrules_policy(folder, changes) if planned is None else planned != _policy_hash(folder):
+    if (
+        _violates_parent_policy(folder, changes)
+        if planned is None
+        else planned != _policy_hash(folder)
+    ):
         raise PackageError(
             "plan-outdated",
             "the policy has changed since the package was planned",
@@ -81,7 +85,7 @@ def _check_policy(folder: Path, planned: str | None, changes: Sequence[FileChang
         )
 
 
-def _overrules_policy(folder: Path, changes: Sequence[FileChange]) -> bool:
+def _violates_parent_policy(folder: Path, changes: Sequence[FileChange]) -> bool:
     """Return whether a plan without `policyHash` changes what a parent folder protects."""
     from pkgupdate.package.package_merge import merge_trees
     from pkgupdate.planning.trees import changed_tree
@@ -164,7 +168,7 @@ def read_plans(path: Path, root: Path | None) -> tuple[list[StoredPlan], bool]:
         ) from e
 
 
-def _planned_folder(path: Path, data: dict[str, Any]) -> Path:
+def _package_folder_of_plan(path: Path, data: dict[str, Any]) -> Path:
     """Locate the package of a plan.
 
     `folder` is relative to the plan file. In plans of the first release it is relative to the
@@ -176,7 +180,7 @@ def _planned_folder(path: Path, data: dict[str, Any]) -> Path:
 
 
 def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> StoredPlan:
-    folder = root or _planned_folder(path, data)
+    folder = root or _package_folder_of_plan(path, data)
     files = [(str(f["path"]), f["before"], _parse_file_state(f["after"])) for f in data["files"]]
     tree = DiskTree(folder)
     if not (folder / KPTFILE).is_file() or package_hash(folder, path) != data["packageHash"]:

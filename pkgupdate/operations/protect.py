@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 from shlex import join, quote
 
-from pkgupdate.document.encoding import encode_for_file, encode_like_previous, lenient_text
+from pkgupdate.document.encoding import decode_lenient, encode_for_file, encode_like_previous
 from pkgupdate.errors import Location, PackageError, PkgUpdateError, PolicyError, UsageError
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import KPTFILE
@@ -56,7 +56,7 @@ def add_protection(
 ) -> None:
     """Protect the location that `words` name.
 
-    anyway: even if it does not exist yet. undeployed: see `use_undeployed_policy`.
+    anyway: even if it does not exist yet. undeployed: see `move_policy_out_of_manifests`.
     """
     policy = read_policy_file(package)
     protected = policy.protected if policy else ()
@@ -71,7 +71,7 @@ def add_protection(
         raise
     target = places.replace_indexes_with_keys(target)
     if undeployed:
-        use_undeployed_policy(package, note)
+        move_policy_out_of_manifests(package, note)
     if target in protected:
         note(f"already protected: {target}")
         return
@@ -88,7 +88,7 @@ def add_protection(
         package, with_protection(_read_policy_text(package) if policy else "", package, target)
     )
     note(f"protected: {target} (in {policy_path(package)})")
-    if policy is None and _breaks_kubectl(package):
+    if policy is None and _policy_file_breaks_kubectl(package):
         command = join(["pkgupdate", "protect", "--package", str(package), "--undeployed"])
         note(
             f"note: `kubectl apply -f` fails on {POLICY_FILE}. If you deploy that way, rename it:\n"
@@ -101,7 +101,7 @@ def add_protection(
     suggest_policy_commit(package, "Add a protection", note, is_moved=undeployed)
 
 
-def use_undeployed_policy(package: Path, note: Note) -> None:
+def move_policy_out_of_manifests(package: Path, note: Note) -> None:
     """Declare `pkgupdate.policy` in the Kptfile, and move an existing policy file there."""
     _require_package(package, "protect", "--undeployed")
     old, path = policy_path(package), package / KPTFILE
@@ -120,7 +120,7 @@ def use_undeployed_policy(package: Path, note: Note) -> None:
     note(f"the policy file is {package / UNDEPLOYED_POLICY}, which kubectl ignores")
 
 
-def _breaks_kubectl(package: Path) -> bool:
+def _policy_file_breaks_kubectl(package: Path) -> bool:
     """Return whether the policy file lies among manifests that no kustomization lists."""
     names = (file.name for file in package.iterdir())
     return policy_path(package).name != UNDEPLOYED_POLICY and not any(map(is_kustomization, names))
@@ -216,7 +216,7 @@ def _remove_schema(package: Path) -> None:
 
 
 def _read_policy_text(package: Path) -> str:
-    return lenient_text(policy_path(package).read_bytes())
+    return decode_lenient(policy_path(package).read_bytes())
 
 
 def _write_policy_file(package: Path, text: str) -> None:

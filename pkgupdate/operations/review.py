@@ -44,7 +44,7 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.report.display import count
 from pkgupdate.report.report import Report, package_line, package_lines, report_plan, summary_line
-from pkgupdate.review.answers import draft_of_result, place_to_protect
+from pkgupdate.review.answers import edit_value_from_result, protection_target
 from pkgupdate.review.deciding import FirstFiles, Review
 from pkgupdate.review.git_conflicts import GitConflicts
 from pkgupdate.review.package_texts import upstream_versions
@@ -200,7 +200,7 @@ def review_last_update(
         lambda choices: first if choices == standing else last.plan(choices),
         last.merge_file_subset if is_single_resource_merge(first) else None,
         choices=standing,
-        begin_with=draft_of_result,
+        begin_with=edit_value_from_result,
         is_done=True,
         shows_secrets=shows_secrets,
     )
@@ -239,7 +239,7 @@ def _stored_choices(stored: StoredPlan) -> dict[DecisionKey, Choice]:
         text = (decode(file.content) if file else "") or ""
         by_hand = FreeValue(value, value_source_text(text, decision, value))
         if winner == "local":
-            found[decision.key] = "protect" if place_to_protect(decision) in protected else "local"
+            found[decision.key] = "protect" if protection_target(decision) in protected else "local"
         else:
             found[decision.key] = by_hand if winner == "merged" else "upstream"
     return found

@@ -83,7 +83,7 @@ class ThreeSides:
             )
         return text
 
-    def write(self, merged: PackageMerge) -> None:
+    def write_result(self, merged: PackageMerge) -> None:
         """Write the result to the output path, if any. Unrelated files there are kept."""
         if self._output is None or self._output == STDOUT:
             return

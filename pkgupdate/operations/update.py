@@ -50,7 +50,7 @@ class PackageUpdates:
     _written: dict[str, tuple[Plan, UpdateOptions]] = field(default_factory=dict)
     _outdated: list[Path] = field(default_factory=list)
 
-    def run(self) -> Sequence[PackageReport]:
+    def update_all(self) -> Sequence[PackageReport]:
         """Update every package and return the reports."""
         if self.one_commit and len({find_repository(t.root) for t in self.targets.packages}) > 1:
             raise UsageError(
@@ -58,7 +58,9 @@ class PackageUpdates:
                 "--one-commit cannot span several repositories",
                 hint="use --commit",
             )
-        done = for_each_package(self.ui, self.targets, self._update, self._single_step_options)
+        done = for_each_package(
+            self.ui, self.targets, self._update_package, self._single_step_options
+        )
         if self.one_commit and self.targets.are_many and self._written:
             return _commit_together(self.ui, done, self._written)
         return done
@@ -83,7 +85,7 @@ class PackageUpdates:
         walks = config["walk"] != "false" and not (options.accept_upstream or self.one_commit)
         return None if walks or self.resume else options
 
-    def _update(
+    def _update_package(
         self,
         target: PackageTarget,
         opened: Repositories | None,

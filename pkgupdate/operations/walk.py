@@ -169,10 +169,10 @@ def update_stepwise(
         if state.since:
             history = history.remaining_after_commit(state.base or kptfile.require_lock().commit)
         state = state._replace(since=state.since or history.start, resolved=history.target)
-        walk = Walk(root, history, options, opened, _make_step_decider(ui, settings, root), state)
+        walk = Walk(root, history, options, opened, _make_step_resolver(ui, settings, root), state)
         walk.most, walk.skips, walk.dry_run = most, skips, dry_run
         try:
-            is_finished = walk.run()
+            is_finished = walk.merge_all_steps()
             if is_finished and walk.has_commits and not dry_run:
                 notes += _squash_notes(walk)
         except PkgUpdateError as failure:
@@ -222,7 +222,7 @@ def _next_steps(root: Path, walk: Walk, *, is_finished: bool) -> Iterator[str]:
         yield f"pkgupdate update {name} --continue"
 
 
-def _make_step_decider(
+def _make_step_resolver(
     ui: Frontend, settings: _Settings, root: Path
 ) -> Callable[[Callable[[Policy], Plan]], UpdateResult]:
     """Return the function that decides each step. An unanswered prompt stops the walk."""

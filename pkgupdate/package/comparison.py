@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Literal
 
-from pkgupdate.document.encoding import decode, lenient_text
+from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.document.values import MISSING, NULL, MaybeValue
 from pkgupdate.merge.decisions import Decision, DecisionKey, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, pick_winner
@@ -67,7 +67,7 @@ def diff_trees(before: Tree, after: Tree) -> list[Difference]:
         for decision in merge.decisions
         for difference in _decision_differences(decision)
         if not (_is_comment_lost_by_fetch(difference) and fetched.is_written_by_kpt(decision.file))
-        if not (_is_dropped_null(difference) and fetched.has_identifiers(decision.file))
+        if not (_is_dropped_null(difference) and fetched.has_kpt_identifiers(decision.file))
     ]
     found += _mode_differences(before, after)
     return sorted(found, key=lambda d: (d.place.file, d.place.resource))
@@ -86,7 +86,7 @@ class _AsFetched:
         content = self._before.read(path)
         if not self.is_written_by_kpt(path):
             return content
-        return drop_comments_lost_by_kpt(lenient_text(content)).encode()
+        return drop_comments_lost_by_kpt(decode_lenient(content)).encode()
 
     def is_written_by_kpt(self, path: str) -> bool:
         """Return whether only the later version of a file has kpt's identifiers."""
@@ -94,9 +94,9 @@ class _AsFetched:
         if file_type(path) is not Route.RESOURCES or not entry or not later or entry == later:
             return False
         before = decode(self._before.read(path))
-        return self.has_identifiers(path) and IDENTIFIER not in (before or IDENTIFIER)
+        return self.has_kpt_identifiers(path) and IDENTIFIER not in (before or IDENTIFIER)
 
-    def has_identifiers(self, path: str) -> bool:
+    def has_kpt_identifiers(self, path: str) -> bool:
         """Return whether the later version of a file has kpt's identifiers."""
         return path in self._after.entries and IDENTIFIER in (decode(self._after.read(path)) or "")
 

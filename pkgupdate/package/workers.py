@@ -35,7 +35,7 @@ class OnlyInParent(Exception):
     """A worker was asked for something that only the parent process can do."""
 
 
-def refuse_in_worker() -> None:
+def require_parent_process() -> None:
     """Leave the current item to the parent if this is a worker.
 
     Call it before reading shared pipes or changing state that the parent needs.
@@ -63,14 +63,14 @@ def map_in_workers(
 
     work: returns a picklable result and has no side effect that matters.
     items: largest first, so that the workers finish together.
-    is_apart: the work uses nothing that the parent has open, so `refuse_in_worker` does not apply.
+    is_apart: the work uses nothing that the parent has open, so `require_parent_process` passes.
 
     An item is missing from the result if `work` raised, its worker died, or no pipe was available.
     The caller must process such items itself.
     """
     number = min(len(items), _MAX_BATCHES)
     done: dict[T, R] = {}
-    with suppress(OSError), _open_ticket_pipe(number) as tickets, _Workers() as pool:
+    with suppress(OSError), _open_work_queue_pipe(number) as tickets, _Workers() as pool:
 
         def claim_batches() -> Iterator[Sequence[T]]:
             while ticket := os.read(tickets, 1):
@@ -112,7 +112,7 @@ def _process_batch(work: Callable[[T], R], batch: Sequence[T]) -> dict[T, R]:
 
 
 @contextmanager
-def _open_ticket_pipe(number: int) -> Iterator[int]:
+def _open_work_queue_pipe(number: int) -> Iterator[int]:
     """Open a pipe from which each number below `number` is read by exactly one process."""
     read, write = os.pipe()
     try:

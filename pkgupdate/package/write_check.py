@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pkgupdate.document.write.joined_check import check_text, write_check_error
+from pkgupdate.document.write.joined_check import check_joined_documents, write_check_error
 from pkgupdate.package.tree import FileState, blob_id
 
 
@@ -11,6 +11,6 @@ def check_write(path: str, state: FileState | None) -> None:
     if state is None:
         return
     if not isinstance(state.origin, str):
-        check_text(path, state.content.decode("utf-8", "replace"), state.origin)
+        check_joined_documents(path, state.content.decode("utf-8", "replace"), state.origin)
     elif blob_id(state.content) != state.origin:
         raise write_check_error(path, "it is not the file that was to be taken, byte for byte")

@@ -121,10 +121,10 @@ def _sort_items(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
         items = [item for item in items if not _is_deletion(item)]
     if all(key(item) in order for item in items):
         return [*sort_by_order(items, order, key), *to_delete]
-    return [*_sort_with_unlisted(items, order, key), *to_delete]
+    return [*_sort_with_partial_order(items, order, key), *to_delete]
 
 
-def _sort_with_unlisted(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
+def _sort_with_partial_order(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
     """Sort when `order` omits items, as an empty directive does.
 
     Kubernetes' insertion sort treats an unlisted item as both less and greater than any other. An

@@ -69,10 +69,10 @@ def ignore_path(path: str | Pattern) -> Option:
 
 def ignore_claim_templates() -> Option:
     """Ignore the type and status that the server adds to `volumeClaimTemplates`."""
-    return lambda operands: operands.each(_plain_claim_templates)
+    return lambda operands: operands.each(_strip_claim_template_fields)
 
 
-def _plain_claim_templates(side: Map) -> Map:
+def _strip_claim_template_fields(side: Map) -> Map:
     if side.get("kind") != "StatefulSet":
         return side
     for field in ("apiVersion", "kind", "status"):

@@ -9,7 +9,7 @@ from typing import Literal, TypeAlias
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
-from pkgupdate.document.write.joined_check import check_text, expected_documents
+from pkgupdate.document.write.joined_check import check_joined_documents, expected_documents
 from pkgupdate.errors import Location, PatchError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.file_types import Route, file_type
@@ -253,7 +253,9 @@ def _render_and_verify(
     """Render and verify the changed file. Raises WriteCheckError `write-check`."""
     text = stream.render(replacements, additions)
     documents = [part.text for part in stream.parts]
-    check_text(stream.name, text, expected_documents(documents, replacements, additions))
+    check_joined_documents(
+        stream.name, text, expected_documents(documents, replacements, additions)
+    )
     return text
 
 

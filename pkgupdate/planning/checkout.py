@@ -69,7 +69,9 @@ class Checkout:
         """The package's files, even outside a sparse checkout. Raises as `git_status_codes`."""
         disk = DiskTree(self._root)
         return (
-            Overlay(disk, _Blobs(self._hidden_files, self._run_git)) if self._hidden_files else disk
+            Overlay(disk, _Blobs(self._sparse_checkout_files, self._run_git))
+            if self._sparse_checkout_files
+            else disk
         )
 
     @cached_property
@@ -182,7 +184,7 @@ class Checkout:
             return self._repository is not None and any(
                 not self._root.exists()
                 or (Path(path).name == KPTFILE and not (self._root / path).exists())
-                for path in self._assumed_unchanged
+                for path in self._assume_unchanged_files
             )
         return False
 
@@ -227,8 +229,8 @@ class Checkout:
         if self._repository is None:
             return changes
         for path in sorted(change.path for change in changes):
-            if path in self._assumed_unchanged:
-                is_hidden = path in self._hidden_files
+            if path in self._assume_unchanged_files:
+                is_hidden = path in self._sparse_checkout_files
                 raise PackageError(
                     "sparse-checkout",
                     "upstream changed a file that a sparse checkout hides"
@@ -288,7 +290,7 @@ class Checkout:
             if (
                 path not in local.entries
                 or "\n" in path
-                or path_in(directory, path) in self._hidden_files
+                or path_in(directory, path) in self._sparse_checkout_files
             ):
                 continue
             other = next((side for side in sides[:2] if path in side.entries), None)
@@ -323,7 +325,7 @@ class Checkout:
 
             # Content planned by this update is already in stored form.
             present = [p for p in filtered if (self._root / p).read_bytes() == contents[p]]
-            with self._scratch_gateway() as git, ObjectReader(git) as reader:
+            with self._git_with_temporary_objects() as git, ObjectReader(git) as reader:
                 oids = self._hash_files(present, "-w", git=git)
                 for path, blob in zip(present, reader.read(oids), strict=True):
                     yield path, blob.data
@@ -335,7 +337,7 @@ class Checkout:
 
     def _checkout_content(self, path: str, content: bytes) -> bytes:
         """Return the content that Git would check out for this stored content."""
-        with self._scratch_gateway() as git:
+        with self._git_with_temporary_objects() as git:
             oid = (
                 self._run_git("hash-object", "-w", "--stdin", stdin=content, git=git)
                 .decode()
@@ -364,18 +366,18 @@ class Checkout:
         return self._run_git(*command, stdin=listed, git=git).decode().split()
 
     @cached_property
-    def _hidden_files(self) -> Mapping[str, FileEntry]:
+    def _sparse_checkout_files(self) -> Mapping[str, FileEntry]:
         """The tracked files that are absent from disk without counting as deleted."""
         if self._repository is None:
             return {}
         return {
             path: entry
-            for path, entry in self._assumed_unchanged.items()
+            for path, entry in self._assume_unchanged_files.items()
             if not os.path.lexists(self._root / path)
         }
 
     @cached_property
-    def _assumed_unchanged(self) -> Mapping[str, FileEntry]:
+    def _assume_unchanged_files(self) -> Mapping[str, FileEntry]:
         """The files marked skip-worktree or assume-unchanged."""
         prefix, _ = self._prefix_and_pathspec()
         return {
@@ -400,7 +402,7 @@ class Checkout:
         return Gateway(git_directory, work_tree=top)
 
     @contextmanager
-    def _scratch_gateway(self) -> Iterator[Gateway]:
+    def _git_with_temporary_objects(self) -> Iterator[Gateway]:
         """Run Git with a temporary object directory, leaving the repository unchanged."""
         from tempfile import TemporaryDirectory
 
@@ -439,13 +441,13 @@ class _Blobs:
     def __init__(self, entries: Mapping[str, FileEntry], run: Callable[..., bytes]) -> None:
         self._blobs = entries
         self._run = run
-        self.entries = Entries(entries, self._look_up)
+        self.entries = Entries(entries, self._look_up_entry)
 
     def read(self, path: str) -> bytes:
         """The content of a file, or the target of a link."""
         return self._run("cat-file", "blob", self._blobs[path].oid)
 
-    def _look_up(self, path: str) -> FileEntry:
+    def _look_up_entry(self, path: str) -> FileEntry:
         entry = self._blobs[path]
         is_own = len(entry.oid) == BLOB_ID_LENGTH
         return entry if is_own else entry._replace(oid=blob_id(self.read(path)))

@@ -32,9 +32,9 @@ from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, find_strategy
 from pkgupdate.planning.trees import CommitTree, Workspace
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.views import upstream_view, with_git_upstream
+from pkgupdate.planning.views import record_git_upstream, upstream_view
 from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY
-from pkgupdate.upstream.address import Address, with_full_ref
+from pkgupdate.upstream.address import Address, move_path_prefix_into_ref
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -114,9 +114,9 @@ def get_snapshot(
 
 def _check_filter(workspace: Workspace, where: str) -> None:
     if where:
-        from pkgupdate.planning.resource_filter import require_match
+        from pkgupdate.planning.resource_filter import require_filter_match
 
-        require_match(workspace.tree(""), where)
+        require_filter_match(workspace.tree(""), where)
 
 
 def _set_package_context_name(workspace: Workspace, name: str) -> None:
@@ -219,9 +219,11 @@ def _plan_new_package(
     except UpstreamError as error:
         if error.code != "ref-unknown":
             raise
-        address = with_full_ref(address, [*upstream.refs().branches, *upstream.refs().tags])
+        address = move_path_prefix_into_ref(
+            address, [*upstream.refs().branches, *upstream.refs().tags]
+        )
         resolved = upstream.resolve(address.ref, address.directory)
-    upstream.ensure([resolved.commit], address.directory)
+    upstream.cache_commits([resolved.commit], address.directory)
     upstream.require_path(resolved.commit, address.directory, ref=resolved.ref)
     if options.require_signed:
         upstream.verify_signature(resolved.commit, resolved.ref)
@@ -239,7 +241,7 @@ def _plan_new_package(
         workspace.set_file(change.path, change.after)
     if KPTFILE not in workspace:
         workspace.set_file(KPTFILE, FileState.whole(FileKind.FILE, NEW_KPTFILE))
-    workspace.rewrite(KPTFILE, set_name(read_kptfile(workspace.read(KPTFILE)), root.name))
+    workspace.rewrite_file(KPTFILE, set_name(read_kptfile(workspace.read(KPTFILE)), root.name))
     repo, directory = address.public_repo, address.directory
     follows = UpstreamSection(repo, directory, ref_to_record(address.ref, resolved), strategy)
     lock = LockSection(repo, directory, resolved.ref, resolved.commit)
@@ -248,7 +250,7 @@ def _plan_new_package(
     tracking |= {"file": directory.rpartition("/")[2]} if is_file else {}
     if is_file or UNDEPLOYED_POLICY in workspace:
         tracking["policy-file"] = UNDEPLOYED_POLICY
-    workspace.rewrite(KPTFILE, with_git_upstream(kptfile, follows, lock, tracking))
+    workspace.rewrite_file(KPTFILE, record_git_upstream(kptfile, follows, lock, tracking))
     decisions = withheld + merged.decisions
     fetched = PackagePlan(
         "", root.name, repo, directory, strategy, "", "", lock.ref, lock.commit, decisions

@@ -107,7 +107,7 @@ class LastUpdate:
             return False
         place = decision._replace(file=path_in(directory, decision.file), new_path="")
         return any(
-            _current_deletion_side(files, place) == decision.upstream
+            _current_side_of_deletion(files, place) == decision.upstream
             for files in self._written_versions
         )
 
@@ -166,7 +166,7 @@ class LastUpdate:
         for decision in (q for d in self.plan({}).collisions for q in d.questions):
             files = as_text if decision.subject is Subject.FILE else as_yaml
             if decision.is_whole:
-                value = _current_deletion_side(files, decision)
+                value = _current_side_of_deletion(files, decision)
             elif decision.is_about_lines:
                 value = self._current_hunk_text(files, decision)
             elif decision.config_format:
@@ -237,7 +237,7 @@ class LastUpdate:
     def changes_for_answers(self, answers: Choices) -> list[FileChange]:
         """Return the changes that apply these answers to the current files."""
         others = {key: _opposite_side(choice) for key, choice in answers.items()}
-        plan = self.plan({key: _without_text(choice) for key, choice in answers.items()})
+        plan = self.plan({key: _choice_without_text(choice) for key, choice in answers.items()})
         without, with_them = (
             changed_tree(self.before, changes)
             for changes in (self.plan(others).changes, plan.changes)
@@ -282,7 +282,7 @@ def _current_key_value(files: PackageVersion, decision: Decision) -> MaybeValue 
     return file.values.get(key, MISSING) if file else None
 
 
-def _current_deletion_side(files: PackageVersion, decision: Decision) -> MaybeValue | None:
+def _current_side_of_deletion(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     """Return the current side of a deleted file, resource or package; None for other cases."""
     if MISSING not in (decision.local, decision.upstream):
         return None
@@ -315,7 +315,7 @@ def _current_value(files: PackageVersion, decision: Decision) -> MaybeValue | No
     return None
 
 
-def _without_text(choice: Choice) -> Choice:
+def _choice_without_text(choice: Choice) -> Choice:
     return choice._replace(text="") if isinstance(choice, FreeValue) else choice
 
 

@@ -14,7 +14,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.planning.trees import changed_tree
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 
 if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import LockSection
@@ -69,7 +69,7 @@ def _earlier_version(
     """
     from pkgupdate.document.encoding import decode
 
-    directory = normal_directory(lock.directory)
+    directory = normalize_directory(lock.directory)
     versions = upstream.file_versions(lock.commit, path_in(directory.strip("/"), path))
     local = read_file_state(sides.local, path)
     if local is None or sides.local.entries[path].oid in versions:

@@ -20,7 +20,7 @@ from pkgupdate.planning.selected_files import (
 )
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.printable import printable
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.remote import same_repo
 
 if TYPE_CHECKING:
@@ -53,16 +53,16 @@ def next_version(
     chosen: see `moves.trail`. merging: the original files and the local folder, in an update.
     """
     if kptfile.source_type == GIT_FILES:
-        return _next_file_selection(upstream, kptfile, target, chosen, merging)
-    path = old_path = normal_directory(kptfile.require_upstream().directory)
-    upstream.ensure([target.commit], path)
+        return _next_selected_files(upstream, kptfile, target, chosen, merging)
+    path = old_path = normalize_directory(kptfile.require_upstream().directory)
+    upstream.cache_commits([target.commit], path)
     if lock and same_repo(lock.repo, upstream.repo):
         try:
-            path = upstream.path_at(target.commit, path, lock.commit, chosen)
+            path = upstream.path_at_commit(target.commit, path, lock.commit, chosen)
         except UpstreamError as error:
             if error.code not in ("offline-miss", "commit-gone"):  # then the move is unknown
                 raise
-        upstream.ensure([target.commit], path)
+        upstream.cache_commits([target.commit], path)
     upstream.require_path(target.commit, path, lock, ref=target.ref)
     is_file = upstream.is_file(target.commit, path)
     if is_file != (kptfile.source_type == GIT_FILE):
@@ -79,7 +79,9 @@ def next_version(
         from pkgupdate.planning.split_files import split_file_warnings
         from pkgupdate.planning.views import tracked_sides
 
-        old = SelectedFile(kptfile.tracking["file"], normal_directory(lock.directory), lock.commit)
+        old = SelectedFile(
+            kptfile.tracking["file"], normalize_directory(lock.directory), lock.commit
+        )
         sides = tracked_sides(Sides(merging[0], found.tree, merging[1]), kptfile)
         new = SelectedFile(old.local, path, target.commit)
         found.warnings += split_file_warnings(upstream, [old], [new], sides)
@@ -101,14 +103,14 @@ def followed_renames(before: Kptfile | None, after: Kptfile) -> dict[str, str]:
             moves[file.path] = successor.path if successor else ""
         return moves
     source, target = before.upstream.directory, after.upstream.directory
-    return {normal_directory(source): normal_directory(target)} if source != target else {}
+    return {normalize_directory(source): normalize_directory(target)} if source != target else {}
 
 
 def _upstream_move_note(old: str, new: str) -> str:
     return printable(f"upstream moved {old} to {new}; the package follows it")
 
 
-def _next_file_selection(
+def _next_selected_files(
     upstream: Upstream,
     kptfile: Kptfile,
     target: ResolvedRef,
@@ -119,7 +121,7 @@ def _next_file_selection(
     files = files_for_next_version(upstream, kptfile, target.commit, chosen)
     if not files:
         upstream.require_path(target.commit, before[0].path, lock, ref=target.ref)
-    folder = normal_directory(lock.directory)
+    folder = normalize_directory(lock.directory)
     if not any(file.path.startswith(f"{folder.rstrip('/')}/") for file in files):
         folder = files[0].path.rpartition("/")[0] or "/"
     found = NextVersion(selected_tree(upstream, files), folder)
@@ -128,7 +130,7 @@ def _next_file_selection(
         from pkgupdate.planning.split_files import split_file_warnings
 
         sides = Sides(merging[0], found.tree, merging[1])
-        if added := _needed_files(upstream, lock, target.commit, files, sides, found):
+        if added := _extra_files_to_track(upstream, lock, target.commit, files, sides, found):
             files += added
             found.tree = selected_tree(upstream, files)
         found.warnings += split_file_warnings(
@@ -156,7 +158,7 @@ def _selection_notes(
     ]
 
 
-def _needed_files(
+def _extra_files_to_track(
     upstream: Upstream,
     lock: LockSection,
     commit: str,
@@ -168,7 +170,7 @@ def _needed_files(
     from pkgupdate.planning.untracked_files import untracked_files
 
     def folder_tree(at: str, path: str) -> Tree:
-        upstream.ensure([at], path)
+        upstream.cache_commits([at], path)
         with suppress(UpstreamError):
             if (tree := CommitTree(upstream, at, path)).entries:
                 return tree
@@ -176,7 +178,7 @@ def _needed_files(
 
     prefix = f"{version.path.rstrip('/')}/"
     old, new = (
-        folder_tree(lock.commit, normal_directory(lock.directory)),
+        folder_tree(lock.commit, normalize_directory(lock.directory)),
         folder_tree(commit, version.path),
     )
     found = untracked_files(sides, old, new, {file.path.removeprefix(prefix) for file in files})

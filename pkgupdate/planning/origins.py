@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, LockSection
@@ -27,7 +27,7 @@ from pkgupdate.provenance.lookup import Line, Provenance, trace_package
 from pkgupdate.provenance.steps import package_history
 from pkgupdate.provenance.trace import Tracer
 from pkgupdate.provenance.trace_state import Trace
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 
 if TYPE_CHECKING:
     from pkgupdate.merge.policy import OriginOf
@@ -86,7 +86,10 @@ class PackageOrigins:
 
     def _trace_upstream(self, lock: LockSection) -> Provenance:
         assert self._repositories
-        upstream, directory = self._repositories.open(lock.repo), normal_directory(lock.directory)
+        upstream, directory = (
+            self._repositories.open(lock.repo),
+            normalize_directory(lock.directory),
+        )
         upstream.cache_history([lock.commit])
         steps = package_history(upstream.git, directory.strip("/"), lock.commit)
         upstream.ensure_all((step.commit.commit, directory) for step in steps)
@@ -116,7 +119,7 @@ def locked_trees(
         pending = checkout.uncommitted_files.get(BASE_FILE)
         for content in filter(None, (pending, *checkout.committed_versions(BASE_FILE))):
             with suppress(PackageError):
-                base = parse_base(lenient_text(content))
+                base = parse_base(decode_lenient(content))
                 tree = MemoryTree(
                     written_by_get
                     | Masker(base.salt).restore_secrets(base.files, DiskTree(root))

@@ -31,7 +31,7 @@ from pkgupdate.package.model.subpackages import kptfile_dirs, package_dirs
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.planner import PackagePlan, Planner
 from pkgupdate.printable import printable
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.remote import parse_remote, same_repo
 
 MAX_PACKAGES: Final = 1000
@@ -48,13 +48,13 @@ class _Parent(NamedTuple):
     follows: UpstreamSection
     new_ref: str
 
-    def shares_new_ref(self, sub: UpstreamSection) -> bool:
+    def subpackage_gets_new_ref(self, sub: UpstreamSection) -> bool:
         """Return whether a subpackage that follows `sub` also moves to the new ref."""
-        directory = normal_directory(self.follows.directory).rstrip("/") + "/"
+        directory = normalize_directory(self.follows.directory).rstrip("/") + "/"
         return (
             self.new_ref != self.follows.ref == sub.ref
             and same_repo(self.follows.repo, sub.repo)
-            and f"{normal_directory(sub.directory)}/".startswith(directory)
+            and f"{normalize_directory(sub.directory)}/".startswith(directory)
         )
 
     def is_same_package(self, sub: UpstreamSection) -> bool:
@@ -69,7 +69,7 @@ def retargets_subpackage(
 
     versions: the parent's original and new upstream trees.
     """
-    if sub[0] and _Parent(around, new_ref).shares_new_ref(sub[0]):
+    if sub[0] and _Parent(around, new_ref).subpackage_gets_new_ref(sub[0]):
         return True
     original, upstream = (_upstream_and_lock(tree, place) for tree in versions)
     return original is not None and original != upstream and _has_original_source(original, sub)
@@ -143,7 +143,8 @@ class NestedPackages:
             self._plan_subpackages(directory, (*around, _Parent(follows, follows.ref)))
         else:
             leader = next(
-                (outer for outer in reversed(around) if outer.shares_new_ref(follows)), None
+                (outer for outer in reversed(around) if outer.subpackage_gets_new_ref(follows)),
+                None,
             )
             ref, strategy = (leader.new_ref, self._strategy) if leader else (None, None)
             self._plan_package(directory, ref, strategy, around)
@@ -159,7 +160,9 @@ class NestedPackages:
     ) -> list[str]:
         """Return the subpackages excluded from the parent's merge, noting skipped changes."""
         local = [d for d, independent in package_dirs(sides.local).items() if independent]
-        found = [d for d in local if not (self._recurse and _joins_parent_merge(d, around, sides))]
+        found = [
+            d for d in local if not (self._recurse and _is_merged_with_parent(d, around, sides))
+        ]
         changed = _changed_dirs(sides) if found else set()
         gone = (
             _all_directories(sides.original) - _all_directories(sides.upstream) if found else set()
@@ -195,7 +198,7 @@ def _introduces_local_path(
     return before is None or not same_repo(before.repo, follows.repo)
 
 
-def _joins_parent_merge(directory: str, around: UpstreamSection, sides: Sides[Tree]) -> bool:
+def _is_merged_with_parent(directory: str, around: UpstreamSection, sides: Sides[Tree]) -> bool:
     """Return whether an independent subpackage joins its parent's merge.
 
     It does if it still has the upstream and lock that the parent gave it. If both sides added
@@ -207,8 +210,8 @@ def _joins_parent_merge(directory: str, around: UpstreamSection, sides: Sides[Tr
     if original is not None:
         return _has_original_source(original, local)
     if upstream is None:
-        return _was_moved(local, sides)
-    part = f"{normal_directory(around.directory).rstrip('/')}/{directory}"
+        return _was_subpackage_moved(local, sides)
+    part = f"{normalize_directory(around.directory).rstrip('/')}/{directory}"
     arriving = upstream[0] or around._replace(directory=part)
     return normalized_source(arriving) != normalized_source(local[0])
 
@@ -217,7 +220,7 @@ def _has_original_source(original: _Sections, local: _Sections) -> bool:
     return original[0] == local[0] and original[1] in (None, local[1])
 
 
-def _was_moved(here: _Sections, sides: Sides[Tree]) -> bool:
+def _was_subpackage_moved(here: _Sections, sides: Sides[Tree]) -> bool:
     """Return whether exactly one original subpackage with these sections was moved locally."""
     before, now = (kptfile_dirs(tree.entries) for tree in (sides.original, sides.local))
     return [_upstream_and_lock(sides.original, place) for place in before - now].count(here) == 1

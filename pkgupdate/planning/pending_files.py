@@ -17,7 +17,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import EMPTY_TREE, Tree, read_file_state
 from pkgupdate.planning.selected_files import locked_tree
 from pkgupdate.planning.trees import changed_tree
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import is_commit_id
 
 if TYPE_CHECKING:
@@ -34,7 +34,7 @@ def apply_pending_bases(
     for (commit, path), files in _parse_pending_annotation(kptfile).items():
         earlier: Tree = EMPTY_TREE
         if commit:
-            upstream.ensure([commit], normal_directory(path))
+            upstream.cache_commits([commit], normalize_directory(path))
             earlier = locked_tree(upstream, lock._replace(commit=commit, directory=path), kptfile)
         if "file" in kptfile.tracking:  # the tree still has upstream's name for the file
             return earlier

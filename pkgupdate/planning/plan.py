@@ -219,7 +219,7 @@ def plan_tree(
             plan.is_rendered = bool(rendering.ran)
             plan.skipped_functions = rendering.left_out
         plan.changes = workspace.changes()
-        _guard_policies(plan, tree, has_policy=options.has_policy)
+        _withhold_policy_changes(plan, tree, has_policy=options.has_policy)
         plan.notes += lfs_notes(plan.changes)
         if _changes_content(plan):
             from pkgupdate.planning.deployment import render_warnings
@@ -245,7 +245,7 @@ def plan_in_checkout(
     originals: dict[str, Tree] = {}
     partial: list[str] = []
 
-    def narrow_and_record(directory: str, sides: Sides[Tree]) -> Sides[Tree]:
+    def narrow_and_record_trees(directory: str, sides: Sides[Tree]) -> Sides[Tree]:
         narrowed = narrow(directory, sides)
         originals[directory] = sides.original
         if narrowed.upstream is not sides.upstream:
@@ -253,7 +253,7 @@ def plan_in_checkout(
         return narrowed
 
     with Repositories.borrow_or_open(repositories, options) as opened:
-        plan = plan_tree(tree, options, narrow_and_record, opened)
+        plan = plan_tree(tree, options, narrow_and_record_trees, opened)
         if options.build is None or options.root is None or partial or not _changes_content(plan):
             return plan
         from pkgupdate.planning.deployment import PlannedFiles, check_deployment
@@ -286,7 +286,7 @@ def lfs_notes(changes: list[FileChange]) -> Iterator[str]:
             yield f"{printable(change.path)} is a Git LFS pointer; its content is not fetched"
 
 
-def _guard_policies(plan: Plan, local: Tree, *, has_policy: bool) -> None:
+def _withhold_policy_changes(plan: Plan, local: Tree, *, has_policy: bool) -> None:
     """Withhold the changes of all merges and functions that would weaken a policy."""
     if not any(is_policy_file(c.path) or c.path.endswith(f"/{KPTFILE}") for c in plan.changes):
         return

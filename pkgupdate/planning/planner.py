@@ -29,13 +29,13 @@ from pkgupdate.planning.next_version import NextVersion, next_version
 from pkgupdate.planning.policies import policy_for_subdirectory
 from pkgupdate.planning.repositories import Repositories, public_repo
 from pkgupdate.planning.resource_merge import MergeSettings, parent_setter_values
-from pkgupdate.planning.selected_files import has_own_bases, locked_tree
+from pkgupdate.planning.selected_files import has_per_file_merge_bases, locked_tree
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, find_strategy
 from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.preload import preload
 from pkgupdate.printable import printable
-from pkgupdate.upstream.address import check_ref, normal_directory
+from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import (
     is_commit_id,
     is_unversioned_tag,
@@ -138,7 +138,9 @@ class Planner:
         if self._options.source and not directory:
             self._options.source.require_applicable_options(kptfile.source_type)
         if kptfile.stores_base:
-            return self._update_snapshot(kptfile, ref, strategy or DEFAULT_STRATEGY, left_out)
+            return self._plan_from_non_git_source(
+                kptfile, ref, strategy or DEFAULT_STRATEGY, left_out
+            )
         request = self._resolve_base_and_target(directory, kptfile, ref)
         _, upstream, wanted, lock, resolved = request
         plan = PackagePlan(
@@ -157,7 +159,7 @@ class Planner:
             ref=ref_to_record(wanted, resolved, follows.ref),
             strategy=plan.strategy if self._options.save_strategy else follows.strategy,
         )
-        has_work = has_own_bases(kptfile) or request.path in self._options.moved
+        has_work = has_per_file_merge_bases(kptfile) or request.path in self._options.moved
         has_work = has_work or PENDING in kptfile.tracking
         if lock and _is_target_already_locked(follows, lock, resolved) and not has_work:
             plan.newer = self._newer_ref(upstream, wanted, request.path, lock, resolved)
@@ -183,20 +185,20 @@ class Planner:
         kptfile = self.kptfile(plan.directory)
         if version.tracking or PENDING in kptfile.tracking:
             content = set_tracking(kptfile, kptfile.tracking | version.tracking | {PENDING: ""})
-            self.workspace.rewrite(path_in(plan.directory, KPTFILE), content)
+            self.workspace.rewrite_file(path_in(plan.directory, KPTFILE), content)
 
     def _resolve_base_and_target(
         self, directory: str, kptfile: Kptfile, ref: str | None
     ) -> _Request:
         """Determine the merge base and the commit to update to."""
         follows = kptfile.require_upstream()
-        path = normal_directory(follows.directory)
+        path = normalize_directory(follows.directory)
         upstream = self._repositories.open(follows.repo)
         wanted = check_ref(follows.ref if ref is None else ref)
         if wanted == LATEST and kptfile.tracking and _has_only_branch(upstream, follows):
             wanted = follows.ref
         preload("merge")
-        lock = self._base_lock(kptfile, directory, upstream, path)
+        lock = self._merge_base_lock(kptfile, directory, upstream, path)
         pinned = None if directory else self._options.resolved
         resolved = pinned or upstream.fetch_ref(
             wanted,
@@ -225,7 +227,7 @@ class Planner:
         """Fetch and verify the two upstream versions, and note a downgrade."""
         path, upstream, _, lock, resolved = request
         if self._options.require_signed:
-            upstream.ensure([resolved.commit], path)
+            upstream.cache_commits([resolved.commit], path)
             upstream.verify_signature(resolved.commit, resolved.ref)
         try:
             fetched = self._fetch_sides(directory, request)
@@ -244,7 +246,7 @@ class Planner:
             )
         return fetched
 
-    def _update_snapshot(
+    def _plan_from_non_git_source(
         self,
         kptfile: Kptfile,
         ref: str | None,
@@ -252,10 +254,10 @@ class Planner:
         left_out: Callable[[Sides[Tree]], list[str]],
     ) -> PackagePlan:
         """Plan the root package from a source other than Git."""
-        from pkgupdate.planning.snapshots import record_snapshot, take_snapshot
+        from pkgupdate.planning.snapshots import fetch_non_git_versions, store_new_merge_base
 
         local = self.workspace.tree("")
-        snapshot = take_snapshot(local, kptfile, ref, self._options, self._repositories)
+        snapshot = fetch_non_git_versions(local, kptfile, ref, self._options, self._repositories)
         old, new = snapshot.old, snapshot.new
         versions = old.version, old.content_hash if old.files else "", new.version, new.content_hash
         plan = PackagePlan("", kptfile.name, public_repo(new.source), "/", strategy, *versions)
@@ -264,12 +266,12 @@ class Planner:
         )
         self.notes += snapshot.notes
         plan.warnings += snapshot.warnings
-        self.workspace.rewrite(KPTFILE, set_tracking(kptfile, snapshot.tracking))
+        self.workspace.rewrite_file(KPTFILE, set_tracking(kptfile, snapshot.tracking))
         if new != old or strategy in RESETTING:
             self.merge_into_workspace(
                 plan, Sides(snapshot.original, snapshot.upstream, local), left_out
             )
-        record_snapshot(self.workspace, snapshot)
+        store_new_merge_base(self.workspace, snapshot)
         return plan
 
     def merge_into_workspace(
@@ -313,13 +315,13 @@ class Planner:
             found = duplicate_resource_warnings(sides.local, taking_part.local, merged.changes)
             plan.warnings += apply_warning_rules(list(found), settings.policy)
         self.workspace.add_changes(directory, merged.changes)
-        self._note_skipped(plan)
+        self._note_filtered_changes(plan)
         if "where" in kptfile.tracking:
             from pkgupdate.planning.resource_filter import unfiltered_notes
 
             self.notes += unfiltered_notes(taking_part.upstream, {c.path for c in merged.changes})
 
-    def _note_skipped(self, plan: PackagePlan) -> None:
+    def _note_filtered_changes(self, plan: PackagePlan) -> None:
         """Explain how to recover filtered changes: the lock moves past them."""
         when = ""
         for d in plan.decisions:
@@ -365,7 +367,7 @@ class Planner:
         """Return whether `--original` applies to this package."""
         return self._options.original is not None and not directory
 
-    def _base_lock(
+    def _merge_base_lock(
         self, kptfile: Kptfile, directory: str, upstream: Upstream, upstream_directory: str
     ) -> LockSection | None:
         """Return the lock of the merge base; None if the merge starts from an empty tree.
@@ -412,13 +414,13 @@ class Planner:
     def _fetch_base(self, lock: LockSection, request: _Request) -> tuple[Upstream, LockSection]:
         """Fetch the merge base. Returns its repository, and the lock with the path that it has."""
         upstream, target = request.upstream, request.resolved.commit
-        path = normal_directory(lock.directory)
+        path = normalize_directory(lock.directory)
         if not same_repo(lock.repo, upstream.repo):
             return self._find_lock_repository(lock, path, upstream), lock
         upstream.ensure_all([(target, request.path), (lock.commit, path)])
         if not upstream.content_id(lock.commit, path):  # `--original`, or an edited annotation
-            path = upstream.path_at(lock.commit, path, target)
-            upstream.ensure([lock.commit], path)
+            path = upstream.path_at_commit(lock.commit, path, target)
+            upstream.cache_commits([lock.commit], path)
         return upstream, lock._replace(directory=path)
 
     def _find_lock_repository(
@@ -429,10 +431,10 @@ class Planner:
         The new address is tried first: usually the repository moved and the old one is gone.
         """
         try:
-            upstream.ensure([lock.commit], directory)
+            upstream.cache_commits([lock.commit], directory)
         except UpstreamError:
             former = self._repositories.open(lock.repo)
-            former.ensure([lock.commit], directory)
+            former.cache_commits([lock.commit], directory)
             return former
         return upstream
 
@@ -443,7 +445,7 @@ class Planner:
             public_repo(follows.repo), follows.directory, resolved.ref, resolved.commit
         )
         content = set_upstream(kptfile, follows, lock)
-        self.workspace.rewrite(path_in(directory, KPTFILE), content)
+        self.workspace.rewrite_file(path_in(directory, KPTFILE), content)
 
     def _newer_ref(
         self,
@@ -458,7 +460,7 @@ class Planner:
         if is_unversioned_tag(resolved.ref):
             return None
         try:
-            newest = upstream.newest(
+            newest = upstream.newest_ref(
                 wanted, directory, fetched=lock, prereleases=self._options.prereleases
             )
         except UpstreamError:

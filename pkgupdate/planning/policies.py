@@ -93,7 +93,7 @@ def policy_for_subdirectory(policy: Policy, directory: str) -> Policy:
     )
     origin_of = policy.origin_of
 
-    def inner_origin(place: Place, path: FieldPath) -> Origin | None:
+    def origin_in_subdirectory(place: Place, path: FieldPath) -> Origin | None:
         return origin_of(place._replace(file=prefix + place.file), path) if origin_of else None
 
     return replace(
@@ -103,7 +103,7 @@ def policy_for_subdirectory(policy: Policy, directory: str) -> Policy:
         choices=choices,
         warning_rules=rules_for_subdirectory(policy.warning_rules, directory),
         rules=tuple(rule.for_subdirectory(directory) for rule in policy.rules),
-        origin_of=inner_origin if origin_of else None,
+        origin_of=origin_in_subdirectory if origin_of else None,
     )
 
 

@@ -112,13 +112,13 @@ def _why_change_is_refused(change: FileChange, may_override: bool) -> str:
         old, new = (parse_policy(state.content if state else "", path) for state in (before, after))
     except PkgUpdateError as error:
         return f"the policy would be invalid: {error.what}"
-    is_kept = {*old.protected} <= {*new.protected} and _guarded_settings(
+    is_kept = {*old.protected} <= {*new.protected} and _security_relevant_settings(
         before
-    ) == _guarded_settings(after)
+    ) == _security_relevant_settings(after)
     return "" if is_kept or not (before or may_override) else _WEAKENS
 
 
-def _guarded_settings(state: FileState | None) -> dict[Value, Value]:
+def _security_relevant_settings(state: FileState | None) -> dict[Value, Value]:
     data = Document(settings_text(state.content, "")).data if state else None
     return {k: v for k, v in data.items() if k not in _HARMLESS} if isinstance(data, dict) else {}
 

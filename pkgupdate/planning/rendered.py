@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from pkgupdate.document.encoding import decode, lenient_text
+from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.document.merge_comment import add_merge_comment, read_merge_comment
 from pkgupdate.document.stream import Stream
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
@@ -63,7 +63,7 @@ def use_upstream_identities(
 def _renamed_identities(changes: Iterable[FileChange]) -> Iterator[tuple[Identity, Identity]]:
     for change in changes:
         if change.before and change.after:
-            texts = (lenient_text(state.content) for state in (change.before, change.after))
+            texts = (decode_lenient(state.content) for state in (change.before, change.after))
             before, after = ([document_identity(p) for p in Stream(t).parts] for t in texts)
             for old, new in zip(before, after, strict=False):
                 if old and new and old != new:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection, read_package_kptfile
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.upstream.address import check_ref, normal_directory
+from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.remote import is_non_git_source, parse_remote, same_repo
 
 if TYPE_CHECKING:
@@ -44,9 +44,9 @@ class Repositories:
 
         key = parse_remote(repo).key
         if key not in self._open and is_non_git_source(repo):
-            from pkgupdate.planning.source_adapters import version_list
+            from pkgupdate.planning.source_adapters import open_version_list
 
-            self._open[key] = version_list(repo, self._options, self.open)
+            self._open[key] = open_version_list(repo, self._options, self.open)
         if key not in self._open:
             options = self._options
             upstream = Upstream(
@@ -89,14 +89,14 @@ class Repositories:
         with suppress(UpstreamError):
             upstream.refs()  # one ref listing serves all packages
             for ref, follows, lock in wanted:
-                directory = normal_directory(follows.directory)
+                directory = normalize_directory(follows.directory)
                 with suppress(UpstreamError):
                     found = upstream.resolve(
                         ref, directory, fetched=lock, prereleases=self._options.prereleases
                     )
                     places.append((found.commit, directory))
                 if lock and same_repo(lock.repo, follows.repo):
-                    places.append((lock.commit, normal_directory(lock.directory)))
+                    places.append((lock.commit, normalize_directory(lock.directory)))
             upstream.ensure_all(places)
 
 

@@ -22,7 +22,12 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry
 from pkgupdate.errors import DocumentError, PolicyError
 from pkgupdate.package.load.setters import config_strings
-from pkgupdate.package.model.file_types import Route, file_type, is_kustomization, why_template
+from pkgupdate.package.model.file_types import (
+    Route,
+    file_type,
+    is_kustomization,
+    why_file_is_template,
+)
 from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.subpackages import find_kptfile, package_dirs, without_directories
@@ -56,7 +61,7 @@ def select_resources(tree: Tree, where: str) -> Selection:
     return Selection(selected, selector.matches)
 
 
-def require_match(tree: Tree, where: str) -> None:
+def require_filter_match(tree: Tree, where: str) -> None:
     """Raise PolicyError `bad-condition` if the filter selects nothing, which is usually a typo."""
     if not select_resources(tree, where).matches:
         raise PolicyError(
@@ -69,12 +74,14 @@ def require_match(tree: Tree, where: str) -> None:
 def unfiltered_notes(tree: Tree, written: Set[str]) -> Iterator[str]:
     """Name the written files whose resources bypassed the filter because they cannot be parsed."""
     paths = (p for p in _files_to_filter(tree) if p in written and tree.entries[p].kind.is_file)
-    if invalid := sorted(path for path in paths if _hides_resources(decode(tree.read(path)) or "")):
+    if invalid := sorted(
+        path for path in paths if _has_unparsable_resources(decode(tree.read(path)) or "")
+    ):
         names = printable(", ".join(invalid))
         yield f"--where cannot filter templates or invalid YAML, so these are included: {names}"
 
 
-def _hides_resources(text: str) -> bool:
+def _has_unparsable_resources(text: str) -> bool:
     try:
         for part in Stream(text).parts if "kind" in text else ():
             _ = part.document.data
@@ -172,7 +179,7 @@ def _edit_documents(tree: Tree, paths: list[str], edit: _Edit) -> Tree:
         content = tree.read(path) if kind.is_file else b""
         stream = Stream(decode(content) or "", name=path)
         parts = {index: part for index, part in enumerate(stream.parts) if not part.is_empty}
-        if why_template(parts.values()):
+        if why_file_is_template(parts.values()):
             continue
         texts: dict[int, str | None] = {}
         for index, part in parts.items():

@@ -11,14 +11,14 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, TRACKING_PREFIX
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.planning.trees import CommitTree
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import is_commit_id
 from pkgupdate.upstream.versions import higher_version
 
@@ -52,21 +52,21 @@ def selected_files(tracking: Mapping[str, str]) -> list[SelectedFile]:
                 where=Location(KPTFILE),
                 hint="write LOCAL-FILE /UPSTREAM/FILE, optionally followed by a full commit id",
             ) from error
-        found.append(SelectedFile(local, normal_directory(path), commit))
+        found.append(SelectedFile(local, normalize_directory(path), commit))
     check_upstream_paths(frozenset(file.local for file in found))
     return found
 
 
-def tracked_selection(upstream: Upstream, kptfile: Kptfile) -> list[SelectedFile]:
+def tracked_upstream_files(upstream: Upstream, kptfile: Kptfile) -> list[SelectedFile]:
     """List the upstream files of a package with one of the `GIT_TYPES`."""
     if kptfile.source_type == GIT_FILES:
         return selected_files(kptfile.tracking)
     lock = kptfile.require_lock()
-    paths = [path := normal_directory(lock.directory)]
+    paths = [path := normalize_directory(lock.directory)]
     if kptfile.source_type == GIT_JOINED:
-        upstream.ensure([lock.commit], path)
+        upstream.cache_commits([lock.commit], path)
         names = manifest_paths(CommitTree(upstream, lock.commit, path))
-        paths = [normal_directory(f"{path}/{name}") for name in names]
+        paths = [normalize_directory(f"{path}/{name}") for name in names]
     return [SelectedFile(kptfile.tracking["file"], each, lock.commit) for each in paths]
 
 
@@ -76,7 +76,7 @@ def manifest_paths(tree: Tree) -> list[str]:
 
     names = (n for n in sorted(tree.entries) if is_manifest(n) and tree.entries[n].kind.is_file)
     # kubectl rejects a stream that contains other YAML, such as Helm values.
-    return [name for name in names if "apiVersion" in lenient_text(tree.read(name))]
+    return [name for name in names if "apiVersion" in decode_lenient(tree.read(name))]
 
 
 def format_paths(files: Iterable[SelectedFile], locked: str) -> str:
@@ -84,7 +84,7 @@ def format_paths(files: Iterable[SelectedFile], locked: str) -> str:
     return "\n".join(shlex.join(file[:2] if file.commit == locked else file) for file in files)
 
 
-def has_own_bases(kptfile: Kptfile) -> bool:
+def has_per_file_merge_bases(kptfile: Kptfile) -> bool:
     """Return whether some files were copied at a different version than the locked one."""
     files = selected_files(kptfile.tracking) if kptfile.source_type == GIT_FILES else ()
     return any(file.commit != kptfile.tracking.get("commit") for file in files)
@@ -94,7 +94,7 @@ def concatenate_files(states: Sequence[FileState]) -> FileState:
     """Concatenate YAML files into one stream."""
     if len(states) == 1:
         return states[0]
-    texts = (lenient_text(state.content).removeprefix("\ufeff") for state in states)
+    texts = (decode_lenient(state.content).removeprefix("\ufeff") for state in states)
     documents = (text.removeprefix("---\n").removesuffix("\n") + "\n" for text in texts)
     content = "---\n".join(documents).encode("utf-8", "surrogateescape")
     return FileState.whole(FileKind.FILE, content)
@@ -113,7 +113,7 @@ def selected_tree(upstream: Upstream, files: Sequence[SelectedFile]) -> Tree:
 def locked_tree(upstream: Upstream, lock: LockSection, kptfile: Kptfile) -> Tree:
     """Return the upstream files of the package's lock, or of an earlier or explicit one."""
     if kptfile.source_type != GIT_FILES:
-        return CommitTree(upstream, lock.commit, normal_directory(lock.directory))
+        return CommitTree(upstream, lock.commit, normalize_directory(lock.directory))
     files = selected_files(kptfile.tracking)
     if lock.commit != kptfile.tracking.get("commit"):
         files = follow_files_to_commit(upstream, files, lock.commit)
@@ -128,7 +128,7 @@ def follow_files_to_commit(
 ) -> list[SelectedFile]:
     """Follow files to another commit, omitting those that upstream deleted."""
     upstream.ensure_all((at, file.path) for file in files for at in (file.commit, commit))
-    paths = [upstream.path_at(commit, file.path, file.commit, chosen) for file in files]
+    paths = [upstream.path_at_commit(commit, file.path, file.commit, chosen) for file in files]
     return [
         SelectedFile(file.local, path, commit)
         for file, path in zip(files, paths, strict=True)
@@ -161,7 +161,7 @@ def is_earlier_commit(upstream: Upstream, commit: str, other: str) -> bool:
 def pending_commits(upstream: Upstream, kptfile: Kptfile, target: str) -> list[Commit]:
     """Return the commits that an update to `target` would bring to the package, newest first."""
     if kptfile.source_type != GIT_FILES:
-        directory = normal_directory(kptfile.require_upstream().directory)
+        directory = normalize_directory(kptfile.require_upstream().directory)
         return upstream.history(kptfile.require_lock().commit, target, directory)
     return commits_to_files(upstream, selected_files(kptfile.tracking), target)
 

@@ -42,7 +42,7 @@ class Snapshot(NamedTuple):
     warnings: Sequence[MergeWarning] = ()
 
 
-def take_snapshot(
+def fetch_non_git_versions(
     local: Tree,
     kptfile: Kptfile,
     ref: str | None,
@@ -175,7 +175,7 @@ def _check_unused_helm_values(
     return [dropped_value_warning(value, download.version) for value in dropped]
 
 
-def record_snapshot(workspace: Workspace, snapshot: Snapshot) -> None:
+def store_new_merge_base(workspace: Workspace, snapshot: Snapshot) -> None:
     """Plan the new base file and annotations, once the merge is in the workspace."""
     for path, before, after in workspace.changes():
         if after and find_placeholders({path: after}) - find_placeholders(
@@ -195,7 +195,7 @@ def record_snapshot(workspace: Workspace, snapshot: Snapshot) -> None:
         workspace.set_file(ATTRIBUTES_FILE, attributes)
     if snapshot.new != snapshot.old:
         workspace.set_file(BASE_FILE, FileState.whole(FileKind.FILE, snapshot.new.dump()))
-    workspace.rewrite(KPTFILE, set_tracking(kptfile, snapshot.tracking))
+    workspace.rewrite_file(KPTFILE, set_tracking(kptfile, snapshot.tracking))
 
 
 def start_tracking(
@@ -208,7 +208,7 @@ def start_tracking(
     # In a registry, `latest` is an ordinary tag.
     start = LATEST if address.type == "oci" else UNVERSIONED
     tracking = {**layout, "type": address.type, "source": address.source, "version": start}
-    workspace.rewrite(KPTFILE, set_tracking(read_kptfile(workspace.read(KPTFILE)), tracking))
+    workspace.rewrite_file(KPTFILE, set_tracking(read_kptfile(workspace.read(KPTFILE)), tracking))
     return None if version in ("", start) else version
 
 

@@ -20,7 +20,7 @@ from pkgupdate.upstream.repository import Upstream
 OpenRepository = Callable[[str], Upstream]
 
 
-def version_list(repo: str, options: UpdateOptions, open_git: OpenRepository) -> Upstream:
+def open_version_list(repo: str, options: UpdateOptions, open_git: OpenRepository) -> Upstream:
     """Open ``TYPE::SOURCE`` for questions about its versions."""
     address = SourceAddress(*repo.split("::", 1))
     if address.type == "generator":
@@ -82,7 +82,7 @@ def _make_adapter(
         values = {name: _read_values(Path(name)) for name in named}
         render["valuesFiles"] = [os.path.relpath(Path(n).resolve(), root.resolve()) for n in named]
     else:
-        read = given.read_values or partial(_recorded_values, root)
+        read = given.read_values or partial(_read_recorded_values, root)
         values = {
             os.path.relpath(root / name) if root else name: read(name)
             for name in map(str, render.get("valuesFiles", ()))
@@ -90,7 +90,7 @@ def _make_adapter(
     return HelmSource(address.source, options.timeout, render, values)
 
 
-def _recorded_values(root: Path | None, name: str) -> bytes:
+def _read_recorded_values(root: Path | None, name: str) -> bytes:
     """Read a values file that the Kptfile names. A cloned one must not reach other files."""
     if root is None:
         raise unreadable_values_error(name, "the package is not on disk")

@@ -24,7 +24,7 @@ from pkgupdate.package.tree import (
 )
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.package.write_check import check_write
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 
 if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import LockSection
@@ -61,13 +61,13 @@ def fetched_trees(
         by_repo.setdefault(lock.repo, []).append(lock)
     found: dict[LockSection, CommitTree] = {}
     for repo, versions in by_repo.items():
-        places = [(lock.commit, normal_directory(lock.directory)) for lock in versions]
+        places = [(lock.commit, normalize_directory(lock.directory)) for lock in versions]
         with suppress(UpstreamError):
             repositories.open(repo).ensure_all(places)
         for lock, (commit, directory) in zip(versions, places, strict=True):
             with suppress(UpstreamError):
                 upstream = repositories.open(repo)
-                upstream.ensure([commit], directory)
+                upstream.cache_commits([commit], directory)
                 tree = CommitTree(upstream, commit, directory)
                 if tree.entries is not None:  # raises where the commit has no such directory
                     found[lock] = tree
@@ -194,7 +194,7 @@ class Workspace:
 
             refuse_clashes(present, added)
 
-    def rewrite(self, path: str, content: bytes) -> None:
+    def rewrite_file(self, path: str, content: bytes) -> None:
         """Replace the text of an existing file, keeping its mode and encoding."""
         content = encode_like_previous(self.read(path), content)
         self.set_file(path, FileState.whole(self.entry(path).kind, content))

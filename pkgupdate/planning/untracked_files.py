@@ -15,7 +15,7 @@ from pkgupdate.adoption.features import (
     resource_keys,
     split_documents,
 )
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
@@ -105,7 +105,7 @@ def _files_by_resource(files: Iterable[tuple[str, bytes]]) -> dict[str, list[str
     """Map the id of each resource to its files, once per definition."""
     found = defaultdict(list)
     for name, content in files:
-        for document in split_manifests(name, lenient_text(content)):
+        for document in split_manifests(name, decode_lenient(content)):
             if document.kind and document.name:
                 found[document.id].append(name)
     return found
@@ -130,8 +130,8 @@ def _new_references(tree: Tree, other: Tree, deleted: Collection[Key]) -> Iterat
     """Yield what the documents that `other` lacks refer to, including their own CRDs."""
     rows = [row for row in profiles.rows("references", "reference") if "selector" not in row]
     for file in tree.entries:
-        unchanged = lenient_text(other.read(file)) if file in other.entries else ""
-        for owner in split_manifests(file, lenient_text(tree.read(file))):
+        unchanged = decode_lenient(other.read(file)) if file in other.entries else ""
+        for owner in split_manifests(file, decode_lenient(tree.read(file))):
             is_deployed = owner.kind and (owner.kind, owner.name) not in deleted
             if is_deployed and owner.text not in unchanged and not owner.holds_arbitrary_data:
                 yield _Need((_CRD, owner.kind), file, owner.id, f"needs the CRD for {owner.kind}")

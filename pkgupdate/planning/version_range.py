@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.upstream.address import check_ref, normal_directory
+from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import may_resolve_to_lock
 from pkgupdate.upstream.versions import LATEST, parse_version
 
@@ -44,7 +44,7 @@ def newer_in_range(
     """
     if not (versions and follows and lock and (wanted := range_to_constraint(versions, lock.ref))):
         return None
-    ref, directory = check_ref(follows.ref), normal_directory(follows.directory)
+    ref, directory = check_ref(follows.ref), normalize_directory(follows.directory)
     upstream = repositories.open(follows.repo)
     if not (
         may_resolve_to_lock(ref, lock.ref, directory) and upstream.is_pinned_ref(ref, directory)

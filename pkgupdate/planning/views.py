@@ -85,7 +85,7 @@ def _files_with_moved_resources(tree: Tree, members: set[str], original: Tree) -
     return {paths[0] for paths in holders if len(paths) == 1}
 
 
-def with_git_upstream(
+def record_git_upstream(
     kptfile: Kptfile, follows: UpstreamSection, lock: LockSection, tracking: Mapping[str, str]
 ) -> bytes:
     """Record a Git upstream: in annotations if `tracking` names local files, else as kpt does."""

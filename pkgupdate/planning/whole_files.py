@@ -195,12 +195,16 @@ def _replace_with_upstream(sides: Sides[Tree], paths: Iterable[str]) -> PackageM
         is_new = states.original != states.upstream
         if is_lost or (states.local is None and states.original is not None):
             verdict = pick_winner(
-                forced_collision(Rule.STRATEGY, "upstream"), Policy(), _file_case(path, states)
+                forced_collision(Rule.STRATEGY, "upstream"),
+                Policy(),
+                _whole_file_case(path, states),
             )
             decisions.append(verdict.decision(note=_OVERWRITTEN))
         elif is_new:
             is_applied = Outcome(Kind.APPLIED, Rule.STRATEGY, "upstream")
-            decisions.append(pick_winner(is_applied, Policy(), _file_case(path, states)).decision())
+            decisions.append(
+                pick_winner(is_applied, Policy(), _whole_file_case(path, states)).decision()
+            )
     return PackageMerge(deletions + writes, decisions + report_outside_links(writes), stats)
 
 
@@ -212,7 +216,9 @@ def _kept_kptfile_decisions(sides: Sides[Tree]) -> list[Decision]:
     outcome = forced_collision(Rule.STRATEGY, "upstream")
     restriction = Restriction(Allowed.NOTHING, Rule.STRATEGY)
     return [
-        pick_winner(outcome, Policy(), _file_case(KPTFILE, states), restriction).decision(note=note)
+        pick_winner(outcome, Policy(), _whole_file_case(KPTFILE, states), restriction).decision(
+            note=note
+        )
     ]
 
 
@@ -226,7 +232,7 @@ def _file_states(sides: Sides[Tree], path: str) -> Sides[FileState | None]:
     return sides.map(file_state)
 
 
-def _file_case(path: str, states: Sides[FileState | None]) -> Case:
+def _whole_file_case(path: str, states: Sides[FileState | None]) -> Case:
     def state_fingerprint(state: FileState | None) -> MaybeValue:
         return MISSING if state is None else fingerprint(state.content)
 

@@ -14,7 +14,7 @@ from typing import Any, Final, Literal, NamedTuple, TypeAlias
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.package.load.document_text import core_text
+from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.provenance.history_cache import HistoryCache
@@ -24,13 +24,13 @@ from pkgupdate.provenance.steps import (
     last_commit,
     open_history,
     package_history,
-    uncommitted_step,
+    work_tree_as_commit,
 )
 from pkgupdate.provenance.updates import (
     Fetched,
     Locks,
     Read,
-    advance_locks,
+    lock_changes_in_commit,
     owning_package_directory,
     read_locks,
 )
@@ -80,7 +80,7 @@ def find_changed_files(
             with suppress(ValueError, KeyError, TypeError):
                 return _parse_cached_changes(data)
         reader = ObjectReader(gateway)
-        pending, contents = uncommitted_step(uncommitted)
+        pending, contents = work_tree_as_commit(uncommitted)
 
         def read_blobs(oids: Sequence[str]) -> list[bytes]:
             stored = iter(list(reader.read([oid for oid in oids if oid not in contents])))
@@ -106,7 +106,9 @@ def _compare_steps(steps: Sequence[CommitStep], read: Read, fetched: Fetched) ->
     known = read_locks(steps, read)
     locks: Locks = {}
     for step in steps:
-        updated = {moved.directory for moved in advance_locks(step, known, locks) if moved.after}
+        updated = {
+            moved.directory for moved in lock_changes_in_commit(step, known, locks) if moved.after
+        }
         for path, blob in step.files.items():
             is_update = bool(updated) and owning_package_directory(path, locks) in updated
             changes[path].append((step.commit.commit, is_update))
@@ -165,4 +167,8 @@ def _differing_files(
 
 def _comparable_content(content: bytes) -> bytes | list[str]:
     text = decode(content)
-    return content if text is None else [core_text(part.text) for part in Stream(text).parts]
+    return (
+        content
+        if text is None
+        else [normalize_document_text(part.text) for part in Stream(text).parts]
+    )

@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.merge_comment import strip_merge_comment
-from pkgupdate.document.values import key_text, resolve_plain
+from pkgupdate.document.values import key_text, parse_plain_scalar
 from pkgupdate.merge.match.item_names import item_path_segments
 from pkgupdate.paths import Keyed
 from pkgupdate.provenance.marks import Marks, child_origins
@@ -59,7 +59,7 @@ def changed_values(before: Sequence[str], after: Sequence[str]) -> dict[int, str
             return None
         if (one["before"], one["after"]) != (other["before"], other["after"]):
             return None
-        if resolve_plain(one["value"]) == resolve_plain(other["value"]):
+        if parse_plain_scalar(one["value"]) == parse_plain_scalar(other["value"]):
             return None
         found[index + 1] = new
     return found

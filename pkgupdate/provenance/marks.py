@@ -89,11 +89,11 @@ def _update_item_origins(
     has_one_origin: bool,
 ) -> Marks:
     found: list[Marks] = []
-    for index in range(len(slot_collection(_resolve_slot(versions.after)).entries)):
+    for index in range(len(slot_collection(_require_slot(versions.after)).entries)):
         indexes = [(pairs or {}).get(index) for pairs in matches]
         parts = ValueVersions(
             *(
-                MISSING if at is None else child_slot(_resolve_slot(slot), at)
+                MISSING if at is None else child_slot(_require_slot(slot), at)
                 for slot, at in zip(versions, indexes, strict=True)
             )
         )
@@ -217,6 +217,6 @@ def _items_by_key(slot: Slot | Missing, schema: Schema) -> dict[str, Slot]:
     }
 
 
-def _resolve_slot(slot: Slot | Missing) -> Slot:
+def _require_slot(slot: Slot | Missing) -> Slot:
     assert isinstance(slot, Slot)
     return slot

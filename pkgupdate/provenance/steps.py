@@ -49,7 +49,7 @@ class CommitStep(NamedTuple):
     is_oldest: bool = False
 
 
-def uncommitted_step(files: Mapping[str, bytes | None]) -> tuple[CommitStep, dict[str, bytes]]:
+def work_tree_as_commit(files: Mapping[str, bytes | None]) -> tuple[CommitStep, dict[str, bytes]]:
     """Represent the working tree's changes as a commit without an ID, and return their blobs."""
     blobs = {path: None if c is None else Blob(blob_id(c)) for path, c in files.items()}
     contents = {blob.oid: files[path] or b"" for path, blob in blobs.items() if blob}
@@ -115,7 +115,7 @@ def package_history(gateway: Gateway, directory: str, start: str = "HEAD") -> li
             if at is not None:
                 start = f"{commit.commit}^"
                 found[-1] = found[-1]._replace(
-                    files=_changes_except_move(gateway, start, at, files)
+                    files=_changes_besides_rename(gateway, start, at, files)
                 )
                 break
     return found[::-1]
@@ -139,7 +139,7 @@ def steps_affecting_files(steps: Sequence[CommitStep], files: Collection[str]) -
     return found[::-1]
 
 
-def _changes_except_move(
+def _changes_besides_rename(
     gateway: Gateway, before: str, directory: str, files: dict[str, Blob | None]
 ) -> dict[str, Blob | None]:
     """Return a commit's changes apart from moving the package directory."""

@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import cached_property, partial
 from typing import Final, NamedTuple
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.values import MISSING, Missing, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.functions.invocation import function_names
@@ -48,12 +48,12 @@ from pkgupdate.provenance.line_changes import (
     changed_values,
 )
 from pkgupdate.provenance.marks import Marks, ValueVersions, child_origins, updated_origins
-from pkgupdate.provenance.steps import Blob, CommitStep, uncommitted_step
+from pkgupdate.provenance.steps import Blob, CommitStep, work_tree_as_commit
 from pkgupdate.provenance.trace_state import Trace, TracedFile
 from pkgupdate.provenance.updates import (
     Fetched,
     Read,
-    advance_locks,
+    lock_changes_in_commit,
     owning_package_directory,
     read_locks,
 )
@@ -82,12 +82,12 @@ class Tracer:
         trees = dict(self._fetched(wanted)) if any(locks.values()) else {}
         for step in steps:
             updates = list(self._package_updates_in_commit(step, locks, trees))
-            _CommitTracer(self, step.files, updates, partial(_make_origin, step)).run()
+            _CommitTracer(self, step.files, updates, partial(_make_origin, step)).trace_commit()
             self.trace.commit = step.commit.commit or self.trace.commit
 
     def apply_uncommitted_changes(self, files: Mapping[str, bytes | None]) -> None:
         """Apply the working tree's changes, which may include an update. None is a deletion."""
-        step, self._uncommitted = uncommitted_step(files)
+        step, self._uncommitted = work_tree_as_commit(files)
         self.apply_commits([step])
 
     def read_blobs(self, oids: Sequence[str]) -> list[bytes]:
@@ -163,7 +163,7 @@ class Tracer:
         trees: Mapping[LockSection, Tree],
     ) -> Iterable[_Update]:
         """Yield the packages that a commit fetched or updated."""
-        for directory, before, after in list(advance_locks(step, locks, self.trace.locks)):
+        for directory, before, after in list(lock_changes_in_commit(step, locks, self.trace.locks)):
             if after is None:
                 continue
             self.trace.versions[after.commit] = after
@@ -215,7 +215,7 @@ class _CommitTracer:
         self._numbers: dict[tuple[ValueSource, str], int] = {}
         self._settled: set[str] = set()
 
-    def run(self) -> None:
+    def trace_commit(self) -> None:
         """Put the new files into the trace, with their marks."""
         self._files.update(self._new)
         self._defer_scalar_changes()
@@ -299,7 +299,11 @@ class _CommitTracer:
         if not changed or any(MARK in line for line in changed.values()):
             return False
         update = self._update_of_owning_package(path)
-        source = self._common_source(path, after, changed, update) if update else ValueSource.LOCAL
+        source = (
+            self._source_of_changed_lines(path, after, changed, update)
+            if update
+            else ValueSource.LOCAL
+        )
         if source is None:
             return False
         origin = self._origin_index(source, update if source is ValueSource.UPSTREAM else None)
@@ -308,7 +312,7 @@ class _CommitTracer:
         del self._old[path]
         return True
 
-    def _common_source(
+    def _source_of_changed_lines(
         self, path: str, lines: list[str], changed: Mapping[int, str], update: _Update
     ) -> ValueSource | None:
         """Return the common source of the changed lines; None if mixed or unknown."""
@@ -549,7 +553,7 @@ def _assign_single_origin(before: Resource, marks: Marks, after: Resource, numbe
 
 
 def _split_lines(content: bytes) -> list[str]:
-    return lenient_text(content).split("\n")
+    return decode_lenient(content).split("\n")
 
 
 def _match_documents(

@@ -39,7 +39,7 @@ def read_locks(steps: Iterable[CommitStep], read: Read) -> dict[str, LockSection
     return dict(zip(kptfiles, map(_parse_lock, read(list(kptfiles))), strict=True))
 
 
-def advance_locks(
+def lock_changes_in_commit(
     step: CommitStep, known: Mapping[str, LockSection | None], locks: Locks
 ) -> Iterator[LockChange]:
     """Advance `locks` past a commit, yielding those that changed."""

@@ -18,7 +18,7 @@ from pkgupdate.references.image_ref import (
     has_registry,
     image_name,
     parse_image,
-    split_qualified,
+    split_prefixed_image,
 )
 from pkgupdate.regex import regex
 
@@ -90,7 +90,7 @@ def _short_names(value: Value, key: object) -> Iterator[str]:
         for name, part in value.items() if isinstance(value, dict) else enumerate(value):
             yield from _short_names(part, name)
     elif isinstance(value, str):
-        image = value if key in image_keys() else split_qualified(value)[1]
+        image = value if key in image_keys() else split_prefixed_image(value)[1]
         images = [image] if image else _scan_images(value, image_keys())
         yield from (image_name(image).rpartition("/")[2] for image in images)
 

@@ -36,7 +36,7 @@ def parse_image(value: object) -> ImageRef | None:
     return ImageRef(found["name"], found["tag"] or "", found["digest"] or "") if found else None
 
 
-def split_qualified(text: str) -> tuple[str, str]:
+def split_prefixed_image(text: str) -> tuple[str, str]:
     """Split `[prefix=]image`. Return empty strings unless it has a registry and a version."""
     found = _PREFIX.match(text)
     prefix = found[0] if found else ""

@@ -228,10 +228,10 @@ class ReferenceIndex:
 
     def template_may_define(self, kind: str, name: str) -> bool:
         """Return whether a template or broken document may define a resource."""
-        return any(kind in words and name in words for words in self._unidentified_tokens)
+        return any(kind in words and name in words for words in self._words_of_unparsed_documents)
 
     @cached_property
-    def _unidentified_tokens(self) -> list[set[str]]:
+    def _words_of_unparsed_documents(self) -> list[set[str]]:
         counted = ((m, f"\n{m.text}".count("\nkind:")) for m in self.manifests)
         return [scalar_tokens(m.text) for m, kinds in counted if kinds > bool(m.kind)]
 

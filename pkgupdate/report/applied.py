@@ -29,7 +29,7 @@ from pkgupdate.report.brief import (
     field_name,
     is_prometheus_rule,
     kind_and_name,
-    listed_resource,
+    list_item_resource,
     resource_location,
     summarize_change,
 )
@@ -129,7 +129,7 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
 def _make_entry(item: Item, names: Names) -> _Entry:
     decision = item.decision
     name, sign = names.display_name(decision), change_sign(decision.local, decision.result)
-    listed = listed_resource(decision.path) if len(decision.path) == 2 else ""
+    listed = list_item_resource(decision.path) if len(decision.path) == 2 else ""
     is_whole = decision.is_whole or (listed and decision.subject is Subject.VALUE)
     if is_whole and sign != CHANGED:
         topic = Topic.ADDED if sign == ADDED else Topic.REMOVED

@@ -102,12 +102,12 @@ class Names:
 def resource_location(decision: Decision) -> tuple[str, str, Path]:
     """Return the file, resource and path, treating the items of a List as resources."""
     file, resource, path = decision.file, decision.resource, decision.path
-    if len(path) > 2 and (listed := listed_resource(path)):
+    if len(path) > 2 and (listed := list_item_resource(path)):
         return file, listed, path[2:]
     return file, resource, path
 
 
-def listed_resource(path: Path) -> str:
+def list_item_resource(path: Path) -> str:
     """Return the List item that the path leads into, or an empty string."""
     if len(path) > 1 and path[0] == "items" and isinstance(path[1], Keyed):
         keys = dict(path[1].pairs)

@@ -17,7 +17,7 @@ from pkgupdate.document.values import (
     Missing,
     Typed,
     Value,
-    resolve_plain,
+    parse_plain_scalar,
     to_plain,
 )
 from pkgupdate.document.write.render import block_lines, flow_text, inline_lines, reads_as_json
@@ -214,7 +214,7 @@ def one_line(value: MaybeValue, width: int = WIDTH) -> str:
     if isinstance(value, Missing):
         return ABSENT
     if isinstance(value, str):
-        if not (_PLAIN.match(value) and isinstance(resolve_plain(value.rstrip()), str)):
+        if not (_PLAIN.match(value) and isinstance(parse_plain_scalar(value.rstrip()), str)):
             value = _quote_text(value)
         return shorten_middle(_escape_combining(printable(value)), width)
     return shorten_middle(printable(_flow_style_text(value)), width)

@@ -95,12 +95,12 @@ def group_collisions(items: Iterable[Item]) -> list[list[Item]]:
 def withheld_and_note_sections(report: Report, names: Names) -> Iterator[Section]:
     """Yield the sections for withheld changes and for notes, unless they are empty."""
     if withheld := report.items_of_kind(Kind.WITHHELD):
-        yield _sentence_section("Not taken from upstream", withheld, names)
+        yield _description_section("Not taken from upstream", withheld, names)
     if notes := list(note_items(report)):
-        yield _sentence_section("Notes", notes, names)
+        yield _description_section("Notes", notes, names)
 
 
-def _sentence_section(title: str, items: Sequence[Item], names: Names) -> Section:
+def _description_section(title: str, items: Sequence[Item], names: Names) -> Section:
     """Describe each item in a sentence. Changes that a policy rule skips are only counted."""
     by_name: dict[str, list[str]] = defaultdict(list)
     skipped: Counter[str] = Counter()

@@ -274,7 +274,8 @@ def report_items(decisions: Iterable[Decision]) -> Iterator[Item]:
         if decision.parts:
             shown = redact_decision(decision)
             yield from (
-                _redact_part(Item.from_decision(part), decision, shown) for part in decision.places
+                _redact_text_part(Item.from_decision(part), decision, shown)
+                for part in decision.places
             )
         else:
             yield Item.from_decision(decision)
@@ -335,7 +336,7 @@ def _fold_into_net_changes(by_resource: dict[str, list[Item]], item: Item) -> No
     if was_added and not decision.new_path:
         return
     for index, before in enumerate(each.decision for each in net):
-        if _continues_change(before, decision):
+        if _edits_previous_result(before, decision):
             decision = decision._replace(original=before.original, local=before.local)
             if decision.is_whole:  # line counts of single steps no longer apply
                 removals = [
@@ -354,7 +355,7 @@ def _is_about_whole_content(decision: Decision) -> bool:
     return decision.is_whole and is_content and decision.note != DOCUMENT
 
 
-def _continues_change(before: Decision, after: Decision) -> bool:
+def _edits_previous_result(before: Decision, after: Decision) -> bool:
     """Return whether `after` changes the result of `before`. Hidden values cannot be compared."""
     if (before.path, before.subject) != (after.path, after.subject):
         return False
@@ -363,7 +364,7 @@ def _continues_change(before: Decision, after: Decision) -> bool:
     return before.result == after.local != after.result and before.local != before.result
 
 
-def _redact_part(item: Item, whole: Decision, shown: Decision) -> Item:
+def _redact_text_part(item: Item, whole: Decision, shown: Decision) -> Item:
     """Redact a part of a text so that it reveals no more than the redacted whole."""
     part = item.decision
     known = Sides(shown.original, shown.upstream, shown.local)

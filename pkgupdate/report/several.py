@@ -113,10 +113,10 @@ def split_shared_parts(
         updated = line and not are_apart and package.report and package.report.items
         upstream = line and (line.repo, line.upstream_directory, line.from_commit, line.to_commit)
         forks.setdefault(upstream if updated else number, []).append(package)
-    return [part for members in forks.values() for part in _parts_of_forks(members)]
+    return [part for members in forks.values() for part in _shared_and_own_changes(members)]
 
 
-def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[ReportPart]:
+def _shared_and_own_changes(members: Sequence[PackageReport]) -> Iterator[ReportPart]:
     """Yield the changes common to all forks, then the rest of each, if that is shorter.
 
     Decisions about one path stay together. The authors of local edits may differ.

@@ -76,7 +76,7 @@ def _read_item(data: Mapping[str, Any]) -> Item:
         pipeline_strategy=data.get("pipelineStrategy", ""),
         check=data.get("check", ""),
         matched_by=_read_match(data.get("matchedBy")),
-        ruling=_read_ruling(data.get("policyRule")),
+        ruling=_read_policy_rule(data.get("policyRule")),
         origin=_read_origin(data.get("localOrigin")),
         names=tuple(data.get("itemNames", ())),
         text=read_path("text") if "text" in data else None,
@@ -88,7 +88,7 @@ def _read_match(data: Mapping[str, Any] | None) -> MatchedBy | None:
     return MatchedBy(data["pass"], data["basis"], data["score"]) if data else None
 
 
-def _read_ruling(data: Mapping[str, str] | None) -> Ruling | None:
+def _read_policy_rule(data: Mapping[str, str] | None) -> Ruling | None:
     return Ruling(data["name"], Then(data["then"]), data["why"]) if data else None
 
 

@@ -223,7 +223,7 @@ def _format_location(group: Sequence[Item], page: Page, names: Names) -> Text:
     if decision.path:
         where.append(f" {short_field_name(decision)}")
     if members:
-        where.append("  ").append(_list_members(members, WHOLE))
+        where.append("  ").append(_format_group_members(members, WHOLE))
     return where
 
 
@@ -272,7 +272,7 @@ def collision_block(
             ):
                 yield Text(head, part.style) + part
                 head = " " * _LABEL
-                if not page.color and (carets := _caret_line(part)):
+                if not page.color and (carets := _underline_with_carets(part)):
                     yield Text(head + carets)
 
 
@@ -302,7 +302,7 @@ def decision_lines(item: Item, names: Names, page: Page, *, is_dense: bool) -> I
         yield from page.wrap(Text("    ") + line, 6)
 
 
-def _caret_line(line: Text) -> str:
+def _underline_with_carets(line: Text) -> str:
     """Return carets for the underlined spans, for output without colour."""
     marked = {
         i for span in line.spans if span.style == "underline" for i in range(span.start, span.end)
@@ -356,7 +356,7 @@ def _row_lines(row: Row, page: Page) -> Iterator[Text]:
         for text in _format_change(line, page.width):
             yield from page.wrap(text, 2)
     if len(row.names) > 1:
-        yield from page.wrap(Text("  ") + _list_members(row.names, page.width - 2), 2)
+        yield from page.wrap(Text("  ") + _format_group_members(row.names, page.width - 2), 2)
 
 
 def _format_change(line: Change | str, room: int) -> Iterator[Text]:
@@ -405,7 +405,7 @@ def _append_highlighted(text: Text, value: str, other: str, color: str) -> None:
     text.append(value[end:], color)
 
 
-def _list_members(names: Sequence[str], room: int) -> Text:
+def _format_group_members(names: Sequence[str], room: int) -> Text:
     """List as many group members as fit in `room`, and count the rest."""
     first, *others = member_names(names)
     text = f"in {first}"

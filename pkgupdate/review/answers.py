@@ -44,7 +44,7 @@ def answer_to_choice(
     return (decision.key, "local") if is_done else (decision_to_protect(decision).key, choice)
 
 
-def place_to_protect(decision: Decision) -> Target:
+def protection_target(decision: Decision) -> Target:
     """Return the target for a `protect` answer, addressing list items by key if possible."""
     path = list(decision_to_protect(decision).path)
     for position, key in zip(positional_segments(tuple(path)), decision.keys, strict=False):
@@ -61,16 +61,16 @@ def enclosing_list(target: Target) -> Target | None:
     return target._replace(path=target.path[: positions[0]]) if positions else None
 
 
-def initial_draft(decision: Decision) -> MaybeValue:
+def initial_edit_value(decision: Decision) -> MaybeValue:
     """Return the initial value for editing, preferring a result that combines both sides."""
     if winner_name(decision) == "merged":
         return decision.result
     return decision.upstream if isinstance(decision.local, Missing) else decision.local
 
 
-def draft_of_result(decision: Decision) -> MaybeValue:
+def edit_value_from_result(decision: Decision) -> MaybeValue:
     """Return the initial value for editing after a merge: the result, if there is one."""
-    return initial_draft(decision) if isinstance(decision.result, Missing) else decision.result
+    return initial_edit_value(decision) if isinstance(decision.result, Missing) else decision.result
 
 
 def allows_custom_value(decision: Decision) -> bool:

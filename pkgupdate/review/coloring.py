@@ -33,7 +33,7 @@ def highlight_line(
     parts = [
         _token_markup(line[start:end], name, is_marked)
         for name, first, last in pieces
-        for start, end, is_marked in _split_by_marks(first, last, marks)
+        for start, end, is_marked in _split_by_highlights(first, last, marks)
     ]
     if rest > 0:
         parts.append(f'<span class="cut">… {rest:,} characters more</span>')
@@ -51,7 +51,7 @@ def _tokenize_line(line: str) -> Iterator[tuple[str, int, int]]:
     yield "", end, len(line)
 
 
-def _split_by_marks(
+def _split_by_highlights(
     first: int, last: int, marks: Sequence[tuple[int, int]]
 ) -> Iterator[tuple[int, int, bool]]:
     """Yield the parts of a span that are marked, and those that are not."""

@@ -84,7 +84,7 @@ class Cell(NamedTuple):
         return f"result, from {source}" if source else RESULT
 
     @property
-    def effect(self) -> str:
+    def effect_on_local_file(self) -> str:
         """The effect on the local file: `kept`, `added`, `removed` or `unused`."""
         is_local = "local" in self.sides
         if RESULT in self.sides:
@@ -192,7 +192,7 @@ class SectionContent:
     def _collapsible_ranges(self) -> Iterator[Stretch]:
         """Split the document into ranges, collapsing those far from a notable row."""
         shown = [False] * len(self._table)
-        for index, is_notable in enumerate(self._notable_rows()):
+        for index, is_notable in enumerate(self._rows_to_keep_expanded()):
             if is_notable:
                 start, end = max(0, index - _CONTEXT_LINES), index + _CONTEXT_LINES + 1
                 shown[start:end] = [True] * len(shown[start:end])
@@ -202,7 +202,7 @@ class SectionContent:
             is_folded = not is_shown and len(rows) >= _MIN_FOLD
             yield Stretch(rows, self._collapsed_title(rows) if is_folded else "")
 
-    def _notable_rows(self) -> Iterator[bool]:
+    def _rows_to_keep_expanded(self) -> Iterator[bool]:
         """Yield whether each row is notable: a collision, or one of the first changes."""
         in_a_row = in_all = 0
         for number, is_changed in enumerate(self._is_changed):

@@ -29,10 +29,10 @@ from pkgupdate.review.answers import (
     answer_to_choice,
     can_share_answer,
     decision_to_protect,
-    draft_of_result,
+    edit_value_from_result,
     enclosing_list,
-    initial_draft,
-    place_to_protect,
+    initial_edit_value,
+    protection_target,
     read_value,
 )
 from pkgupdate.review.content import SectionContent
@@ -101,7 +101,7 @@ class Review:
         choices: Choices | None = None,
         protected: Iterable[Target] = (),
         are_lines: bool = False,
-        begin_with: Callable[[Decision], MaybeValue] = initial_draft,
+        begin_with: Callable[[Decision], MaybeValue] = initial_edit_value,
         is_done: bool = False,
         shows_secrets: bool = False,
         is_part: bool = False,
@@ -183,17 +183,17 @@ class Review:
 
     def is_protected(self, decision: Decision) -> bool:
         """Return whether the user protected the decision's field."""
-        return place_to_protect(decision) in self._answers.protected
+        return protection_target(decision) in self._answers.protected
 
     def unredacted_decision(self, key: DecisionKey) -> Decision | None:
         """Return the unredacted decision for a key; for a whole text, any decision within it."""
-        found = _all_questions(self._decisions.get(key[0], ()))
+        found = _overridable_decisions(self._decisions.get(key[0], ()))
         return next((d for d in found if key in (d.key, decision_to_protect(d).key)), None)
 
     def draft_value(self, decision: Decision) -> MaybeValue:
         """Return the initial value for editing."""
         is_answered = decision.key in self._answers.choices
-        return draft_of_result(decision) if is_answered else self._begin_with(decision)
+        return edit_value_from_result(decision) if is_answered else self._begin_with(decision)
 
     def draft_source_text(self, decision: Decision) -> str:
         """Return the source text of `draft_value` with its comments; empty if not found."""
@@ -209,7 +209,7 @@ class Review:
 
     def similar_collisions(self, decision: Decision) -> list[Decision]:
         """Return the open collisions of the same kind, itself among them."""
-        found = _all_questions(self.decisions)
+        found = _overridable_decisions(self.decisions)
         known = self._answers.choices
         return [
             d
@@ -252,7 +252,7 @@ class Review:
                 return value
             choice = value
         decided = [decision, *(self.similar_collisions(decision) if for_kind else ())]
-        places = [place_to_protect(d) for d in decided]
+        places = [protection_target(d) for d in decided]
         protected = [place for place in self._answers.protected if place not in places]
         if answer == "protect":
             if whole := next(filter(None, map(enclosing_list, places)), None):
@@ -331,12 +331,14 @@ class Review:
         if files not in self._is_alone:
             outcome = self._merge_affected_files(files)
             self._warned_alone[files] = outcome.warnings
-            shown = [d for file in files for d in _all_questions(self._decisions.get(file, ()))]
+            shown = [
+                d for file in files for d in _overridable_decisions(self._decisions.get(file, ()))
+            ]
             known = {path: self._changes[path] for path in files if path in self._changes}
             self._is_alone[files] = {
                 change.path: change for change in outcome.changes
             } == known and (
-                sorted(d.key for d in _all_questions(outcome.decisions))
+                sorted(d.key for d in _overridable_decisions(outcome.decisions))
                 == sorted(d.key for d in shown)
             )
         return self._is_alone[files]
@@ -363,7 +365,7 @@ class Review:
             self._warned_alone[frozenset(files)] = new
         files = {*self._decisions, *self._changes} if files is None else files
         before = (d for file in files for d in self._decisions.pop(file, ()))
-        origins = {d.key: d.origin for d in _all_questions(before)}
+        origins = {d.key: d.origin for d in _overridable_decisions(before)}
         for file in files:
             self._changes.pop(file, None)
         changed = {change.path: change for change in changes}
@@ -391,7 +393,7 @@ class Review:
         self.touched = {s.number for s in sections.values() if s.file in files}
 
 
-def _all_questions(decisions: Iterable[Decision]) -> Iterator[Decision]:
+def _overridable_decisions(decisions: Iterable[Decision]) -> Iterator[Decision]:
     return (question for decision in decisions for question in decision.questions)
 
 
@@ -445,7 +447,7 @@ class _Narrow:
         self._other = {path for path in files if path in known}
         self._local, self._tree = local, other
         rest = (path for path in local.entries if path not in files)
-        self._entries = Entries([*rest, *self._other], self._look_up)
+        self._entries = Entries([*rest, *self._other], self._look_up_entry)
 
     @property
     def entries(self) -> Mapping[str, FileEntry]:
@@ -456,5 +458,5 @@ class _Narrow:
         """Return the content of a file, or the target of a link."""
         return (self._tree if path in self._other else self._local).read(path)
 
-    def _look_up(self, path: str) -> FileEntry:
+    def _look_up_entry(self, path: str) -> FileEntry:
         return self._tree.entries[path] if path in self._other else FileEntry(FileKind.FILE, path)

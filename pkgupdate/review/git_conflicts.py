@@ -32,7 +32,7 @@ class GitConflicts:
         self._decisions: list[Decision] = []
         self._blocks: dict[DecisionKey, DecisionKey] = {}
         for file in files:
-            for decision, line in zip(file.collisions(), _lines_of_blocks(file), strict=True):
+            for decision, line in zip(file.collisions(), _conflict_start_lines(file), strict=True):
                 shown = decision._replace(file=file.path)  # which names a line beside the file
                 if line:
                     shown = shown._replace(subject=Subject.LINES, path=(line,))
@@ -82,7 +82,7 @@ class GitConflicts:
         return {self._blocks[key]: choice for key, choice in choices.items()}
 
 
-def _lines_of_blocks(file: OpenFile) -> Iterator[int]:
+def _conflict_start_lines(file: OpenFile) -> Iterator[int]:
     """Yield where each block begins in the local version of its document, from 1; 0 for a whole
     file.
     """

@@ -24,7 +24,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
 from pkgupdate.secrets import Mask
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -54,10 +54,10 @@ def upstream_versions(
                 found |= {path: text for path, text in placed.items() if path not in left_out}
             continue
         upstream = repositories.open(package.repo)
-        directory = normal_directory(package.upstream_directory)
+        directory = normalize_directory(package.upstream_directory)
         commits = [commit for commit in (package.from_commit, package.to_commit) if commit]
-        upstream.ensure(commits, directory)
-        places = [(c, upstream.path_at(c, directory, package.to_commit)) for c in commits]
+        upstream.cache_commits(commits, directory)
+        places = [(c, upstream.path_at_commit(c, directory, package.to_commit)) for c in commits]
         upstream.ensure_all(places)
         trees = [CommitTree(upstream, *place) for place in places]
         if len(trees) == 2:

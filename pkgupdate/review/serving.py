@@ -166,7 +166,7 @@ class ReviewServer:
                     "choose": self._handle_choice,
                     "undo": self._handle_undo,
                     "apply": self._handle_finish,
-                    "save": self._handle_store,
+                    "save": self._handle_save_plan,
                 }.items()
             ),
             Route("/arrive", self._handle_tab_opened, methods=["POST"]),
@@ -340,7 +340,7 @@ class ReviewServer:
     def _handle_finish(self, form: dict[str, str]) -> None:
         self._end_review(self._apply)
 
-    def _handle_store(self, form: dict[str, str]) -> None:
+    def _handle_save_plan(self, form: dict[str, str]) -> None:
         if self._save:
             self._end_review(self._save)
 

@@ -12,7 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import Location, PolicyError
 from pkgupdate.limits import read_limited
 from pkgupdate.locks import open_file
@@ -121,7 +121,7 @@ def policy_path(folder: Path) -> Path:
 
 def declares_policy(kptfile: bytes) -> bool:
     """Return whether a Kptfile says that the package's policy is in `UNDEPLOYED_POLICY`."""
-    return _DECLARATION in lenient_text(kptfile)
+    return _DECLARATION in decode_lenient(kptfile)
 
 
 def is_policy_file(path: str) -> bool:

@@ -34,7 +34,7 @@ from pkgupdate.sources.scalars import (
 from pkgupdate.sources.secret_copies import (
     candidates_for_masked_gaps,
     find_passwords,
-    searchable_forms,
+    plain_and_base64_forms,
     secret_copy_regex,
 )
 from pkgupdate.sources.secret_lines import secret_lines
@@ -62,7 +62,7 @@ class Masker:
         inputs: secrets that the files were rendered from, which may appear under any name.
         """
         masked, secrets = self._mask_values(files)
-        secrets.update(*map(searchable_forms, inputs))
+        secrets.update(*map(plain_and_base64_forms, inputs))
         texts = _decode_files(masked) if secrets or self._restored else {}
         if copies := secret_copy_regex(secrets | self._restored, "\n".join(texts.values())):
             # An existing placeholder matches first, so a hexadecimal secret cannot damage it.
@@ -89,7 +89,7 @@ class Masker:
             if texts != [part.text for part in parts]:
                 masked[path] = with_document_texts(state, texts)
         found = {value for value in self._found if not PLACEHOLDER.search(value)}
-        return masked, {form for value in found for form in searchable_forms(value)}
+        return masked, {form for value in found for form in plain_and_base64_forms(value)}
 
     def restore_secrets(self, files: Files, *trees: Tree) -> Files:
         """Replace placeholders by remembered values, searching `trees` for the missing ones."""
@@ -101,7 +101,7 @@ class Masker:
                 tree.entries.keys() - {BASE_FILE}, key=lambda p: (not wanted.get(p), p)
             ):
                 if needed - self._known.keys() and (state := read_file_state(tree, path)):
-                    self._learn_secrets(path, state, wanted.get(path, set()))
+                    self._collect_local_secrets(path, state, wanted.get(path, set()))
         for word in (
             self._candidate_values(texts.values(), trees) if needed - self._known.keys() else ()
         ):
@@ -119,7 +119,7 @@ class Masker:
             if wanted[path]
         }
 
-    def _learn_secrets(self, path: str, state: FileState, wanted: set[str]) -> None:
+    def _collect_local_secrets(self, path: str, state: FileState, wanted: set[str]) -> None:
         """Remember the secrets of a local file, whose line endings Git may have converted."""
         self._secrets |= self._mask_values({path: state})[1]
         text = (decode(state.content) or "") if wanted - self._known.keys() else ""

@@ -37,7 +37,9 @@ def find_generated_spans(text: str, other: str, offset: int = 0) -> Iterator[Spa
         for word, twin in zip(WORD.finditer(text), theirs[1::2], strict=True):
             if word[0] != twin:
                 head, tail = (
-                    (0, 0) if _ATOM.match(twin) else _fixed_end_lengths(word[0], twin, "[-/_]")
+                    (0, 0)
+                    if _ATOM.match(twin)
+                    else _common_prefix_and_suffix(word[0], twin, "[-/_]")
                 )
                 yield Span(offset + word.start() + head, offset + word.end() - tail, True)
     elif len(lines := _LINE.findall(text)) == len(twins := _LINE.findall(other)) > 1:
@@ -45,11 +47,11 @@ def find_generated_spans(text: str, other: str, offset: int = 0) -> Iterator[Spa
             yield from find_generated_spans(line, twin, offset)
             offset += len(line)
     else:
-        head, tail = _fixed_end_lengths(text, other, r"\W")
+        head, tail = _common_prefix_and_suffix(text, other, r"\W")
         yield Span(offset + head, offset + len(text) - tail)
 
 
-def _fixed_end_lengths(one: str, other: str, separator: str) -> tuple[int, int]:
+def _common_prefix_and_suffix(one: str, other: str, separator: str) -> tuple[int, int]:
     """Measure the fixed text at both ends of two strings, cut at a separator."""
 
     def common_prefix(a: str, b: str) -> str:

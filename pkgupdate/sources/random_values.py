@@ -168,7 +168,7 @@ def keep_generated_values(
     if base is not local:  # an adopted copy has edits, so differences prove no change
         _renew_checksums(found, previous, _write_kept_values(first, found))
     files = _write_kept_values(first, found)
-    _flag_replaced_words(found, base, files)
+    _flag_regenerated_values(found, base, files)
     names: dict[bool, list[str]] = defaultdict(list)
     for each in found:
         name = " ".join((each.identity.kind, each.identity.name, *each.steps[-1:]))
@@ -268,10 +268,10 @@ def _renew_checksums(found: Sequence[_Random], previous: PreviousResources, file
                 each.result = each.scalar.text if each.is_checksum else each.result
 
 
-def _flag_replaced_words(found: Sequence[_Random], base: Files, files: Files) -> None:
+def _flag_regenerated_values(found: Sequence[_Random], base: Files, files: Files) -> None:
     """Flag new generated words if a word of the same shape vanished from that kind of resource."""
 
-    def word_shape(word: str) -> object:
+    def value_format_key(word: str) -> object:
         return word[:30] if word.startswith("-----") else (len(word), word == word.lower())
 
     def generated_words_of_kind(side: Files, kind: str) -> set[str]:
@@ -295,12 +295,12 @@ def _flag_replaced_words(found: Sequence[_Random], base: Files, files: Files) ->
             if kind not in gone:
                 gone[kind] = set(
                     map(
-                        word_shape,
+                        value_format_key,
                         generated_words_of_kind(base, kind) - generated_words_of_kind(files, kind),
                     )
                 )
             each.problem = (
-                each.problem if gone[kind].isdisjoint(map(word_shape, new)) else _REPLACED
+                each.problem if gone[kind].isdisjoint(map(value_format_key, new)) else _REPLACED
             )
 
 
@@ -319,7 +319,7 @@ def _write_kept_values(first: Files, found: Sequence[_Random]) -> Files:
 
 
 def _encode_base64(text: str) -> str:
-    """Encode as base64, except a placeholder, which `record_snapshot` must be able to see."""
+    """Encode as base64, except a placeholder, which `store_new_merge_base` must see."""
     masked = PLACEHOLDER.search(text)
     return masked[0] if masked else base64.b64encode(text.encode()).decode()
 

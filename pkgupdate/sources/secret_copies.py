@@ -17,7 +17,7 @@ MAX_GUESSES: Final = 8
 """Distinct values tried per masked line; each costs a slow hash."""
 
 
-def searchable_forms(value: str) -> set[str]:
+def plain_and_base64_forms(value: str) -> set[str]:
     """Return the plain and base64 forms of a secret value that are distinctive enough to find.
 
     Lowercase words, such as `postgres`, also occur by chance. Certificates are public.

@@ -13,7 +13,7 @@ from pkgupdate.upstream.refs import Fetched, Refs, ResolvedRef, package_versions
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import (
     LATEST,
-    compare,
+    compare_versions,
     is_constraint,
     parse_constraint,
     parse_version,
@@ -44,12 +44,12 @@ class VersionList(Upstream):
         """Resolve a constraint. Any other name is taken literally, without asking the source."""
         current = fetched.ref if fetched else ""
         if ref != current and is_constraint(ref):
-            ref = self._highest_matching(ref, current, prereleases)
+            ref = self._highest_matching_version(ref, current, prereleases)
         return ResolvedRef(
             fetched.commit if fetched and ref == current else blob_id(ref.encode()), ref, "tag"
         )
 
-    def _highest_matching(self, constraint: str, current: str, prereleases: bool) -> str:
+    def _highest_matching_version(self, constraint: str, current: str, prereleases: bool) -> str:
         if not self.refs().tags:
             raise UpstreamError(
                 "version-unknown",
@@ -70,9 +70,13 @@ class VersionList(Upstream):
                 f"no version matches '{printable(constraint)}'",
                 hint=f"among the versions: {printable(', '.join(list(self.refs().tags)[:5]))}",
             )
-        return current if is_latest and now and compare(found[-1], now) <= 0 else found[-1].tag
+        return (
+            current
+            if is_latest and now and compare_versions(found[-1], now) <= 0
+            else found[-1].tag
+        )
 
-    def newest(
+    def newest_ref(
         self, ref: str, directory: str, *, fetched: Fetched, prereleases: bool = False
     ) -> ResolvedRef:
         """Return the latest version, or the locked one if versions cannot be compared."""
@@ -91,7 +95,10 @@ class VersionList(Upstream):
             for v in package_versions(self.refs(), "/", old)
             if v.tag == new or not v.is_prerelease
         )
-        return sum(compare(first, version) < 0 <= compare(last, version) for version in known)
+        return sum(
+            compare_versions(first, version) < 0 <= compare_versions(last, version)
+            for version in known
+        )
 
     def is_pinned_ref(self, ref: str, directory: str) -> bool:
         """Return True: there are no branches."""

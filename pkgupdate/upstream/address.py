@@ -75,7 +75,7 @@ def parse_address(text: str) -> Address:
     repo, rest = _split_repository(from_web_url(text) or _from_kustomize_url(text) or text)
     directory, _, ref = rest.partition("@")
     remote = parse_remote(repo).as_stored_by_kpt
-    return Address(remote.url, normal_directory(directory), check_ref(ref))
+    return Address(remote.url, normalize_directory(directory), check_ref(ref))
 
 
 def from_web_url(text: str) -> str:
@@ -108,14 +108,14 @@ def _from_kustomize_url(text: str) -> str:
     return f"{repo}{suffix}/{match['path']}" + (f"@{ref}" if ref else "")
 
 
-def with_full_ref(address: Address, names: Iterable[str]) -> Address:
+def move_path_prefix_into_ref(address: Address, names: Iterable[str]) -> Address:
     """Move leading path components into the ref: a web URL does not show where `release/1` ends."""
     joined = f"{address.ref}{address.directory}/"
     ref = min((name for name in names if joined.startswith(f"{name}/")), key=len, default="")
-    return Address(address.repo, normal_directory(joined[len(ref) :]), ref) if ref else address
+    return Address(address.repo, normalize_directory(joined[len(ref) :]), ref) if ref else address
 
 
-def normal_directory(directory: str) -> str:
+def normalize_directory(directory: str) -> str:
     """Return a directory as kpt stores it: `/a/b`, `/` for the root.
 
     Raises UpstreamError `bad-address` for `..`, a `.git` part and unprintable characters.
@@ -137,7 +137,7 @@ def parse_moves(pairs: Iterable[str]) -> dict[str, str]:
         old, sign, new = pair.partition("=")
         if not (old and sign):
             raise_bad_address(pair, "it is not a pair of upstream paths", "write --moved /OLD=/NEW")
-        found[normal_directory(old)] = new and normal_directory(new)
+        found[normalize_directory(old)] = new and normalize_directory(new)
     return found
 
 
@@ -161,13 +161,13 @@ def _split_repository(text: str) -> tuple[str, str]:
     elif not after and (match := scp_match(text)):
         start = match.start("path")
     else:
-        return _split_on_disk(text)
+        return _split_local_path(text)
     if end := _GIT_END.search(text, start):
         return text[: end.end()], text[end.end() :]
     return _split_by_host(text, start)
 
 
-def _split_on_disk(text: str) -> tuple[str, str]:
+def _split_local_path(text: str) -> tuple[str, str]:
     prefix = "file://" if text.lower().startswith("file://") else ""
     path = text[len(prefix) :]
     ends = [match.end() for match in _GIT_END.finditer(path)]

@@ -108,7 +108,7 @@ class CachedRepository:
             except Absent as absence:
                 if is_refetched:  # the size filter omitted it again
                     raise TooLarge(absence.oid, path=self._blob_path(absence.oid)) from absence
-                self._run_online(self._fetch_again)
+                self._run_online(self._refetch_all)
                 is_refetched, absent = True, absence.oid
             except CacheDamaged as damage:
                 if is_rebuilt:
@@ -120,7 +120,7 @@ class CachedRepository:
         """Return the content of one blob; raises as `read`."""
         return next(self.read([oid]))[1]
 
-    def _fetch_again(self) -> None:
+    def _refetch_all(self) -> None:
         """Fetch all files requested through `ensure`, even those marked as cached."""
         try:
             with self._lock_cache():
@@ -138,7 +138,7 @@ class CachedRepository:
                     return printable(f"{directory.rstrip('/')}/{entry.path}")
         return ""
 
-    def _fetch_missing(self, places: Sequence[tuple[str, str | None]]) -> None:
+    def _fetch_missing_objects(self, places: Sequence[tuple[str, str | None]]) -> None:
         """Fetch missing (commit, directory) pairs. A directory of None fetches only trees."""
         with self._lock_cache():
             commits = dict.fromkeys(commit for commit, _ in places)
@@ -225,11 +225,11 @@ class CachedRepository:
         try:
             return self._run_with_recovery(work)
         except UpstreamError as error:
-            if error.code == "repo-unreachable" and self._retry_with_suffix(error):
+            if error.code == "repo-unreachable" and self._retry_with_git_suffix(error):
                 return self._run_with_recovery(work)
             raise
 
-    def _retry_with_suffix(self, error: UpstreamError) -> bool:
+    def _retry_with_git_suffix(self, error: UpstreamError) -> bool:
         """Switch to `REPO.git` if that may help. Some servers need the suffix, which kpt drops."""
         cause = error.__cause__
         is_missing = isinstance(cause, GitFailure) and is_repository_not_found(cause)
@@ -281,7 +281,7 @@ class CachedRepository:
             self._discard_cache()
         self._is_checked = True
         try:
-            self._fetch_missing(list(self._ensured))
+            self._fetch_missing_objects(list(self._ensured))
         except GitFailure as failure:
             error = classify_failure(failure, self._remote) or unknown_failure_error(
                 failure, self._remote

@@ -102,7 +102,7 @@ class Downstream(Upstream):
         self._ensured |= wanted
         absent = [place for place in wanted if not self._cache.is_fetched(*place)]
         if absent:
-            self._run_online(lambda: self._fetch_missing(absent))
+            self._run_online(lambda: self._fetch_missing_objects(absent))
 
     def read_commit_message(self, commit: str) -> tuple[str, str]:
         """Return a commit's raw headers (tree, parents, author, committer) and message."""
@@ -177,7 +177,7 @@ class Downstream(Upstream):
         texts = {e.path: e.content for e in edits if e.content and _has_crlf(e)}
         if not texts or not any(Path(p).name == _ATTRIBUTES for p in self.tree(commit, "/")):
             return edits
-        self.ensure([commit], "/")
+        self.cache_commits([commit], "/")
         new = {e.path: e.content for e in edits if e.content and e.path.endswith(_ATTRIBUTES)}
         index = self._cache.path / "index"
         with TemporaryDirectory(prefix="pkgupdate-") as folder, self._lock_cache():
@@ -248,7 +248,7 @@ class Downstream(Upstream):
                 specs = [f"{change.new}:{change.name}" for change in changes]
                 specs += [f"{commit}:{name}" for name, commit in beside.items()]  # nothing changes
                 answer = self._fetcher.push(specs, old | beside, options)
-                if options and (why := self._failed_options(answer)):
+                if options and (why := self._push_option_failure_reason(answer)):
                     refused |= dict.fromkeys((change.name for change in changes), why)
                 break
             except GitFailure as failure:
@@ -273,7 +273,7 @@ class Downstream(Upstream):
                 changes = [change for change in changes if change.name not in found]
         return refused
 
-    def _failed_options(self, answer: str) -> str:
+    def _push_option_failure_reason(self, answer: str) -> str:
         lines = _REMOTE_LINE.findall(
             sanitize_program_output(sanitize_lines(answer, self._remote.secrets))
         )

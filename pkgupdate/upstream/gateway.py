@@ -412,10 +412,10 @@ class Gateway:
 
     def _remote_context(self) -> _ProcessContext:
         if self._context is None:
-            self._context = self._find_context()
+            self._context = self._remote_command_context()
         return self._context
 
-    def _find_context(self) -> _ProcessContext:
+    def _remote_command_context(self) -> _ProcessContext:
         """Determine the directory and extra settings for remote commands.
 
         The settings come from the current repository's config and from conditional includes.

@@ -37,7 +37,7 @@ class _History(Protocol):
     def parents(self, ids: Sequence[str]) -> dict[str, list[str]]: ...
     def run_query(self, *args: str) -> str: ...
     def ensure_all(self, places: Iterable[tuple[str, str]]) -> None: ...
-    def ensure_past_trees(self, commits: Iterable[str]) -> None: ...
+    def cache_history_trees(self, commits: Iterable[str]) -> None: ...
 
 
 class AmbiguousMove(UpstreamError):
@@ -68,7 +68,7 @@ def path_history(
         if path in chosen:
             path = chosen[path]
         elif path != "/" and _is_path_gone(upstream, path, known, target):
-            upstream.ensure_past_trees([known, target])
+            upstream.cache_history_trees([known, target])
             path, known = _next_path_name(upstream, path, known, target)
         else:
             break
@@ -78,7 +78,7 @@ def path_history(
     return names
 
 
-def former_name(upstream: _History, path: str, commit: str) -> str:
+def previous_path_name(upstream: _History, path: str, commit: str) -> str:
     """Return the name that a path had before the commit that introduced it; empty if unknown."""
     parents = upstream.parents([commit]).get(commit)
     if not parents or upstream.content_id(parents[0], path):
@@ -102,7 +102,7 @@ def _is_path_gone(upstream: _History, path: str, known: str, target: str) -> boo
 def _next_path_name(upstream: _History, path: str, known: str, target: str) -> tuple[str, str]:
     """Return the path's next name towards `target`, and a commit that has this name."""
     listed: dict[str, float] = {}
-    for old, new in _disappearance_points(upstream, path, known, target):
+    for old, new in _commits_removing_path(upstream, path, known, target):
         scores = _score_candidates(upstream, path, old, new)
         if name := _choose_successor(path, scores):
             return name, new
@@ -112,7 +112,7 @@ def _next_path_name(upstream: _History, path: str, known: str, target: str) -> t
     return "", known
 
 
-def _disappearance_points(
+def _commits_removing_path(
     upstream: _History, path: str, known: str, target: str
 ) -> Iterator[tuple[str, str]]:
     """Yield pairs of a commit with the path and a commit without it, the closest pair first."""

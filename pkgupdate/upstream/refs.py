@@ -20,11 +20,11 @@ from pkgupdate.regex import regex
 from pkgupdate.upstream.versions import (
     LATEST,
     Version,
-    compare,
-    family_versions,
+    compare_versions,
     is_constraint,
     parse_constraint,
     parse_version,
+    versions_with_tag_prefix,
 )
 
 BRANCHES: Final = "refs/heads/"
@@ -206,10 +206,10 @@ def resolve_constraint(
             f"no version tag matches '{text}'",
             hint=f"the newest is {last}" if last else _available_tags_hint(refs),
         )
-    highest = {refs.tags[v.tag]: v for v in matching if compare(v, matching[-1]) == 0}
+    highest = {refs.tags[v.tag]: v for v in matching if compare_versions(v, matching[-1]) == 0}
     best = highest[newest(highest)] if len(highest) > 1 else matching[-1]
     found = ResolvedRef(refs.tags[best.tag], best.tag, "tag")
-    order = _compare_unless_prefix(now, best) if now else 0
+    order = _compare_full_versions(now, best) if now else 0
     if text != LATEST or not fetched or best.tag == tag or order < 0:
         return found
     if order == 0 and newest((found.commit, fetched.commit)) == found.commit:
@@ -227,7 +227,7 @@ def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:
     parsed.
     """
     if version := parse_version(tag):
-        found = family_versions(refs.tags, version.family)
+        found = versions_with_tag_prefix(refs.tags, version.family)
         return [other for other in found if other.is_date is version.is_date]
     if tag and not is_floating_tag(tag, refs):
         raise UpstreamError(
@@ -237,7 +237,7 @@ def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:
             hint="find a newer tag in the repository and specify it: PKG@TAG",
         )
     for family in _tag_prefixes(directory):
-        if versions := family_versions(refs.tags, family):
+        if versions := versions_with_tag_prefix(refs.tags, family):
             return [version for version in versions if not version.is_date] or versions
     return []
 
@@ -255,7 +255,7 @@ def is_floating_tag(tag: str, refs: Refs) -> bool:
     version = parse_version(tag)
     if version is None:
         return not re.search("[0-9]", tag.rpartition("/")[2])
-    return tag in refs.tags and version not in family_versions(refs.tags, version.family)
+    return tag in refs.tags and version not in versions_with_tag_prefix(refs.tags, version.family)
 
 
 def is_unversioned_tag(tag: str) -> bool:
@@ -270,15 +270,15 @@ def version_order(resolved: ResolvedRef, fetched: Fetched) -> int:
         for ref in (fetched.ref, resolved.ref)
     )
     if one and other and (one.family, one.is_date) == (other.family, other.is_date):
-        return _compare_unless_prefix(other, one)
+        return _compare_full_versions(other, one)
     return 0
 
 
-def _compare_unless_prefix(one: Version, other: Version) -> int:
+def _compare_full_versions(one: Version, other: Version) -> int:
     """Compare versions; 0 if one is a prefix of the other, since `v1` may be ahead of `v1.2`."""
     shared = min(len(one.numbers), len(other.numbers))
     may_be_same = one.numbers != other.numbers and one.numbers[:shared] == other.numbers[:shared]
-    return 0 if may_be_same else compare(one, other)
+    return 0 if may_be_same else compare_versions(one, other)
 
 
 def may_resolve_to_lock(ref: str, locked: str, directory: str) -> bool:

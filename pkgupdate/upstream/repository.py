@@ -10,7 +10,7 @@ from types import MappingProxyType
 from pkgupdate.errors import UpstreamError
 from pkgupdate.printable import printable
 from pkgupdate.upstream import commits
-from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.cached_repository import CachedRepository
 from pkgupdate.upstream.failures import is_hash_mismatch, refuses_fetch_by_id
@@ -146,7 +146,7 @@ class Upstream(CachedRepository):
             return self._named.tags.get(tag, "")
         return self.refs().tags.get(tag, "")
 
-    def newest(
+    def newest_ref(
         self, ref: str, directory: str, *, fetched: Fetched, prereleases: bool = False
     ) -> ResolvedRef:
         """Return where a package that follows `ref` could be updated to.
@@ -241,7 +241,7 @@ class Upstream(CachedRepository):
                 found[commit] = int(committer.split()[-2])
         return found
 
-    def ensure(self, commits: Iterable[str], directory: str) -> None:
+    def cache_commits(self, commits: Iterable[str], directory: str) -> None:
         """Cache the commits, their trees and all blobs below `directory`.
 
         Contacts the server only on a cache miss. A missing directory is not an error here. Raises
@@ -251,12 +251,12 @@ class Upstream(CachedRepository):
 
     def ensure_all(self, places: Iterable[tuple[str, str]]) -> None:
         """Cache several (commit, directory) pairs with batched fetches."""
-        full = ((self._full_id(commit), normal_directory(place)) for commit, place in places)
+        full = ((self._full_id(commit), normalize_directory(place)) for commit, place in places)
         wanted: dict[tuple[str, str | None], None] = dict.fromkeys(full)
         self._ensured |= wanted
         absent = [place for place in wanted if not self._cache.is_fetched(*place)]
         if absent:
-            self._run_online(lambda: self._fetch_missing(absent))
+            self._run_online(lambda: self._fetch_missing_objects(absent))
 
     def tree(self, commit: str, directory: str) -> Mapping[str, TreeEntry]:
         """List the files below `directory` by relative path, without reading them.
@@ -264,7 +264,7 @@ class Upstream(CachedRepository):
         Raises UpstreamError `directory-missing` (with near matches), `too-large`,
         `unsafe-path`.
         """
-        full, directory = self._full_id(commit), normal_directory(directory)
+        full, directory = self._full_id(commit), normalize_directory(directory)
         return self._run_with_recovery(lambda: self._lister.list_files(full, directory, self.repo))
 
     def tree_id(self, commit: str, directory: str) -> str:
@@ -313,7 +313,7 @@ class Upstream(CachedRepository):
         branches = sorted(refs.branches, key=lambda name: name not in ("main", "master"))
         sample |= {name: refs.branches[name] for name in branches[:_SAMPLED_REFS]}
         self._run_online(
-            lambda: self._fetch_missing([(commit, None) for commit in sample.values()])
+            lambda: self._fetch_missing_objects([(commit, None) for commit in sample.values()])
         )
         return next((ref for ref, commit in sample.items() if self.content_id(commit, path)), "")
 
@@ -328,7 +328,7 @@ class Upstream(CachedRepository):
             self._run_online(fetch)
         self._has_all_history = True
 
-    def changes_to(self, path: str) -> dict[str, int]:
+    def commit_times_for_path(self, path: str) -> dict[str, int]:
         """Return the time of each commit to a path on any branch or tag, oldest first."""
         self.cache_all_history()
         options = ("--all", "--timestamp", "--date-order", "--reverse")
@@ -340,7 +340,7 @@ class Upstream(CachedRepository):
         output = self._run_with_recovery(lambda: self.git.run("--literal-pathspecs", *args))
         return output.stdout.decode("utf-8", "surrogateescape")
 
-    def path_at(
+    def path_at_commit(
         self, commit: str, path: str, known: str, chosen: Mapping[str, str] | None = None
     ) -> str:
         """Return the name at `commit` of a path of the commit `known`, following renames.
@@ -358,7 +358,7 @@ class Upstream(CachedRepository):
         """List the names that a path of either commit has had between them, as far as is clear."""
         from pkgupdate.upstream.moves import path_history
 
-        path = normal_directory(path)
+        path = normalize_directory(path)
         with contextlib.suppress(UpstreamError):
             if self.content_id(one, path):
                 return path_history(self, path, one, other)
@@ -387,7 +387,7 @@ class Upstream(CachedRepository):
     def _read_log(
         self, old: str, new: str, *paths: str, first_parents: bool = False
     ) -> list[commits.Commit]:
-        places = [normal_directory(path) for path in paths]
+        places = [normalize_directory(path) for path in paths]
         return self._run_with_recovery(
             lambda: commits.log(self.git, old, new, *places, first_parents=first_parents)
         )
@@ -401,7 +401,7 @@ class Upstream(CachedRepository):
         self.cache_history([last])
         return self._run_with_recovery(lambda: commits.file_versions(self.git, last, path))
 
-    def commits_named(self, ids: Sequence[str]) -> list[commits.Commit]:
+    def commits_by_id(self, ids: Sequence[str]) -> list[commits.Commit]:
         """Return cached commits by full id, in the given order."""
         return self._run_with_recovery(lambda: commits.commits_by_id(self.git, ids))
 
@@ -418,7 +418,7 @@ class Upstream(CachedRepository):
         self.cache_history([first, second])
         return self._run_with_recovery(lambda: commits.merge_base(self.git, first, second))
 
-    def ensure_past_trees(self, commits: Iterable[str]) -> None:
+    def cache_history_trees(self, commits: Iterable[str]) -> None:
         """Like `cache_history`, but without file contents even from this machine."""
         if not self._offline:
             with self._lock_cache():

@@ -107,7 +107,7 @@ def parse_version(tag: str) -> Version | None:
     return Version(tag, family, text + (f"+{match['build']}" if match["build"] else ""), numbers)
 
 
-def compare(one: Version, other: Version) -> int:
+def compare_versions(one: Version, other: Version) -> int:
     """Return a negative number if `one` is lower, 0 if equal. Build metadata is ignored."""
     left, right = ((*version.numbers, 0, 0)[:3] for version in (one, other))
     if left != right or not (one.is_prerelease or other.is_prerelease):
@@ -117,7 +117,7 @@ def compare(one: Version, other: Version) -> int:
     return int(nodesemver.compare(one.text, other.text, False))
 
 
-def family_versions(tags: Mapping[str, str], family: str) -> list[Version]:
+def versions_with_tag_prefix(tags: Mapping[str, str], family: str) -> list[Version]:
     """Return a family's versions, lowest first. `tags` maps names to commits.
 
     Moving tags are excluded. They share a commit with a longer version, like `v1` with `v1.4`.
@@ -131,7 +131,7 @@ def family_versions(tags: Mapping[str, str], family: str) -> list[Version]:
     ]
     exact = {(tags[v.tag], v.numbers[:size]) for v in found for size in range(1, len(v.numbers))}
     fixed = [version for version in found if (tags[version.tag], version.numbers) not in exact]
-    return sorted(fixed, key=cmp_to_key(compare))
+    return sorted(fixed, key=cmp_to_key(compare_versions))
 
 
 def is_constraint(ref: str) -> bool:
@@ -174,6 +174,10 @@ def _split_prerelease_counters(text: str) -> str:
 def higher_version(one: str, other: str) -> str | None:
     """Return the higher of two versions; None if they are equal or cannot be compared."""
     first, second = parse_version(one), parse_version(other)
-    if not (first and second) or first.family != second.family or not compare(first, second):
+    if (
+        not (first and second)
+        or first.family != second.family
+        or not compare_versions(first, second)
+    ):
         return None
-    return one if compare(first, second) > 0 else other
+    return one if compare_versions(first, second) > 0 else other

@@ -6,7 +6,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Collection, Mapping, Sequence
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import Edit
-from pkgupdate.document.write.intent import apply_to_data
+from pkgupdate.document.write.intent import expected_data_after_edits
 
 
 def at(document: Document, *path: str | int) -> tuple[Collection, int]:
@@ -37,5 +37,5 @@ def inside(document: Document, *path: str | int) -> Collection:
 def edited(document: Document, *edits: Edit) -> str:
     """The new text, with its value checked."""
     text = apply_edits(document, edits)
-    assert Document(text).data == apply_to_data(document, edits)
+    assert Document(text).data == expected_data_after_edits(document, edits)
     return text

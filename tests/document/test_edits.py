@@ -23,7 +23,7 @@ from pkgupdate.document.write.edits import (
     SetRoot,
     SetValue,
 )
-from pkgupdate.document.write.intent import apply_to_data
+from pkgupdate.document.write.intent import expected_data_after_edits
 from pkgupdate.errors import DocumentError
 
 from .helpers import at, edited, inside
@@ -347,7 +347,7 @@ def test_head_comments_are_found(name: str) -> None:
 def test_edits_apply_to_data_without_text() -> None:
     document = Document("a: 1\nb: {c: 2}\n")
     edits = [DeleteEntry(*at(document, "a")), SetValue(*at(document, "b", "c"), FromData(NULL))]
-    assert apply_to_data(document, edits) == {"b": {"c": Typed("null", None)}}
+    assert expected_data_after_edits(document, edits) == {"b": {"c": Typed("null", None)}}
 
 
 def test_impossible_edit_is_an_error_with_a_line_number() -> None:

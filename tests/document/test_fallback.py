@@ -17,7 +17,7 @@ from pkgupdate.document.write.edits import (
     SetValue,
 )
 from pkgupdate.document.write.fallback import dump_with_ruamel, write_with_fallback
-from pkgupdate.document.write.intent import Intent, apply_to_data
+from pkgupdate.document.write.intent import Intent, expected_data_after_edits
 from pkgupdate.document.write.verify import Expectation, same_value
 
 from .helpers import at, inside
@@ -49,7 +49,7 @@ def test_ruamel_fallback_round_trips(text: str) -> None:
     edits = edits_of(document)
     written = dump_with_ruamel(Intent(document, group_edits(edits)))
     assert written is not None
-    assert same_value(Document(written).data, apply_to_data(document, edits))
+    assert same_value(Document(written).data, expected_data_after_edits(document, edits))
     assert ("\r\n" in written) == ("\r\n" in text)
     assert "# top" in written
 
@@ -72,7 +72,7 @@ def test_fallback_writer_keeps_comments_and_value() -> None:
     written = write_with_fallback(
         document, edits, intent, Expectation(document, intent.changes, intent)
     )
-    assert same_value(Document(written).data, apply_to_data(document, edits))
+    assert same_value(Document(written).data, expected_data_after_edits(document, edits))
     assert written.startswith(TEXT[: TEXT.index("map:")])
 
 

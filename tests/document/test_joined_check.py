@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from pkgupdate.document.stream import Stream
-from pkgupdate.document.write.joined_check import check_text, expected_documents
+from pkgupdate.document.write.joined_check import check_joined_documents, expected_documents
 from pkgupdate.errors import WriteCheckError
 
 DOCUMENTS = [
@@ -61,7 +61,7 @@ def test_lost_or_added_document_separator_is_detected(seed: int) -> None:
             if values and values_in(wrong) not in (None, values):
                 count += 1
                 with pytest.raises(WriteCheckError):
-                    check_text("f.yaml", wrong, documents)
+                    check_joined_documents("f.yaml", wrong, documents)
     assert count > 5
 
 
@@ -79,22 +79,26 @@ def test_random_files_pass_unless_corrupted(seed: int) -> None:
         ]
         text = stream.render(changed, added)
         documents = expected_documents(parts, changed, added)
-        check_text("f.yaml", text, documents)
+        check_joined_documents("f.yaml", text, documents)
         if documents and documents[-1]:
             with pytest.raises(WriteCheckError):
                 other = text.removesuffix("\n") if text.endswith("\n") else text + "\n"
-                check_text("f.yaml", other, documents)
+                check_joined_documents("f.yaml", other, documents)
         at = chance.randrange(len(text) + 1)
         if "a" in text[at:]:
             with pytest.raises(WriteCheckError):
-                check_text("f.yaml", text[:at] + text[at:].replace("a", "", 1), documents)
+                check_joined_documents(
+                    "f.yaml", text[:at] + text[at:].replace("a", "", 1), documents
+                )
             with pytest.raises(WriteCheckError):
-                check_text("f.yaml", text[:at] + text[at:].replace("a", "ab", 1), documents)
+                check_joined_documents(
+                    "f.yaml", text[:at] + text[at:].replace("a", "ab", 1), documents
+                )
 
 
 @pytest.mark.parametrize("text", ["a: 1\nb: 1\r\nc: 1", "a: 1\r\nb: 1\nc: 1", "a: 1\nb: 1\r"])
 def test_file_with_mixed_line_endings_and_no_final_newline_passes(text: str) -> None:
     changed = text.replace("a: 1", "a: 2")
-    check_text(
+    check_joined_documents(
         "f.yaml", Stream(text).render({0: changed}), expected_documents([text], {0: changed}, [])
     )

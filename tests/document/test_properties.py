@@ -32,7 +32,7 @@ from pkgupdate.document.write.edits import (
     SetRoot,
     SetValue,
 )
-from pkgupdate.document.write.intent import apply_to_data
+from pkgupdate.document.write.intent import expected_data_after_edits
 from pkgupdate.document.write.json_style import convert_edits_to_json
 from pkgupdate.document.write.verify import same_value
 from pkgupdate.errors import DocumentError
@@ -117,11 +117,11 @@ def test_single_edit_changes_only_its_own_range(data: st.DataObject) -> None:
     if document is None:
         return
     edits = [*convert_edits_to_json(document, KINDS[kind](rng, document, donors()))]
-    if not edits or has_unwritable_keys(apply_to_data(document, edits)):
+    if not edits or has_unwritable_keys(expected_data_after_edits(document, edits)):
         return
     result = apply_edits(document, edits).removeprefix("\ufeff")
     new = Document(result)
-    assert same_value(new.data, apply_to_data(document, edits))
+    assert same_value(new.data, expected_data_after_edits(document, edits))
     if new.tree.aliases or document.tree.aliases or not document.text.endswith("\n"):
         return  # an alias that arrives may give its anchor to a value elsewhere
     start, end = entry_range(document, edits[0])
@@ -142,14 +142,14 @@ def test_several_edits_at_once_give_the_intended_value(data: st.DataObject) -> N
     if document is None:
         return
     edits = [*convert_edits_to_json(document, several(rng, document, donors(), 5))]
-    if not edits or has_unwritable_keys(apply_to_data(document, edits)):
+    if not edits or has_unwritable_keys(expected_data_after_edits(document, edits)):
         return
     try:
         result = apply_edits(document, edits)
     except DocumentError as e:
         assert e.code == "edit-failed"  # rare, measured below; nothing was written
         return
-    assert same_value(Document(result).data, apply_to_data(document, edits))
+    assert same_value(Document(result).data, expected_data_after_edits(document, edits))
     assert result.startswith("\ufeff") == document.bom
 
 
@@ -173,7 +173,7 @@ def test_few_edits_need_a_fallback_writer(monkeypatch: pytest.MonkeyPatch) -> No
             for kind in sorted(KINDS) if document else ():
                 assert document is not None
                 edits = KINDS[kind](rng, document, donors())
-                if edits and not has_unwritable_keys(apply_to_data(document, edits)):
+                if edits and not has_unwritable_keys(expected_data_after_edits(document, edits)):
                     apply_edits(document, edits)
                     total += 1
     assert total > 3000

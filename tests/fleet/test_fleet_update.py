@@ -125,16 +125,16 @@ def test_concurrent_push_is_detected_by_the_server(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Between the look at the repositories and the push, another run, and then a person."""
-    roll_out = Rollout.run
+    roll_out = Rollout.update_packages
 
     def meanwhile(rollout: Rollout, engine: Engine, *, dry_run: bool) -> Iterator[PackageOutcome]:
-        monkeypatch.setattr(Rollout, "run", roll_out)
+        monkeypatch.setattr(Rollout, "update_packages", roll_out)
         monkeypatch.setenv("GIT_COMMITTER_DATE", "1767225600 +0000")
         assert "6 handed in" in run("update").out
         fleet.commit("team-0", f"pkgupdate/{SHOP}", "apps/shop/README.md", "by a person")
         yield from roll_out(rollout, engine, dry_run=dry_run)
 
-    monkeypatch.setattr(Rollout, "run", meanwhile)
+    monkeypatch.setattr(Rollout, "update_packages", meanwhile)
     assert "6 packages: 1 taken over, 5 in review.\n" in run("update").out
 
 

@@ -106,14 +106,14 @@ def test_two_runs_in_the_same_second_open_one_pull_request(
         monkeypatch.setenv(f"GIT_{role}_DATE", "1767225600 +0000")
     fleet.file.write_text(inventory([f"{BASE}/team-0.git"]))
     fleet.add_to_inventory("groups:\n- handIn:\n    command: sh -c 'echo asked >>asked'\n")
-    roll_out = Rollout.run
+    roll_out = Rollout.update_packages
 
     def meanwhile(rollout: Rollout, engine: Engine, *, dry_run: bool) -> Iterator[PackageOutcome]:
-        monkeypatch.setattr(Rollout, "run", roll_out)
+        monkeypatch.setattr(Rollout, "update_packages", roll_out)
         assert "2 packages: 2 handed in.\n" in run("update").out
         yield from roll_out(rollout, engine, dry_run=dry_run)
 
-    monkeypatch.setattr(Rollout, "run", meanwhile)
+    monkeypatch.setattr(Rollout, "update_packages", meanwhile)
     assert "2 packages: 2 in review.\n" in run("update").out
     assert Path("asked").read_text() == "asked\n" * 2
 

@@ -21,7 +21,7 @@ def overwritten(fork):
 @pytest.mark.parametrize(
     "flags", [(), ("--keep-local",), ("--protect", "ConfigMap/cm"), ("--on-conflict", "fail")]
 )
-def test_replayed_values_win(overwritten, flags):
+def test_replaying_own_commit_restores_overwritten_local_value(overwritten, flags):
     overwritten.ok("replay", "HEAD~2", "--onto", "p", "--exit-code", *flags)
     assert overwritten.read("cm.yaml").endswith("a: mine\n  b: new\n  c: new\n")
     overwritten.ok("undo", "p")

@@ -182,7 +182,7 @@ def test_blame_attributes_upstream_values_with_local_setters(
     assert found["emptyDir"] == ("upstream", "Update shop", "v2.1.0")
 
 
-def test_unavailable_upstream_is_reported(
+def test_blame_notes_that_the_upstream_version_cannot_be_fetched(
     fetched: Monorepo, up: Monorepo, run: Run, work: Path
 ) -> None:
     up.path.rename(work / "elsewhere")

@@ -10,7 +10,7 @@ INITIAL = Pass("initial", "heuristic", lambda m: m.propose_pairs_by_key(lambda w
 
 
 def test_later_passes_see_only_unmatched_items_and_each_match_records_its_pass() -> None:
-    found = Matcher(["ant", "ape", "bee"], ["asp", "ant", "cat"]).run([EQUAL, INITIAL])
+    found = Matcher(["ant", "ape", "bee"], ["asp", "ant", "cat"]).run_passes([EQUAL, INITIAL])
     assert found.pairs == {"ant": "ant", "ape": "asp"}
     assert found.evidence == {
         "ant": Evidence("equal", "exact"),
@@ -20,13 +20,13 @@ def test_later_passes_see_only_unmatched_items_and_each_match_records_its_pass()
 
 
 def test_ambiguous_key_matches_nothing() -> None:
-    assert not Matcher(["ant", "ape"], ["asp", "auk"]).run([INITIAL]).pairs
+    assert not Matcher(["ant", "ape"], ["asp", "auk"]).run_passes([INITIAL]).pairs
 
 
 @pytest.mark.parametrize("rival", [("a", "y"), ("b", "x")])
 def test_competing_proposals_cancel_each_other(rival: tuple[str, str]) -> None:
     step = Pass("any", "heuristic", lambda _: [("a", "x"), rival, ("c", "z")])
-    assert Matcher("abc", "xyz").run([step]).pairs == {"c": "z"}
+    assert Matcher("abc", "xyz").run_passes([step]).pairs == {"c": "z"}
 
 
 def test_alignment_keeps_the_better_of_two_crossing_pairs() -> None:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import Value
 from pkgupdate.document.write.apply import apply_edits
-from pkgupdate.document.write.intent import apply_to_data
+from pkgupdate.document.write.intent import expected_data_after_edits
 from pkgupdate.kptfile.merge import kptfile_merge_decisions
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.policy import Policy
@@ -44,7 +44,7 @@ class Merged:
     @property
     def data(self) -> Value:
         assert self.documents.local is not None
-        return apply_to_data(self.documents.local, self.edits)
+        return expected_data_after_edits(self.documents.local, self.edits)
 
     @property
     def collisions(self) -> list[Decision]:

@@ -6,7 +6,7 @@ from textwrap import indent
 import pytest
 
 from pkgupdate import merge_package
-from pkgupdate.review.answers import place_to_protect, read_value
+from pkgupdate.review.answers import protection_target, read_value
 from pkgupdate.review.places import table_rows_by_path
 from tests.support.forks import config_map
 
@@ -58,7 +58,7 @@ def test_the_review_page_locates_each_key(file, first):
     table = [{"local": n} for n in range(len(lines))]
     rows = table_rows_by_path(places, {"local": lines}, table, is_yaml=bool(first))
     assert [[*rows[place.path]] for place in places] == [[first], [first + 3]]
-    assert place_to_protect(places[0]).path[-1] == "page.size"
+    assert protection_target(places[0]).path[-1] == "page.size"
     assert read_value("40", places[0]).value == "40"
 
 

@@ -95,7 +95,9 @@ def test_create_prints_the_patch(run: Run, files: Path, options: list[str], patc
     assert run(*command).out.startswith(("spec:\n", "- op: replace\n"))
 
 
-def test_create_refuses_to_overwrite(run: Run, files: Path) -> None:
+def test_patch_create_with_no_overwrite_fails_on_conflicting_live_change(
+    run: Run, files: Path
+) -> None:
     command = ["patch", "create", "--original", "a.yaml", "--modified", "b.yaml"]
     done = run(*command, "--current", "live.yaml", "--no-overwrite")
     assert done.code == 3

@@ -43,7 +43,7 @@ def test_exiting_workers_do_not_release_the_lock(tmp_path: Path) -> None:
 def test_workers_do_not_share_the_git_process_of_the_parent(up: Repo) -> None:
     commit = up.commit({f"{i}.txt": f"text {i}\n" for i in range(50)})
     with Upstream(f"file://{up.path}") as upstream:
-        upstream.ensure([commit], "/")
+        upstream.cache_commits([commit], "/")
         entries, meet = upstream.tree(commit, "/"), rendezvous(2)
 
         def read(path: str) -> tuple[bytes, int]:

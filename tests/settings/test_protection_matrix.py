@@ -123,7 +123,9 @@ def web(tmp_path):
 
 
 @pytest.mark.parametrize(("kind", "entry", "name"), MATRIX)
-def test_protection_holds(fork, web, kind, entry, name, monkeypatch):
+def test_protected_value_survives_every_source_and_update_command(
+    fork, web, kind, entry, name, monkeypatch
+):
     if kind == "helm":
         monkeypatch.setenv("PATH", str(Path(program("helm")).parent), prepend=os.pathsep)
         for variable in ("HELM_CONFIG_HOME", "HELM_CACHE_HOME", "HELM_DATA_HOME"):

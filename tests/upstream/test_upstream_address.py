@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.upstream.address import check_ref, normal_directory, parse_address
+from pkgupdate.upstream.address import check_ref, normalize_directory, parse_address
 from pkgupdate.upstream.remote import parse_remote, same_repo
 from tests.upstream.upstream_repos import Repo
 
@@ -220,5 +220,5 @@ def test_any_text_is_parsed_or_refused(text: str) -> None:
     else:
         assert not address.repo.startswith("-")
         assert ".." not in address.directory.split("/")
-        assert normal_directory(address.directory) == address.directory
+        assert normalize_directory(address.directory) == address.directory
         assert check_ref(address.ref) == address.ref

@@ -44,7 +44,7 @@ def cache(tmp_path: Path) -> Path:
 
 
 def read_all(upstream: Upstream, commit: str, directory: str) -> dict[str, bytes]:
-    upstream.ensure([commit], directory)
+    upstream.cache_commits([commit], directory)
     entries = upstream.tree(commit, directory)
     return {path: upstream.read_one(entry.oid) for path, entry in entries.items()}
 
@@ -118,7 +118,7 @@ def test_interrupted_connection_leaves_a_usable_cache(
         proxy.limit = limit
         with Upstream(f"git://127.0.0.1:{proxy.port}/up") as upstream:
             with pytest.raises(UpstreamError) as caught:
-                upstream.ensure([head], "/pkg")
+                upstream.cache_commits([head], "/pkg")
             early = {"repo-unreachable"} if limit < 2 else set()
             assert caught.value.code in {"fetch-interrupted"} | early, limit
     proxy.limit = None
@@ -134,7 +134,7 @@ def test_http_download_interrupted_in_a_pack_is_an_error(up: Repo, tmp_path: Pat
         Upstream(f"http://127.0.0.1:{port}/up") as upstream,
         pytest.raises(UpstreamError) as caught,
     ):
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
     assert caught.value.code == "fetch-interrupted"
     with smart_http(tmp_path) as port, Upstream(f"http://127.0.0.1:{port}/up") as upstream:
         assert read_all(upstream, head, "/pkg")["b"] == b"b"
@@ -147,7 +147,7 @@ def test_stalled_download_times_out(served: tuple[Repo, Proxy]) -> None:
     started = time.monotonic()
     upstream = Upstream(f"git://127.0.0.1:{proxy.port}/up", timeout=1)
     with upstream, pytest.raises(UpstreamError) as caught:
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
     assert caught.value.code == "timeout"
     assert time.monotonic() - started < 8
 
@@ -234,7 +234,7 @@ def test_misbehaving_ssh_server_is_an_error(
     monkeypatch.setenv("GIT_SSH", str(ssh))
     monkeypatch.setattr(LIMITS, "stall_timeout", 1.0)
     with Upstream("ssh://git@host/up") as upstream, pytest.raises(UpstreamError) as caught:
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
     assert caught.value.code == code and "x00" not in caught.value.why
 
 
@@ -350,7 +350,7 @@ def test_many_fetches_are_packed_together(
     notes: list[str] = []
     for commit in commits:
         with Upstream(up.url, note=notes.append) as upstream:
-            upstream.ensure([commit], "/pkg")
+            upstream.cache_commits([commit], "/pkg")
     assert len(list(cache.glob("*/objects/pack/*.pack"))) <= 6
     with Upstream(up.url, offline=True) as upstream:
         assert [read_all(upstream, commit, "/pkg")["a"] for commit in commits] == [
@@ -362,7 +362,7 @@ def test_many_fetches_are_packed_together(
 def test_cache_damage_during_a_read_is_repaired(up: Repo, cache: Path) -> None:
     head = up.commit({f"pkg/{n}": f"{n}" for n in range(300)})
     with Upstream(up.url) as upstream:
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
         entries = upstream.tree(head, "/pkg")
         reading = upstream.read(entry.oid for entry in entries.values())
         seen = [next(reading)]
@@ -387,7 +387,7 @@ def test_a_git_that_is_slow_to_read_gets_all_of_its_input(tmp_path: Path) -> Non
 def test_a_damaged_cache_offline_says_so(up: Repo, cache: Path) -> None:
     head = up.commit({"pkg/a": "1"})
     with Upstream(up.url) as upstream:
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
     (repository,) = [p for p in cache.iterdir() if p.is_dir()]
     truncate_pack(repository)
     with Upstream(up.url, offline=True) as upstream, pytest.raises(UpstreamError) as caught:
@@ -431,7 +431,7 @@ def test_locked_cache_is_reported_as_busy(up: Repo, cache: Path) -> None:
     holder.start()
     held.wait(20)
     with Upstream(up.url, timeout=0.3) as upstream, pytest.raises(UpstreamError) as caught:
-        upstream.ensure([head], "/")
+        upstream.cache_commits([head], "/")
     release.set()
     holder.join()
     assert caught.value.code == "cache-busy"
@@ -442,7 +442,7 @@ def test_unwritable_cache_is_an_error(up: Repo, tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     upstream = Upstream(up.url, cache_dir=tmp_path / "file" / "cache")
     with upstream, pytest.raises(UpstreamError) as caught:
-        upstream.ensure([head], "/")
+        upstream.cache_commits([head], "/")
     assert caught.value.code == "cache-unwritable"
 
 

@@ -47,7 +47,7 @@ def test_cold_cache_takes_two_round_trips(two: tuple[Repo, str, str]) -> None:
     up, old, _ = two
     with Upstream(up.url) as upstream:
         new = upstream.resolve("v2", "/pkg").commit
-        upstream.ensure([old, new], "/pkg")
+        upstream.cache_commits([old, new], "/pkg")
         before, after = upstream.tree(old, "/pkg"), upstream.tree(new, "/pkg")
         changed = [p for p in after if before[p] != after[p]]
         assert changed == ["a"]
@@ -66,7 +66,7 @@ def test_ref_is_resolved_and_fetched_over_one_connection(
         url = f"{scheme}://127.0.0.1:{proxy.port}/{up.path.name}"
         with Upstream(url) as upstream:
             assert upstream.fetch_ref("v2", "/pkg", base=old) == (new, "v2", "tag", "")
-            upstream.ensure([old, new], "/pkg")
+            upstream.cache_commits([old, new], "/pkg")
             assert upstream.tree(old, "/pkg") != upstream.tree(new, "/pkg")
         proxy.close()
         assert proxy.connections == 1
@@ -95,10 +95,10 @@ def test_nearest_tag_is_fetched_with_a_branch_as_fallback(
 def test_warm_cache_and_a_commit_fetch_nothing(two: tuple[Repo, str, str]) -> None:
     up, old, new = two
     with Upstream(up.url) as upstream:
-        upstream.ensure([old, new], "/pkg")
+        upstream.cache_commits([old, new], "/pkg")
     with Upstream(up.url, offline=True) as upstream:
         commit = upstream.resolve(new, "/pkg").commit
-        upstream.ensure([old, commit], "/pkg")
+        upstream.cache_commits([old, commit], "/pkg")
         assert upstream.git.started == []
         upstream.tree(new, "/pkg")
         assert upstream.git.started == ["cat-file"]
@@ -108,7 +108,7 @@ def test_only_two_commits_are_fetched(two: tuple[Repo, str, str]) -> None:
     up, _, _ = two
     commits = [up.commit({"pkg/a": f"later {number}"}) for number in range(5)]
     with Upstream(up.url) as upstream:
-        upstream.ensure([commits[1], commits[3]], "/pkg")
+        upstream.cache_commits([commits[1], commits[3]], "/pkg")
         stored = upstream.git.run("cat-file", "--batch-all-objects", "--batch-check").stdout
     assert stored.count(b" commit ") == 2
 
@@ -127,7 +127,7 @@ def test_a_big_file_elsewhere_is_not_fetched(
         old_protocol(monkeypatch)
     with smart_http(up.path.parent) as port, Upstream(f"http://127.0.0.1:{port}/up") as upstream:
         new = upstream.resolve("main", "/pkg").commit
-        upstream.ensure([old, new], "/pkg")
+        upstream.cache_commits([old, new], "/pkg")
         entries = upstream.tree(new, "/pkg")
         assert [data for _, data in upstream.read([entries["a"].oid])] == [b"2"]
         assert upstream.read_one(upstream.tree(old, "/pkg")["a"].oid) == b"1"
@@ -135,7 +135,7 @@ def test_a_big_file_elsewhere_is_not_fetched(
             assert size_of(cache) < 200_000
             assert upstream.git.started.count("fetch") == 2
         # Another directory of the same commits comes by one more fetch of its blobs.
-        upstream.ensure([new], "/media")
+        upstream.cache_commits([new], "/media")
         assert len(upstream.read_one(upstream.tree(new, "/media")["big"].oid)) == 8_000_000
 
 
@@ -155,7 +155,7 @@ def test_a_file_over_the_limit_is_not_fetched(
         url = up.url if is_local else f"http://127.0.0.1:{port}/up"
         for commit in (old, with_big):  # alone, and beside what is in the cache
             with Upstream(url, note=notes.append) as upstream:
-                upstream.ensure([old, commit], "/pkg")
+                upstream.cache_commits([old, commit], "/pkg")
                 entries = upstream.tree(commit, "/pkg")
                 small = [entry.oid for path, entry in entries.items() if path != "big"]
                 assert len(list(upstream.read(small))) == len(small)
@@ -167,11 +167,11 @@ def test_a_file_over_the_limit_is_not_fetched(
         monkeypatch.setattr(LIMITS, "max_file_size", 1_000_001)
         assert not notes
         with Upstream(url, offline=True) as upstream:
-            upstream.ensure([with_big], "/pkg")
+            upstream.cache_commits([with_big], "/pkg")
             with pytest.raises(UpstreamError, match="is not in the cache"):
                 upstream.read_one(upstream.tree(with_big, "/pkg")["big"].oid)
         with Upstream(url, note=notes.append) as upstream:
-            upstream.ensure([with_big, moved], "/pkg")
+            upstream.cache_commits([with_big, moved], "/pkg")
             for commit in (with_big, moved):
                 entries = upstream.tree(commit, "/pkg")
                 assert len(list(upstream.read(e.oid for e in entries.values()))) == len(entries)
@@ -182,7 +182,7 @@ def test_large_file_of_a_local_upstream_is_fetched_on_demand(up: Repo, cache: Pa
     head = up.commit({"pkg/a": "1", "pkg/large": large})
     notes: list[str] = []
     with Upstream(up.url, note=notes.append) as upstream:
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
         assert size_of(cache) < 200_000
         entries = upstream.tree(head, "/pkg")
         contents = upstream.read(entry.oid for entry in entries.values())
@@ -201,7 +201,7 @@ def test_fetch_works_if_the_server_allows_only_some_filters(
     up.git("config", f"uploadpackfilter.{allowed}.allow", "true")
     with smart_http(up.path.parent) as port, Upstream(f"http://127.0.0.1:{port}/up") as upstream:
         for commit, text in ((old, b"1"), (new, b"2")):
-            upstream.ensure([commit], "/pkg")
+            upstream.cache_commits([commit], "/pkg")
             assert upstream.read_one(upstream.tree(commit, "/pkg")["a"].oid) == text
 
 
@@ -211,7 +211,7 @@ def test_fetch_works_without_filters_or_commit_ids(
     up, old, new = two
     old_protocol(monkeypatch)
     with Upstream(up.url) as upstream:
-        upstream.ensure([old, new], "/pkg")
+        upstream.cache_commits([old, new], "/pkg")
         assert upstream.read_one(upstream.tree(old, "/pkg")["a"].oid) == b"1"
 
 
@@ -219,10 +219,10 @@ def test_fetch_works_when_filter_support_changes(two: tuple[Repo, str, str]) -> 
     up, old, new = two
     up.git("config", "uploadpack.allowFilter", "true")
     with Upstream(up.url) as upstream:
-        upstream.ensure([old], "/pkg")
+        upstream.cache_commits([old], "/pkg")
     up.git("config", "uploadpack.allowFilter", "false")
     with Upstream(up.url) as upstream:
-        upstream.ensure([old, new], "/")
+        upstream.cache_commits([old, new], "/")
         for commit in (old, new):
             entries = upstream.tree(commit, "/")
             assert len(list(upstream.read(e.oid for e in entries.values()))) == 3
@@ -236,23 +236,26 @@ def test_commit_lost_by_a_rewritten_branch_is_an_error(
     up.git("commit", "-q", "--amend", "-m", "rewritten")
     head = up.git("rev-parse", "HEAD")
     with Upstream(up.url, cache_dir=tmp_path / "one") as upstream:
-        upstream.ensure([new, head], "/pkg")
+        upstream.cache_commits([new, head], "/pkg")
         assert upstream.tree(new, "/pkg") == upstream.tree(head, "/pkg")
     up.git("-c", "gc.reflogExpire=now", "reflog", "expire", "--expire=now", "--all")
     up.git("prune", "--expire=now")
     with Upstream(up.url, cache_dir=tmp_path / "two") as upstream:
         with pytest.raises(UpstreamError) as caught:
-            upstream.ensure([new, head], "/pkg")
+            upstream.cache_commits([new, head], "/pkg")
         assert caught.value.code == "commit-gone"
         assert new[:12] in caught.value.what
     with Upstream(up.url, cache_dir=tmp_path / "one") as upstream:
-        upstream.ensure([new, head], "/pkg")  # the cache still has it
+        upstream.cache_commits([new, head], "/pkg")  # the cache still has it
 
 
 def test_offline_cache_miss_is_an_error(two: tuple[Repo, str, str]) -> None:
     up, old, _ = two
     with Upstream(up.url, offline=True) as upstream:
-        for work in (lambda: upstream.resolve("v1", "/"), lambda: upstream.ensure([old], "/")):
+        for work in (
+            lambda: upstream.resolve("v1", "/"),
+            lambda: upstream.cache_commits([old], "/"),
+        ):
             with pytest.raises(UpstreamError) as caught:
                 work()
             assert caught.value.code == "offline-miss"
@@ -268,7 +271,7 @@ def test_plain_path_and_stored_address_can_be_fetched(
         if repo.endswith(".git/"):
             continue
         with Upstream(repo) as upstream:
-            upstream.ensure([old], "/pkg")
+            upstream.cache_commits([old], "/pkg")
             assert set(upstream.tree(old, "/pkg")) == {"a", "b"}
 
 
@@ -291,7 +294,7 @@ def test_http_login_in_the_address_is_used(
         repo = f"http://me:s3cret-token@127.0.0.1:{port}/up"
         with Upstream(repo, log=lines.append) as upstream:
             assert upstream.resolve("v2", "/pkg").commit == new
-            upstream.ensure([old, new], "/pkg")
+            upstream.cache_commits([old, new], "/pkg")
             contents = [
                 [data for _, data in upstream.read(e.oid for e in entries.values())]
                 for entries in (upstream.tree(old, "/pkg"), upstream.tree(new, "/pkg"))
@@ -310,7 +313,7 @@ def test_history_lists_the_commits_of_the_directory(two: tuple[Repo, str, str]) 
     up.commit({"pkg/b": "new b"}, "Change b\n\nBecause of\nreasons.")
     head = up.git("rev-parse", "HEAD")
     with Upstream(up.url) as upstream:
-        upstream.ensure([old, head], "/pkg")
+        upstream.cache_commits([old, head], "/pkg")
         commits = upstream.history(old, head, "/pkg")
         assert [commit.subject for commit in commits] == ["Change b", "change"]
         assert commits[0].body == "Because of\nreasons."
@@ -335,7 +338,7 @@ def test_inherited_git_variables_do_not_matter(
     }.items():
         monkeypatch.setenv(name, value)
     with Upstream(up.url) as upstream:
-        upstream.ensure([old], "/pkg")
+        upstream.cache_commits([old], "/pkg")
         assert set(upstream.tree(old, "/pkg")) == {"a", "b"}
     assert not (user.path / "objects").exists()
     assert os.environ["GIT_NAMESPACE"] == "x"
@@ -352,7 +355,7 @@ def test_nothing_from_upstream_runs(two: tuple[Repo, str, str], tmp_path: Path) 
         }
     )
     with Upstream(up.url) as upstream:
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
         entries = upstream.tree(head, "/pkg")
         list(upstream.read(entry.oid for entry in entries.values()))
     assert not trace.exists()

@@ -79,10 +79,10 @@ def test_short_and_full_commit_ids_resolve(tagged: Repo) -> None:
         assert upstream.resolve(commit, "/pkg") == ResolvedRef(commit, commit, "commit")
         assert upstream.git.started == []
         assert upstream.resolve(commit[:8], "/pkg") == ResolvedRef(commit, commit[:8], "commit")
-        upstream.ensure([commit[:8]], "/pkg")
+        upstream.cache_commits([commit[:8]], "/pkg")
         assert "sub/n" in upstream.tree(commit[:8], "/pkg")
     with Upstream(tagged.url) as again:
-        again.ensure([commit[:8]], "/pkg")
+        again.cache_commits([commit[:8]], "/pkg")
         assert again.git.started == ["rev-parse"]
 
 
@@ -115,7 +115,7 @@ def test_tag_of_a_blob_is_rejected(tagged: Repo) -> None:
     tagged.git("tag", "file", "main:pkg/sub/n")
     with Upstream(tagged.url) as upstream, pytest.raises(UpstreamError, match="not a commit"):
         found = upstream.fetch_ref("file", "/pkg").commit
-        upstream.ensure([found], "/pkg")
+        upstream.cache_commits([found], "/pkg")
         upstream.tree(found, "/pkg")
 
 
@@ -130,11 +130,11 @@ def test_new_commits_and_moved_tags_are_seen(up: Repo, tmp_path: Path) -> None:
     old = up.commit({"pkg/n": "1"})
     up.git("tag", "v1")
     with Upstream(up.url) as upstream:
-        upstream.ensure([upstream.resolve("v1", "/pkg").commit], "/pkg")
+        upstream.cache_commits([upstream.resolve("v1", "/pkg").commit], "/pkg")
     moved = up.commit({"pkg/n": "2"})
     up.git("tag", "-f", "v1")
     with Upstream(up.url) as upstream:
         new = upstream.resolve("v1", "/pkg").commit
         assert new == moved
-        upstream.ensure([old, new], "/pkg")
+        upstream.cache_commits([old, new], "/pkg")
         assert upstream.tree(old, "/pkg") != upstream.tree(new, "/pkg")

@@ -45,7 +45,7 @@ def reaches(url: str) -> bool:
     try:
         with Upstream(url) as upstream:
             found = "v1" in upstream.refs().tags
-            upstream.ensure([upstream.resolve("v1", "/pkg").commit], "/pkg")
+            upstream.cache_commits([upstream.resolve("v1", "/pkg").commit], "/pkg")
     except UpstreamError as error:
         assert error.code in ("auth-failed", "repo-unreachable")
         found = False

@@ -33,7 +33,7 @@ def verify(repo: Repo, ref: str) -> str:
     """Return the code of the error, or `ok`."""
     with Upstream(repo.url) as upstream:
         commit = upstream.resolve(ref, "/").commit
-        upstream.ensure([commit], "/")
+        upstream.cache_commits([commit], "/")
         try:
             upstream.verify_signature(commit, ref)
         except UpstreamError as error:

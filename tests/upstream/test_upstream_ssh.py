@@ -36,7 +36,7 @@ def test_fetch_over_real_ssh_reports_each_failure(
 
     def failure() -> str:
         with Upstream(address) as upstream, pytest.raises(UpstreamError) as caught:
-            upstream.ensure([head], "/pkg")
+            upstream.cache_commits([head], "/pkg")
         return caught.value.code
 
     proxy.limit = 100_000  # in the middle of the pack
@@ -47,7 +47,7 @@ def test_fetch_over_real_ssh_reports_each_failure(
     monkeypatch.setattr(LIMITS, "stall_timeout", 60.0)
     proxy.limit = None
     with Upstream(address) as upstream:
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
         assert upstream.read_one(upstream.tree(head, "/pkg")["b"].oid) == b"b"
     (tmp_path / "keys" / "user.pub").write_text("")
     with Upstream(address) as upstream, pytest.raises(UpstreamError) as caught:

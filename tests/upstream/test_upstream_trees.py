@@ -21,7 +21,7 @@ def test_tree_lists_every_entry_type(up: Repo) -> None:
     up.git("commit", "-q", "-m", "more")
     head = up.git("rev-parse", "HEAD")
     with Upstream(up.url) as upstream:
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
         entries = upstream.tree(head, "/pkg")
         kinds = {path: (entry.mode, entry.kind) for path, entry in entries.items()}
         assert kinds == {
@@ -45,7 +45,7 @@ def test_unusual_file_names_are_read(up: Repo) -> None:
         pass
     head = up.commit({})
     with Upstream(up.url) as upstream:
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
         entries = upstream.tree(head, "/pkg")
         assert set(entries) == {*names, "\udcff\udcfe"}
         oids = [entries[name].oid for name in names]
@@ -55,7 +55,7 @@ def test_unusual_file_names_are_read(up: Repo) -> None:
 def test_many_files_are_read_by_one_git_process(up: Repo) -> None:
     head = up.commit({f"pkg/{n % 7}/{n}": "x" * n for n in range(700)})
     with Upstream(up.url) as upstream:
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
         entries = upstream.tree(head, "/pkg")
         contents = dict(upstream.read(entry.oid for entry in entries.values()))
         assert all(len(contents[e.oid]) == int(p.split("/")[1]) for p, e in entries.items())
@@ -73,7 +73,7 @@ def test_many_files_are_read_by_one_git_process(up: Repo) -> None:
 def test_missing_directory_lists_near_matches(up: Repo, directory: str, hint: str) -> None:
     head = up.commit({"packages/web/f": "", "other/x": ""})
     with Upstream(up.url) as upstream:
-        upstream.ensure([head], directory)
+        upstream.cache_commits([head], directory)
         with pytest.raises(UpstreamError) as caught:
             upstream.tree(head, directory)
     assert caught.value.code == "directory-missing"
@@ -84,7 +84,7 @@ def test_missing_directory_lists_near_matches(up: Repo, directory: str, hint: st
 def test_unsafe_directories_are_rejected(up: Repo, directory: str) -> None:
     head = up.commit({"a/b": ""})
     with Upstream(up.url) as upstream, pytest.raises(UpstreamError, match="not a usable"):
-        upstream.ensure([head], directory)
+        upstream.cache_commits([head], directory)
 
 
 @pytest.mark.parametrize("name", [b"..", b".", b".GIT", b"a/b"])
@@ -96,7 +96,7 @@ def test_trees_with_invalid_file_names_are_rejected(up: Repo, name: bytes) -> No
     commit = up.git("commit-tree", bad, "-m", "bad")
     up.git("update-ref", "refs/heads/bad", commit)
     with Upstream(up.url) as upstream:
-        upstream.ensure([commit], "/")
+        upstream.cache_commits([commit], "/")
         with pytest.raises(UpstreamError) as caught:
             upstream.tree(commit, "/")
     assert caught.value.code == "unsafe-path"
@@ -105,7 +105,7 @@ def test_trees_with_invalid_file_names_are_rejected(up: Repo, name: bytes) -> No
 def test_size_limits_are_enforced(up: Repo, monkeypatch: pytest.MonkeyPatch) -> None:
     head = up.commit({"big": "x" * 2000, "small": "x"})
     with Upstream(up.url) as upstream:
-        upstream.ensure([head], "/")
+        upstream.cache_commits([head], "/")
         entries = upstream.tree(head, "/")
         monkeypatch.setattr(LIMITS, "max_file_size", 1000)
         with pytest.raises(UpstreamError) as caught:
@@ -123,7 +123,7 @@ def test_sha256_repository_can_be_read(up: Repo) -> None:
     head = other.commit({"pkg/a": "1"})
     with Upstream(other.url) as upstream:
         assert upstream.resolve("main", "/pkg").commit == head
-        upstream.ensure([head], "/pkg")
+        upstream.cache_commits([head], "/pkg")
         assert upstream.read_one(upstream.tree(head, "/pkg")["a"].oid) == b"1"
 
 
@@ -133,5 +133,5 @@ def test_ref_of_a_sha256_repository_resolves(up: Repo) -> None:
     other.git("tag", "v1")
     with Upstream(other.url) as upstream:
         assert upstream.fetch_ref("v1", "/pkg").commit == commit
-        upstream.ensure([commit], "/pkg")
+        upstream.cache_commits([commit], "/pkg")
         assert set(upstream.tree(commit, "/pkg")) == {"a"}

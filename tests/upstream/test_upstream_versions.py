@@ -7,11 +7,11 @@ import pytest
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.refs import Refs, package_versions
 from pkgupdate.upstream.versions import (
-    compare,
-    family_versions,
+    compare_versions,
     is_constraint,
     parse_constraint,
     parse_version,
+    versions_with_tag_prefix,
 )
 
 FORMS = [
@@ -81,18 +81,18 @@ ORDER = ["v0.9", "v0.10", "v1.0.0-alpha", "v1.0.0-rc.9", "v1.0.0-rc10", "1.0.0",
 
 def test_versions_are_ordered_within_a_family() -> None:
     tags = {tag: str(number) for number, tag in enumerate([*reversed(ORDER), "web/v9", "nightly"])}
-    assert [version.tag for version in family_versions(tags, "")] == ORDER
-    assert [version.tag for version in family_versions(tags, "web/")] == ["web/v9"]
+    assert [version.tag for version in versions_with_tag_prefix(tags, "")] == ORDER
+    assert [version.tag for version in versions_with_tag_prefix(tags, "web/")] == ["web/v9"]
 
 
 def test_build_metadata_has_no_order() -> None:
     one, other = parse_version("v1.2.0+b1"), parse_version("v1.2.0+b2")
-    assert one and other and compare(one, other) == 0
+    assert one and other and compare_versions(one, other) == 0
 
 
 def test_floating_tags_are_not_versions() -> None:
     tags = {"v1": "c", "v1.4": "c", "v1.4.0": "c", "v1.3.0": "b", "v0": "a", "v2": "d"}
-    assert [v.tag for v in family_versions(tags, "")] == ["v0", "v1.3.0", "v1.4.0", "v2"]
+    assert [v.tag for v in versions_with_tag_prefix(tags, "")] == ["v0", "v1.3.0", "v1.4.0", "v2"]
 
 
 TAGS = ["v0.1.0", "v0.1.5", "v0.2.0", "v1.0.0", "v1.2.0", "v1.2.9", "v1.10.0", "v2.0.0-rc.1"]
@@ -130,7 +130,7 @@ CASES = [
 
 def newest(constraint: str, *, prereleases: bool = False) -> str | None:
     parsed = parse_constraint(constraint, prereleases=prereleases)
-    versions = family_versions({tag: tag for tag in TAGS}, "")
+    versions = versions_with_tag_prefix({tag: tag for tag in TAGS}, "")
     fitting = [version.tag for version in versions if parsed.allows(version)]
     return fitting[-1] if fitting else None
 

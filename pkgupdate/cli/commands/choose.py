@@ -27,7 +27,7 @@ from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.plan import lock_and_recover
 from pkgupdate.report.report import make_report
-from pkgupdate.review.answers import draft_of_result
+from pkgupdate.review.answers import edit_value_from_result
 
 
 def choose(
@@ -63,7 +63,7 @@ def choose(
                 ask.terminal_dialog(),
                 protected,
                 read=partial(read_local_file, root),
-                begin_with=draft_of_result,
+                begin_with=edit_value_from_result,
                 is_done=True,
             )
         else:

@@ -147,7 +147,7 @@ def plan(
 ) -> int:
     """Preview each package's changes and collisions. Nothing is pushed."""
     detail = Detail.TEXT if form is TableFormat.TEXT else Detail.NOTHING
-    return _roll_out(context, fleet, form, engine, workers, dry_run=True, detail=detail)
+    return _run_fleet_update(context, fleet, form, engine, workers, dry_run=True, detail=detail)
 
 
 def update(
@@ -173,7 +173,7 @@ def update(
 
     A branch is rebuilt only if its update has changed, and never after someone else pushed to it.
     """
-    return _roll_out(
+    return _run_fleet_update(
         context, fleet, form, engine, workers, dry_run=dry_run, yes=yes, prune=prune, log=log
     )
 
@@ -199,7 +199,7 @@ def report(
         require_review_extra()
     with _open_fleet_run(context, fleet, engine, workers) as run:
         rollout = run.create_rollout(Detail.TEXT, again=True)
-        found = [*rollout.outcomes.values(), *rollout.run(run.engine, dry_run=True)]
+        found = [*rollout.outcomes.values(), *rollout.update_packages(run.engine, dry_run=True)]
         outcomes = sorted(found, key=outcome_sort_key)
         pages = {} if form is PageFormat.MARKDOWN else rollout.package_pages(run.engine)
         standing = fleet_status(run.surveys, run.packages, run.repositories)
@@ -219,7 +219,7 @@ def report(
     return run.print_errors(outcomes)
 
 
-def _roll_out(
+def _run_fleet_update(
     context: typer.Context,
     fleet: Path,
     form: TableFormat,
@@ -233,7 +233,7 @@ def _roll_out(
     detail: Detail | None = None,
 ) -> int:
     interrupted, code = "", 0
-    with _log_file(log) as lines, _open_fleet_run(context, fleet, engine, workers) as run:
+    with _open_log_file(log) as lines, _open_fleet_run(context, fleet, engine, workers) as run:
         rollout = run.create_rollout(detail, commits=not dry_run)
         rollout.width = console.terminal_width(sys.stdout)
         known, outcomes = list(rollout.outcomes.values()), []
@@ -243,7 +243,7 @@ def _roll_out(
             many = f"{number} packages need confirmation, so this is a dry run: nothing is pushed"
             console.print_message(f"note: {many}; to push, add --yes", is_needed=True)
         try:
-            for outcome in chain(known, rollout.run(run.engine, dry_run=dry_run)):
+            for outcome in chain(known, rollout.update_packages(run.engine, dry_run=dry_run)):
                 if lines:
                     lines.write(json.dumps(outcome_json(outcome)) + "\n")
                     lines.flush()
@@ -275,7 +275,7 @@ def _roll_out(
     return max(code, run.print_errors(outcomes))
 
 
-def _log_file(path: Path | None) -> AbstractContextManager[TextIO | None]:
+def _open_log_file(path: Path | None) -> AbstractContextManager[TextIO | None]:
     """Open the log before any work starts. Raises ApplyError `write-failed`."""
     try:
         return path.open("w", encoding="utf-8") if path else nullcontext()
@@ -330,7 +330,7 @@ def _open_fleet_run(
     context: typer.Context, fleet: Path, engine: str, workers: int | None
 ) -> Iterator[_FleetRun]:
     """Survey all repositories and resolve each package's target version."""
-    inventory, options, flags = read_fleet(fleet), _options(context), given_flags(context)
+    inventory, options, flags = read_fleet(fleet), _update_options(context), given_flags(context)
     reviews = any(group.hand_in.for_review for group in inventory.groups)
     with (
         _start_engine(engine, workers) as (opened, expect),
@@ -413,7 +413,7 @@ def _start_engine(
             yield engine, lambda number, what: None
 
 
-def _options(context: typer.Context) -> UpdateOptions:
+def _update_options(context: typer.Context) -> UpdateOptions:
     return build_update_options(load_settings(context, None))._replace(progress=None)
 
 

@@ -84,7 +84,7 @@ def merge(
         dry_run=bool(refused) or output is None,
     )
     if not refused:
-        sides.write(merged)
+        sides.write_result(merged)
     if output != "-" or refused:
         print_report(report, form, config.policy())
     elif form is Format.JSON:

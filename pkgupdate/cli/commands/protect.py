@@ -50,8 +50,8 @@ def protect(
     from pkgupdate.operations.protect import (
         add_protection,
         list_protections,
+        move_policy_out_of_manifests,
         suggest_policy_commit,
-        use_undeployed_policy,
     )
 
     package = enclosing_package(package)
@@ -64,7 +64,7 @@ def protect(
     elif words:
         add_protection(package, words, console.print_note, anyway=anyway, undeployed=undeployed)
     elif undeployed:
-        use_undeployed_policy(package, console.print_note)
+        move_policy_out_of_manifests(package, console.print_note)
         suggest_policy_commit(package, "Move the policy file", console.print_note, is_moved=True)
     else:
         raise UsageError(

@@ -88,7 +88,11 @@ def update(
     updates = PackageUpdates(
         ui, targets, dry_run, commit or one_commit, one_commit, resume or skip, skip, max_commits
     )
-    done = add_real_run_command(updates.run(), context.obj or ()) if dry_run else updates.run()
+    done = (
+        add_real_run_command(updates.update_all(), context.obj or ())
+        if dry_run
+        else updates.update_all()
+    )
     steps = updates.next_steps(everywhere=everywhere) if targets.are_many else ()
     return print_outcome(
         done, form, are_many=targets.are_many, exit_code=exit_code, next_steps=steps

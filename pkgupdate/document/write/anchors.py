@@ -133,17 +133,17 @@ class Anchors:
             for node in walk_nodes(root)
             if node.anchor
             and (
-                self._alias_successors.get(node.anchor) is node
+                self._replacement_anchors.get(node.anchor) is node
                 or self._can_insert_anchor(node.anchor, source, position)
             )
         }
 
     def has_replacement_anchor(self, node: Node) -> bool:
         """Return whether an equal incoming value takes over a removed node's anchor."""
-        return node.anchor in self._alias_successors and self._is_removed(node)
+        return node.anchor in self._replacement_anchors and self._is_removed(node)
 
     @cached_property
-    def _alias_successors(self) -> dict[str, Node]:
+    def _replacement_anchors(self) -> dict[str, Node]:
         """Incoming values that take over the aliases of equal removed values, by anchor name.
 
         This happens when the key of an anchored value is renamed.
@@ -154,10 +154,10 @@ class Anchors:
             if not self._has_new_order and source_document(content) is not self.document
             if (root := source_node(content))
             for node in walk_nodes(root)
-            if node.anchor and self._can_inherit_aliases(node, position)
+            if node.anchor and self._can_take_over_aliases(node, position)
         }
 
-    def _can_inherit_aliases(self, node: Node, position: int) -> bool:
+    def _can_take_over_aliases(self, node: Node, position: int) -> bool:
         """Return whether a value is inserted above all aliases of an equal removed value."""
         known = self.document.nodes_by_anchor.get(node.anchor, ())
         return (
@@ -185,10 +185,10 @@ class Anchors:
             return False
         is_repeated = any(len(d.nodes_by_anchor.get(name, ())) > 1 for d in (self.document, source))
         return is_repeated or all(
-            map(self._can_release_anchor, self.document.nodes_by_anchor.get(name, ()))
+            map(self._can_drop_anchor, self.document.nodes_by_anchor.get(name, ()))
         )
 
-    def _can_release_anchor(self, node: Node) -> bool:
+    def _can_drop_anchor(self, node: Node) -> bool:
         """Return whether a node can lose its anchor to an incoming node of the same name."""
         place = self._node_locations.get(id(node))
         return (
@@ -209,7 +209,7 @@ class Anchors:
 
     def is_anchor_moved(self, node: Node) -> bool:
         """Return whether a node's anchor moves elsewhere and no remaining alias needs it."""
-        return node.anchor in self._new_anchor_names and self._can_release_anchor(node)
+        return node.anchor in self._new_anchor_names and self._can_drop_anchor(node)
 
     @cached_property
     def _new_anchor_names(self) -> frozenset[str]:

@@ -34,7 +34,7 @@ class BlockEditor:
         self.column = geometry.column(geometry.entry_start(self.collection, 0))
         self.compact = not geometry.is_on_own_line(self.collection, 0)
 
-    def run(self) -> None:
+    def apply_block_edits(self) -> None:
         """Add the splices for deletes, inserts and the order."""
         if self.changes.is_reordered or (self.compact and self._changes_first_entry()):
             self._rewrite_all_entries()
@@ -43,7 +43,7 @@ class BlockEditor:
         self._insert_entries()
 
     def entries_moved_to_dash_line(self) -> set[int]:
-        """Return the entries that move onto a dash's line; `run` moves their head comments."""
+        """Return the entries that move onto a dash's line; their head comments move too."""
         if not self.compact or not (self.changes.is_reordered or self._changes_first_entry()):
             return set()
         first = self.changes.final_entries()[:1]
@@ -148,7 +148,7 @@ class BlockEditor:
             else geometry.own_head_comment_start(collection, 0)
         )
         end = geometry.entry_end(collection, count - 1)
-        gaps, last_gap = self._entry_gaps()
+        gaps, last_gap = self._gaps_between_entries()
         pieces: list[Piece] = []
         above: list[str] = []
         keeps = False  # does the entry before end in a scalar that would swallow blank lines?
@@ -175,7 +175,7 @@ class BlockEditor:
                     ]
                 else:
                     pieces += self._gap_without_blank_lines(gap) if keeps else gap
-                pieces += self._moved_entry_pieces(slot, beside_dash, above)
+                pieces += self._moved_entry_spans(slot, beside_dash, above)
                 keeps = geometry.keeps_blank_lines(collection.entries[slot].value)
         pieces += [piece for gap in gaps for piece in gap] + last_gap
         self.splices.replace_range(start, end, *pieces, depth=self.depth)
@@ -186,7 +186,7 @@ class BlockEditor:
                 line, line, self._join_lines(indented(above, pad)), depth=self.depth, leads=True
             )
 
-    def _moved_entry_pieces(self, index: int, beside_dash: bool, above: list[str]) -> list[Piece]:
+    def _moved_entry_spans(self, index: int, beside_dash: bool, above: list[str]) -> list[Piece]:
         geometry, collection = self.geometry, self.collection
         start, tail = geometry.entry_start(collection, index), geometry.entry_end(collection, index)
         if beside_dash:
@@ -206,7 +206,7 @@ class BlockEditor:
         texts = [p if isinstance(p, str) else self.geometry.text[p.start : p.end] for p in gap]
         return [self._join_lines([x for text in texts for x in plain_lines(text) if x.strip()])]
 
-    def _entry_gaps(self) -> tuple[list[list[Piece]], list[Piece]]:
+    def _gaps_between_entries(self) -> tuple[list[list[Piece]], list[Piece]]:
         """Return the gap before each surviving entry, and the trailing gap.
 
         Comments of gaps around deleted entries stay; their blank lines go.

@@ -48,7 +48,7 @@ class CommentEditor:
                 place, lines
             )
         elif self.collection.flow:
-            self._set_in_flow(index, place, lines)
+            self._set_flow_comment(index, place, lines)
         elif place == "head":
             self._set_head_comment(index, lines)
         elif place == "line":
@@ -76,7 +76,7 @@ class CommentEditor:
     def _join_lines(self, lines: tuple[str, ...], column: int) -> str:
         return "".join(line + self.geometry.newline for line in indented(list(lines), column))
 
-    def _set_in_flow(self, index: int, place: CommentPlace, lines: tuple[str, ...]) -> None:
+    def _set_flow_comment(self, index: int, place: CommentPlace, lines: tuple[str, ...]) -> None:
         span = flow_comment_span(self.geometry, self.collection, index, place)
         if place == "line":
             self._set_end_of_line_comment(span, lines)
@@ -146,7 +146,7 @@ class CommentEditor:
 
     def _set_foot_comment(self, index: int, lines: tuple[str, ...]) -> None:
         geometry, collection = self.geometry, self.collection
-        start = geometry.content_end(collection, index)
+        start = geometry.entry_content_end(collection, index)
         end = geometry.entry_end(collection, index)
         value = collection.entries[index].value
         column = geometry.column(geometry.entry_start(collection, index))

@@ -14,7 +14,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Collection, Mapping, Node, Sequence
 from pkgupdate.document.stream import has_start_marker
 from pkgupdate.document.style import DEFAULT
-from pkgupdate.document.values import AS_WRITTEN, Typed, Value, resolve_plain
+from pkgupdate.document.values import AS_WRITTEN, Typed, Value, parse_plain_scalar
 from pkgupdate.document.write.changeset import Changes, ChangeSet, group_edits
 from pkgupdate.document.write.edits import (
     Edit,
@@ -202,5 +202,5 @@ def _quote_if_needed(value: Value) -> Any:
         if value.text or value.tag in AS_WRITTEN | {"merge"}:
             return PlainScalarString(value.text or value.value)
         return float(value.value) if value.tag == "float" else value.value
-    plain = isinstance(resolve_plain(value), str)
+    plain = isinstance(parse_plain_scalar(value), str)
     return value if plain else DoubleQuotedScalarString(value)

@@ -45,7 +45,7 @@ class FlowEditor:
         self.collection = changes.collection
         self.depth = depth
 
-    def run(self, *, keeps_comments: bool = False) -> None:
+    def apply_flow_edits(self, *, keeps_comments: bool = False) -> None:
         """Add the splices for values, deletes, inserts and the order.
 
         keeps_comments: keep the comments at the brackets when all entries are deleted.

@@ -113,12 +113,12 @@ class FragmentBuilder:
         json_style = is_json(self.target, collection)
         fragment = self._render_with_style(content, key, style, json_style)
         if isinstance(content, FromData) or id(content) in self.by_value:
-            return _require_text(fragment)
-        self._use_value_text(fragment, content, collection, style, json_style)
+            return _require_rendered_text(fragment)
+        self._reuse_source_value_text(fragment, content, collection, style, json_style)
         if isinstance(content, FromEntry) and _has_key(content, key):
             if not content.collection.flow:
-                self._use_entry_text(fragment, content, style)
-                return _require_text(fragment)
+                self._reuse_source_entry_text(fragment, content, style)
+                return _require_rendered_text(fragment)
             if key is not None and not json_style:
                 fragment.flow_key = self._key_text(content)
         fragment.entry = self._assemble_entry(fragment, key, style)
@@ -135,8 +135,8 @@ class FragmentBuilder:
         elif isinstance(content, FromData):
             self._copy_replaced_style(fragment, content, collection, index)
         elif id(content) not in self.by_value:
-            self._use_value_text(fragment, content, collection, style, json_style)
-        return _require_text(fragment)
+            self._reuse_source_value_text(fragment, content, collection, style, json_style)
+        return _require_rendered_text(fragment)
 
     def whole_source_collection(self, inserts: list[InsertEntry]) -> Content | None:
         """Return the source collection if the inserts are exactly its entries, in order."""
@@ -156,7 +156,7 @@ class FragmentBuilder:
         """Return a new root node."""
         fragment = self._render_with_style(content, None, self.style, False)
         if not isinstance(content, FromData) and id(content) not in self.by_value:
-            self._use_value_text(fragment, content, None, self.style, False)
+            self._reuse_source_value_text(fragment, content, None, self.style, False)
         return fragment
 
     def _render_with_style(
@@ -164,13 +164,15 @@ class FragmentBuilder:
     ) -> Fragment:
         fragment = Fragment(self.intent.content_value(content))
         try:
-            self._render(fragment, key, self.style_for_content(content, style), json_style)
+            self._render_from_data(
+                fragment, key, self.style_for_content(content, style), json_style
+            )
         except SpliceError:  # a tagged collection, say, has no form but its own text
             if isinstance(content, FromData):
                 raise
         return fragment
 
-    def _render(
+    def _render_from_data(
         self, fragment: Fragment, key: Value | None, style: Style, json_style: bool
     ) -> None:
         data = fragment.data
@@ -223,7 +225,7 @@ class FragmentBuilder:
             if len(lines) == 1:
                 fragment.flow = lines[0]
 
-    def _use_value_text(
+    def _reuse_source_value_text(
         self,
         fragment: Fragment,
         content: Content,
@@ -262,7 +264,7 @@ class FragmentBuilder:
                 return
             if node.end <= node.start:
                 fragment.inline = [""]
-            elif not _is_bare_pair(source, node):
+            elif not _is_map_without_braces(source, node):
                 inline = relocation.inline_lines(node, column)
                 if isinstance(node, Collection) and not (
                     json_style and not reads_as_json("\n".join(inline))
@@ -274,13 +276,15 @@ class FragmentBuilder:
                     return
                 fragment.inline, fragment.lines = inline, []
                 fits = len(inline) == 1 and not fragment.is_block_scalar
-                if fits and not (_is_plain(node) and _ENDS_PLAIN_IN_FLOW.search(inline[0])):
+                if fits and not (_is_plain_scalar(node) and _ENDS_PLAIN_IN_FLOW.search(inline[0])):
                     is_kept = not json_style or reads_as_json("\n".join(inline))
                     fragment.flow = inline[0] if is_kept else fragment.flow
         except SpliceError:
             return
 
-    def _use_entry_text(self, fragment: Fragment, content: FromEntry, style: Style) -> None:
+    def _reuse_source_entry_text(
+        self, fragment: Fragment, content: FromEntry, style: Style
+    ) -> None:
         source, collection, index = content.document, content.collection, content.index
         key = collection.entries[index].key
         try:
@@ -338,7 +342,7 @@ class FragmentBuilder:
         lead = "-" if key is None else (fragment.flow_key or scalar_text(key)) + ":"
         props = f" {fragment.properties}" if fragment.properties else ""
         if not fragment.lines:
-            first, *rest = _require_text(fragment).inline
+            first, *rest = _require_rendered_text(fragment).inline
             return [f"{lead} {first}".rstrip(), *rest]
         first = fragment.lines[0]
         if key is None and not props and not first.lstrip().startswith("#"):
@@ -350,7 +354,7 @@ class FragmentBuilder:
         return [lead + props, *indented(fragment.lines, indent)]
 
 
-def _require_text(fragment: Fragment) -> Fragment:
+def _require_rendered_text(fragment: Fragment) -> Fragment:
     """Return the fragment, if it has a text at all."""
     if not fragment.inline and not fragment.lines:
         raise SpliceError("content without a form in text")
@@ -373,7 +377,7 @@ def _content_node(content: Content) -> Node:
     return node
 
 
-def _is_bare_pair(source: Document, node: Node) -> bool:
+def _is_map_without_braces(source: Document, node: Node) -> bool:
     """Return whether the node is a map without braces, as in ``[a: 1]``."""
     if not isinstance(node, Mapping) or not node.flow:
         return False
@@ -384,7 +388,7 @@ def _quote_character(node: Node | None) -> str:
     return node.style if isinstance(node, Scalar) and node.style in ("'", '"') else ""
 
 
-def _is_plain(node: Node) -> bool:
+def _is_plain_scalar(node: Node) -> bool:
     return isinstance(node, Scalar) and not node.style
 
 

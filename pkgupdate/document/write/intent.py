@@ -38,7 +38,7 @@ from pkgupdate.document.write.edits import (
 )
 
 
-def apply_to_data(document: Document, edits: Iterable[Edit]) -> Value:
+def expected_data_after_edits(document: Document, edits: Iterable[Edit]) -> Value:
     """Return the canonical value that the edits of this document intend."""
     document, edits = resolve_edits_on_copy(document, edits)
     return Intent(document, group_edits(edits)).document_value()
@@ -132,7 +132,9 @@ class Intent:
             entry = content.collection.entries[content.index]
             if isinstance(entry.key, Alias) and key_data(entry) == key:
                 landing = self.anchors.insertion_offset(content)
-                return canonical_key(self.incoming_value(entry.key, content.document, landing, {}))
+                return canonical_key(
+                    self.value_of_copied_node(entry.key, content.document, landing, {})
+                )
         return key
 
     def content_value(self, content: Content) -> Value:
@@ -144,11 +146,11 @@ class Intent:
             return NULL
         if not content.document.tree.aliases:
             return node.data
-        return self.incoming_value(
+        return self.value_of_copied_node(
             node, content.document, self.anchors.insertion_offset(content), {}
         )
 
-    def incoming_value(
+    def value_of_copied_node(
         self, node: Node, source: Document, position: int, known: dict[int, Value]
     ) -> Value:
         """Return the value of a node of another document at a position in this one.
@@ -158,10 +160,10 @@ class Intent:
         if isinstance(node, Scalar):
             return node.data
         if id(node) not in known:
-            known[id(node)] = self._compute_incoming_value(node, source, position, known)
+            known[id(node)] = self._compute_copied_value(node, source, position, known)
         return known[id(node)]
 
-    def _compute_incoming_value(
+    def _compute_copied_value(
         self, node: Alias | Collection, source: Document, position: int, known: dict[int, Value]
     ) -> Value:
         if isinstance(node, Alias):
@@ -173,14 +175,15 @@ class Intent:
                 )
             if target is not None:
                 return self.anchor_value(target)
-            return self.incoming_value(node.target, source, position, known)
+            return self.value_of_copied_node(node.target, source, position, known)
         values = [
-            self.incoming_value(entry.value, source, position, known) for entry in node.entries
+            self.value_of_copied_node(entry.value, source, position, known)
+            for entry in node.entries
         ]
         if isinstance(node, Sequence):
             return tagged_value(node.tag, values)
         keys = [
-            canonical_key(self.incoming_value(entry.key, source, position, known))
+            canonical_key(self.value_of_copied_node(entry.key, source, position, known))
             if isinstance(entry.key, Alias)
             else key_data(entry)
             for entry in node.entries

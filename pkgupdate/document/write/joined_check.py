@@ -14,7 +14,7 @@ from pkgupdate.errors import Location, WriteCheckError
 _BOM = "\ufeff"
 
 
-def check_text(path: str, text: str, documents: Sequence[str]) -> None:
+def check_joined_documents(path: str, text: str, documents: Sequence[str]) -> None:
     """Check that `text` is the concatenation of `documents`; the first is the file header.
 
     Exactly one ``---`` or ``...`` line must separate documents. Apart from these lines and the BOM,
@@ -41,12 +41,12 @@ def check_text(path: str, text: str, documents: Sequence[str]) -> None:
             continue
         if above is _Above.MARKER and _is_empty(document):
             above = _Above.NOTHING
-        found = _form_at_position(document, text, position, above, line_ends or ["\n"])
+        found = _document_text_at_offset(document, text, position, above, line_ends or ["\n"])
         if found is None:
             place = f"document {number}" if number else "the top of the file"
             raise write_check_error(path, f"{place} would differ from the merge result")
         position += len(found)
-        above = _classify_predecessor(found, is_top=not number)
+        above = _classify_previous_document(found, is_top=not number)
     if position not in (end, len(text)):
         raise write_check_error(path, "it would hold more than its documents")
     last = documents[-1] if documents else ""
@@ -57,7 +57,7 @@ def check_text(path: str, text: str, documents: Sequence[str]) -> None:
         raise write_check_error(path, f"its last line would have {has}")
 
 
-def check_pieces(path: str, text: str, pieces: Iterable[str]) -> None:
+def check_joined_segments(path: str, text: str, pieces: Iterable[str]) -> None:
     """Check that `text` is the concatenation of `pieces`. Raises WriteCheckError."""
     if text != "".join(pieces):
         raise write_check_error(path, "it would differ from the chosen lines and their context")
@@ -110,7 +110,7 @@ class _Above(Enum):
     DOCUMENT = "a value: there has to be one"
 
 
-def _classify_predecessor(document: str, *, is_top: bool) -> _Above:
+def _classify_previous_document(document: str, *, is_top: bool) -> _Above:
     """Classify a document (or the header, if `is_top`) as the predecessor of the next."""
     if _has_end_marker(document):
         return _Above.END
@@ -125,22 +125,24 @@ def _line_end(text: str, newline: int) -> str:
     return "\r\n" if newline > 0 and text[newline - 1] == "\r" else "\n"
 
 
-def _form_at_position(
+def _document_text_at_offset(
     document: str, text: str, position: int, above: _Above, line_ends: Sequence[str]
 ) -> str | None:
     """Return the form of the document that appears at `position`, if any."""
-    for form in _valid_document_forms(document, above, line_ends):
+    for form in _allowed_document_texts(document, above, line_ends):
         if text.startswith(form, position):
             return form
     if not document.endswith("\n"):
-        for form in _valid_document_forms(document, above, line_ends):
+        for form in _allowed_document_texts(document, above, line_ends):
             closed = _with_strip_indicator(form, text[position:])
             if text.startswith(closed, position):
                 return closed
     return None
 
 
-def _valid_document_forms(document: str, above: _Above, line_ends: Sequence[str]) -> Iterator[str]:
+def _allowed_document_texts(
+    document: str, above: _Above, line_ends: Sequence[str]
+) -> Iterator[str]:
     """Yield the valid forms of a document after `above`, the likeliest first."""
     whole = document.removeprefix(_BOM)
     for end in line_ends if whole and not whole.endswith("\n") else ("",):

@@ -27,7 +27,7 @@ def is_json(document: Document, collection: Collection) -> bool:
     A collection without keys follows its parent or, at the root, the quoting of its strings.
     Without either, only a `.json` file counts as JSON.
     """
-    known = document.json_collections
+    known = document.is_json_cache
     if id(collection) not in known:
         known[id(collection)] = collection.flow and _is_json(document, collection)
     return known[id(collection)]

@@ -162,7 +162,7 @@ class Relocation:
                 self.geometry.offset_after_properties(node), end
             ) or [""]
             return [f"{self.tag_and_anchor(node)} {first.strip()}".strip(), *dedented(rest, column)]
-        value = self.intent.incoming_value(node, self.source, self.position, {})
+        value = self.intent.value_of_copied_node(node, self.source, self.position, {})
         return [flow_text(value) + self.geometry.text[node.end : end].rstrip()]
 
     def _reindent_value(self, node: Node, column: int, lines: list[str]) -> list[str]:
@@ -209,7 +209,7 @@ class Relocation:
             after = self._inline_value(collection, index, lead, column)
         lines[-1] += after[0]
         foot = geometry.lines(
-            geometry.content_end(collection, index), geometry.entry_end(collection, index)
+            geometry.entry_content_end(collection, index), geometry.entry_end(collection, index)
         )
         return lines + after[1:] + self._comment_lines(foot, column)
 
@@ -249,7 +249,7 @@ class Relocation:
     ) -> list[str]:
         geometry = self.geometry
         value = collection.entries[index].value
-        end = geometry.content_end(collection, index)
+        end = geometry.entry_content_end(collection, index)
         gap = geometry.text[lead : value.start] if value.end > value.start else ""
         if "\n" in gap:
             if not self.can_copy_node(value):

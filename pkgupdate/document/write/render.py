@@ -7,7 +7,7 @@ import re
 
 from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.style import DEFAULT, Style
-from pkgupdate.document.values import AS_WRITTEN, Typed, Value, key_text, resolve_plain
+from pkgupdate.document.values import AS_WRITTEN, Typed, Value, key_text, parse_plain_scalar
 from pkgupdate.document.write.texts import double_quoted, is_printable, literal_block_lines
 from pkgupdate.regex import regex
 
@@ -29,12 +29,12 @@ def scalar_text(value: Value, style: str = "") -> str:
     Raises SpliceError for values that have no scalar form.
     """
     if isinstance(value, Typed):
-        return _typed_text(value)
+        return _format_typed_value(value)
     if not isinstance(value, str):
         raise SpliceError("a collection where a scalar is needed")
     if style == "'" and "\n" not in value and is_printable(value):
         return "'" + value.replace("'", "''") + "'"
-    if style != '"' and _is_plain(value):
+    if style != '"' and _needs_no_quotes(value):
         return value
     return double_quoted(value)
 
@@ -42,18 +42,18 @@ def scalar_text(value: Value, style: str = "") -> str:
 def plain_scalar_text(text: str, *, in_flow: bool) -> str:
     """Return the text if it is valid without quotes, otherwise ''."""
     is_cut = in_flow and _ENDS_IN_FLOW.search(text)
-    return text if not is_cut and _is_plain(text, _BARELY_PLAIN) else ""
+    return text if not is_cut and _needs_no_quotes(text, _BARELY_PLAIN) else ""
 
 
-def _is_plain(text: str, allowed: re.Pattern[str] = _PLAIN) -> bool:
+def _needs_no_quotes(text: str, allowed: re.Pattern[str] = _PLAIN) -> bool:
     return (
         allowed.match(text) is not None
-        and isinstance(resolve_plain(text), str)
+        and isinstance(parse_plain_scalar(text), str)
         and text not in ("---", "...", "=")
     )
 
 
-def _typed_text(value: Typed) -> str:
+def _format_typed_value(value: Typed) -> str:
     tag, content, text = value
     if tag in ("complex", "dup"):
         raise SpliceError(f"a value of kind {tag} has no plain rendering")

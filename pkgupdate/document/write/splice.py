@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 
-from pkgupdate.document.document import Document, indicator_end, last_block_scalar
+from pkgupdate.document.document import Document, block_indicator_end, last_block_scalar
 from pkgupdate.document.entry_comments import closing_comment_span, opening_comment_span
 from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.nodes import Alias, Collection, Node, Scalar, Sequence, is_block
@@ -80,7 +80,7 @@ class Splicer:
         candidates = [text]
         cut_off = last_block_scalar(self.document)
         if cut_off is not None:
-            position = indicator_end(self.document, cut_off)
+            position = block_indicator_end(self.document, cut_off)
             self.splices.replace_range(position, position, "-", depth=_DEEPEST)
             with contextlib.suppress(SpliceError):  # the scalar itself goes away
                 candidates.append(self.splices.apply())
@@ -107,7 +107,7 @@ class Splicer:
             self._fill_empty_collection(changes, depth)
         elif collection.flow:
             editor = FlowEditor(self.geometry, self.builder, self.splices, changes, depth)
-            editor.run(keeps_comments=self._keeps_comments(collection))
+            editor.apply_flow_edits(keeps_comments=self._keeps_comments(collection))
         else:
             self._edit_block_collection(changes, depth)
 
@@ -145,7 +145,7 @@ class Splicer:
         if not changes.surviving_indexes and not changes.inserts:
             self._delete_all_entries(collection, depth)
         else:
-            editor.run()
+            editor.apply_block_edits()
 
     def _alias_has_value(self, collection: Collection, index: int, content: Content) -> bool:
         """Return whether the entry's alias already resolves to the intended value."""
@@ -196,10 +196,12 @@ class Splicer:
         if place and place[0].flow and whole is not None and not has_comment:
             self.intent.anchors.register_content_offset(whole, collection.start)
             outer = Changes(place[0], sets={place[1]: whole})
-            FlowEditor(self.geometry, self.builder, self.splices, outer, depth - 2).run()
+            FlowEditor(
+                self.geometry, self.builder, self.splices, outer, depth - 2
+            ).apply_flow_edits()
             return
         if (place is not None and place[0].flow) or has_comment:
-            FlowEditor(self.geometry, self.builder, self.splices, changes, depth).run()
+            FlowEditor(self.geometry, self.builder, self.splices, changes, depth).apply_flow_edits()
             return
         if whole is not None and place is None:
             self._set_root(whole)

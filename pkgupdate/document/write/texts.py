@@ -130,7 +130,7 @@ def format_in_old_style(text: str, old: Written, other: Written | None = None) -
     if old.style == '"':
         lines = _double_quoted_lines(text, old, other)
     elif _needs_no_new_escapes(text, old.text) and (old.style in ("|", ">") or len(old.lines) > 1):
-        lines = _lines_in_style(text, old, other)
+        lines = _format_scalar_lines(text, old, other)
     return lines if lines and _parses_to_same_text(text, lines, old) else None
 
 
@@ -235,7 +235,7 @@ def _content_indent(written: Written, texts: list[str]) -> int:
     return widths[0] if header else min(widths)
 
 
-def _lines_in_style(text: str, old: Written, other: Written | None) -> list[str] | None:
+def _format_scalar_lines(text: str, old: Written, other: Written | None) -> list[str] | None:
     """Return the lines of a text in any style but double quotes."""
     style, is_block = old.style, old.style in ("|", ">")
     parts, layout = _Parts.from_text(text, is_block), _Layout.from_scalar(old)

@@ -89,7 +89,9 @@ class ValueEditor:
             lines = indented(
                 lines, column + self._extra_indent_for_foot_comments(collection, index, lines)
             )
-        self._add_splice(below, geometry.content_end(collection, index), self._join_lines(lines))
+        self._add_splice(
+            below, geometry.entry_content_end(collection, index), self._join_lines(lines)
+        )
 
     def _replace_block_collection(
         self, collection: Collection, index: int, value: Collection, new: Fragment
@@ -197,7 +199,7 @@ class ValueEditor:
     ) -> int:
         """Return how much further right a block scalar must be than comments that stay below it."""
         geometry = self.geometry
-        begin = geometry.content_end(collection, index)
+        begin = geometry.entry_content_end(collection, index)
         foot = geometry.lines(begin, geometry.entry_end(collection, index))
         column = geometry.column(geometry.entry_start(collection, index))
         widest = max((len(line) - len(line.lstrip()) - column for line in foot if line), default=0)
@@ -226,7 +228,10 @@ class ValueEditor:
     def _foot_comments(self, collection: Collection, index: int, indent: int) -> list[str]:
         """Return the new comments below a value, or else the existing ones."""
         geometry = self.geometry
-        begin, end = geometry.content_end(collection, index), geometry.entry_end(collection, index)
+        begin, end = (
+            geometry.entry_content_end(collection, index),
+            geometry.entry_end(collection, index),
+        )
         here = tuple(line.strip() for line in geometry.lines(begin, end) if line.strip())
         column = geometry.column(geometry.entry_start(collection, index)) + max(indent, 1)
         return indented(list(self.comments.pop((index, "foot"), here)), column)

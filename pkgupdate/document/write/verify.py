@@ -115,22 +115,25 @@ class Expectation:
                 if span:
                     yield span
             else:
-                yield geometry.content_end(collection, index), geometry.entry_end(collection, index)
+                yield (
+                    geometry.entry_content_end(collection, index),
+                    geometry.entry_end(collection, index),
+                )
 
 
 def same_value(one: Value, other: Value) -> bool:
     """Compare two values, including the order of map keys."""
-    return one == other and _same_order(one, other)
+    return one == other and _same_key_order(one, other)
 
 
-def _same_order(one: Value, other: Value) -> bool:
+def _same_key_order(one: Value, other: Value) -> bool:
     """Return whether two equal values also have the same key order."""
     if isinstance(one, dict) and isinstance(other, dict):
         return list(one) == list(other) and all(
-            _same_order(value, other[key])
+            _same_key_order(value, other[key])
             for key, value in one.items()
             if isinstance(value, dict | list)
         )
     if isinstance(one, list) and isinstance(other, list):
-        return all(map(_same_order, one, other))
+        return all(map(_same_key_order, one, other))
     return True

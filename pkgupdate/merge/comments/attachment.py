@@ -37,7 +37,7 @@ def entries_with_changed_comments(documents: Sides[Document | None]) -> set[Entr
     texts = documents.map(lambda document: document.text if document else "")
     if became_json(texts.original, texts.upstream):
         return set()
-    found = documents.map(located_comments)
+    found = documents.map(comments_with_offsets)
     signatures = found.map(lambda comments: [signature for _, signature in comments])
     if signatures.original == signatures.upstream == signatures.local:
         return set()
@@ -62,7 +62,7 @@ def became_json(original: str, upstream: str) -> bool:
     )
 
 
-def located_comments(
+def comments_with_offsets(
     document: Document | None,
 ) -> list[tuple[int, tuple[str, str, tuple[str, ...]]]]:
     """Return the offset and signature of each comment, except `kpt-merge` comments.

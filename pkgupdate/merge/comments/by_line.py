@@ -97,7 +97,7 @@ def merge_comments_by_line(
     found = found or _restore_lost_comments(texts, merged, decisions, untouched)
     text = "".join(found) if found else merged
     if (
-        any(map(_constrains_comments, decisions))
+        any(map(_blocks_comment_line_merge, decisions))
         or (full := apply_upstream_examples(texts, text)) == text
     ):
         return found
@@ -118,7 +118,7 @@ def _best_line_merge(
     mark = BOM if merged.startswith(BOM) else ""
     texts, merged = texts.map(lambda text: text.removeprefix(BOM)), merged.removeprefix(BOM)
     has_odd_spacing = has_unexplained_spacing(texts, merged)
-    if any(map(_constrains_comments, decisions)):
+    if any(map(_blocks_comment_line_merge, decisions)):
         return None
     lines = merge_lines(*texts, on_conflict=OnConflict.LOCAL)
     files = {"", *(decision.file for decision in decisions)}  # other files are irrelevant
@@ -133,7 +133,7 @@ def _best_line_merge(
         to_hashable
         if is_decided
         else partial(
-            _fingerprint, merged=_merged_embedded_fingerprints(decisions), is_ordered=has_order
+            _fingerprint, merged=_embedded_yaml_fingerprints(decisions), is_ordered=has_order
         )
     )
     lost = _detached_comments(texts, merged, lines)
@@ -326,7 +326,7 @@ def _line_key(line: str) -> str:
     return line.strip() if is_comment(line) else line.partition(":")[0]
 
 
-def _constrains_comments(decision: Decision) -> bool:
+def _blocks_comment_line_merge(decision: Decision) -> bool:
     """Return whether a line merge of comments could override this decision."""
     is_open = decision.kind is not Kind.COLLISION and decision.rule not in _DECIDED
     return decision.kind is Kind.WITHHELD or (decision.subject in BLOCKS and not is_open)
@@ -337,13 +337,15 @@ def _split_if_same_data(
 ) -> list[str] | None:
     """Split a text into header and documents; None if its data differs from `merged`."""
     header, rest = split_header(text)
-    documents = _restore_untouched([part.text for part in Stream(rest).parts], untouched)
+    documents = _restore_untouched_documents([part.text for part in Stream(rest).parts], untouched)
     data = _data_fingerprint(header + "".join(documents or ()), fingerprint)
     is_same = data is not None and data == _data_fingerprint(merged, fingerprint)
     return [header, *documents] if documents and is_same else None
 
 
-def _restore_untouched(documents: list[str], untouched: Sequence[str]) -> list[str] | None:
+def _restore_untouched_documents(
+    documents: list[str], untouched: Sequence[str]
+) -> list[str] | None:
     """Restore the exact local text of untouched documents; None if one cannot be found."""
     bare = [strip_start_marker(document) for document in documents]
     kept = [strip_start_marker(document) for document in untouched]
@@ -450,7 +452,7 @@ def _data_fingerprint(text: str, fingerprint: Callable[[Value], Hashable]) -> Ha
     )
 
 
-def _merged_embedded_fingerprints(decisions: Iterable[Decision]) -> frozenset[Hashable]:
+def _embedded_yaml_fingerprints(decisions: Iterable[Decision]) -> frozenset[Hashable]:
     """Fingerprint the embedded YAML strings that both sides changed."""
     found = (d.result for d in decisions if d.rule is Rule.YAML and isinstance(d.result, str))
     return frozenset(

@@ -107,8 +107,8 @@ def _merge_entry_comments(
     ):
         comments = comments.map(_bracket_comment_as_line_comment)
     for place, subject in _PLACES:
-        lines = Sides(*(_comment_lines_at(entry, place) for entry in comments))
-        if _is_upstream_only(lines) and not _can_hold_comment(local, place):
+        lines = Sides(*(_comment_lines_at_position(entry, place) for entry in comments))
+        if _only_upstream_changed(lines) and not _can_hold_comment(local, place):
             _note_unplaced_comment(record, lines, path, subject)
             continue
         is_opening = place == "line" and comments.local.line != beside
@@ -140,7 +140,7 @@ def _edit_with_spacing(
     return edit(tuple(gap + line for line in lines))
 
 
-def _is_upstream_only(lines: Sides[tuple[str, ...]]) -> bool:
+def _only_upstream_changed(lines: Sides[tuple[str, ...]]) -> bool:
     return lines.original == lines.local != lines.upstream
 
 
@@ -221,7 +221,7 @@ def merge_document_comments(record: Record, documents: Sides[Document | None]) -
         return
     for place, subject in _DOCUMENT_COMMENTS:
         lines = Sides(*(document_comment(d, place) if d is not None else () for d in documents))
-        if _is_upstream_only(lines) and not can_hold_comment(local, place):
+        if _only_upstream_changed(lines) and not can_hold_comment(local, place):
             _note_unplaced_comment(record, lines, (), subject)
             continue
         parted = place in ("header", "end") and _needs_blank_line(place, lines, documents)
@@ -255,7 +255,7 @@ def unplaced_comments_note(
     return f"its comment does not fit the local layout: {lost}" if lost else ""
 
 
-def lost_local_note(original: Slot | Missing, local: Slot, *, is_deleted: bool) -> str:
+def lost_local_comments_note(original: Slot | Missing, local: Slot, *, is_deleted: bool) -> str:
     """Describe the local comments lost with a deleted or replaced entry, if any."""
     now, before = (
         Counter(_comments_of_slot(slot, is_deleted=is_deleted)) for slot in (local, original)
@@ -263,7 +263,7 @@ def lost_local_note(original: Slot | Missing, local: Slot, *, is_deleted: bool) 
     return removed_comments_note(now - before)
 
 
-def lost_upstream_note(sides: SlotSides) -> str:
+def lost_upstream_comments_note(sides: SlotSides) -> str:
     """Describe upstream's new comments on a locally deleted or replaced entry, if any."""
     is_deleted = isinstance(sides.local, Missing)
     now, before = (
@@ -297,12 +297,12 @@ def _comments_of_slot(slot: Slot | Missing, *, is_deleted: bool) -> Iterator[str
         return
     own = entry_comments_of_slot(slot)
     if is_deleted:
-        yield from (*own.head, *_comment_lines_at(own, "line"), *own.foot)
+        yield from (*own.head, *_comment_lines_at_position(own, "line"), *own.foot)
     if isinstance(slot.node, Mapping | Sequence):
         geometry = slot.document.geometry
         start, end = geometry.entry_start(slot.collection, slot.position), slot.node.end
         if is_block(slot.node):
-            end = geometry.content_end(slot.collection, slot.position)
+            end = geometry.entry_content_end(slot.collection, slot.position)
         for at, text in slot.document.all_comments:
             is_inside = start <= at < end
             if is_inside and text != own.line and MERGE_MARK not in text:
@@ -327,8 +327,8 @@ def merge_comment(
     block, values = None, lines.map(_lines_as_value)
     is_setter = any("kpt-set:" in line for line in (*lines.upstream, *lines.original))
     is_inline = subject is Subject.COMMENT_LINE
-    winner = _value_winner(record, path, is_setter=is_setter) if is_inline else None
-    outcome = _follow_value(outcome, winner, lines)
+    winner = _value_collision_winner(record, path, is_setter=is_setter) if is_inline else None
+    outcome = _follow_value_winner(outcome, winner, lines)
     if outcome.kind is Kind.COLLISION:
         if not is_setter and record.policy.refinements.merges_comments:
             merged = _merge_comment_lines(lines)
@@ -360,7 +360,7 @@ def merge_comment(
     return result
 
 
-def _follow_value(
+def _follow_value_winner(
     outcome: Outcome, winner: Winner | None, lines: Sides[tuple[str, ...]]
 ) -> Outcome:
     """Keep an inline comment with the side that won the collision of its value."""
@@ -371,7 +371,7 @@ def _follow_value(
     return outcome
 
 
-def _value_winner(record: Record, path: Path, *, is_setter: bool) -> Winner | None:
+def _value_collision_winner(record: Record, path: Path, *, is_setter: bool) -> Winner | None:
     """Return the side that won the value's collision; None if there was none, or it was combined.
 
     A combined value with a setter counts as local, because a new pattern would overwrite it.
@@ -431,7 +431,7 @@ def _winning_lines(verdict: Verdict, lines: Sides[tuple[str, ...]]) -> tuple[str
     return lines.upstream if verdict.winner == "upstream" else lines.local
 
 
-def _comment_lines_at(comments: Comments, place: CommentPlace) -> tuple[str, ...]:
+def _comment_lines_at_position(comments: Comments, place: CommentPlace) -> tuple[str, ...]:
     if place in ("line", "opening"):
         text = comments.line if place == "line" else comments.opening
         return (text,) if text else ()

@@ -60,13 +60,14 @@ def fill_comment_gaps(
         if not current and (floating := [line for line in by_field if line.strip() in unplaced]):
             current = [_Gap(len(by_line), len(by_line), Sides(*[floating] * 3))]
         found += (
-            _merge_comment_gap(by_line, by_field, current, unplaced | extra) + theirs[j : j + 1]
+            _merge_lines_between_entries(by_line, by_field, current, unplaced | extra)
+            + theirs[j : j + 1]
         )
         above = i, j
     return "".join(found)
 
 
-def _merge_comment_gap(
+def _merge_lines_between_entries(
     by_line: list[str], by_field: list[str], gaps: Sequence[_Gap], known: frozenset[str]
 ) -> list[str]:
     """Merge the lines between two aligned content lines. `known` lists extra comments to keep."""
@@ -79,7 +80,7 @@ def _merge_comment_gap(
         return by_field
     if len(gaps) == 1:
         (*_, sides) = gaps[0]
-        by_field = _dedupe_heading(by_field, sides)
+        by_field = _dedupe_leading_comment(by_field, sides)
         both = _concatenate_additions(*sides)
         in_order = list if sides.original else sorted  # additions may be in any order
         if both and in_order(content_lines(both)) == in_order(content_lines(by_field)):
@@ -95,7 +96,7 @@ def _merge_comment_gap(
     return above + _fix_outer_blank_lines(kept, texts) + below
 
 
-def _dedupe_heading(lines: list[str], sides: Sides[list[str]]) -> list[str]:
+def _dedupe_leading_comment(lines: list[str], sides: Sides[list[str]]) -> list[str]:
     """Keep one copy of a comment that both sides put above their additions."""
     lead, other = (
         [line.strip() for line in takewhile(is_comment, dropwhile(str.isspace, side))]

@@ -47,7 +47,7 @@ def align_header_boundaries(documents: Sides[Document | None]) -> Sides[Document
             return documents
         names, cut = [top.first for top in tops], min(cuts)
         heads = [
-            {0: top.line_offset(first.translate_boundary(top, cut))}
+            {0: top.line_offset(first.map_header_boundary(top, cut))}
             | top.head_comment_offsets(names)
             for top in tops
         ]
@@ -84,7 +84,7 @@ class _Header:
         if (below := other.comments_above_entry(self.first)) is not None:
             return _count_header_lines(self.lines, other.lines, below)
         if (below := self.comments_above_entry(other.first)) is not None:
-            return other.translate_boundary(
+            return other.map_header_boundary(
                 self, _count_header_lines(other.lines, self.lines, below)
             )
         return _count_header_lines(self.lines, other.lines, [])
@@ -107,7 +107,7 @@ class _Header:
             if index and _entry_identifier(entry) in names
         }
 
-    def translate_boundary(self, other: _Header, cut: int) -> int:
+    def map_header_boundary(self, other: _Header, cut: int) -> int:
         """Translate a boundary after `cut` lines to the other version."""
         lines = other.lines
         pairs = [(i, j) for i, j in align(self.lines, lines) if lines[j]]
@@ -126,7 +126,7 @@ class _Header:
                 return below[1]  # all rewritten lines are header
             is_on_top = cut == 0 and below < end
             is_header, blocks = not any(others) and (is_header or is_on_top), others.count("")
-        return _end_of_blocks(lines, above[1] + 1, below[1], blocks, is_header=is_header)
+        return _header_end_line(lines, above[1] + 1, below[1], blocks, is_header=is_header)
 
 
 def _count_comment_blocks(lines: Lines[str]) -> int:
@@ -144,10 +144,10 @@ def _count_header_lines(lines: Lines[str], above: Lines[str], below: Lines[str])
     end = len(lines), len(above) + len(below)
     moved = min((pair for pair in pairs if pair[1] >= len(above)), default=end)
     is_header = any(above[top[1] + 1 :]) and not any(below[: moved[1] - len(above)])
-    return _end_of_blocks(lines, top[0] + 1, moved[0], 0, is_header=is_header)
+    return _header_end_line(lines, top[0] + 1, moved[0], 0, is_header=is_header)
 
 
-def _end_of_blocks(lines: Lines[str], start: int, end: int, skip: int, *, is_header: bool) -> int:
+def _header_end_line(lines: Lines[str], start: int, end: int, skip: int, *, is_header: bool) -> int:
     """Return the header's end in `start:end`, excluding the last `skip + 1` blocks.
 
     If there are no further blocks, `is_header` decides for the entire range.

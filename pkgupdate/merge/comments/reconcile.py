@@ -35,7 +35,7 @@ def drop_stale_decisions(decisions: Iterable[Decision], before: str, after: str)
     removed = {line for lost, _ in changes.values() for line in lost}
     moved = {line for _, new in changes.values() for line in new} & removed
 
-    def is_confirmed(decision: Decision) -> bool:
+    def matches_merged_text(decision: Decision) -> bool:
         if decision.subject not in BLOCKS:
             return True
         if decision.kind is Kind.KEPT:
@@ -71,7 +71,7 @@ def drop_stale_decisions(decisions: Iterable[Decision], before: str, after: str)
     return [
         part
         for decision in decisions
-        if is_confirmed(decision)
+        if matches_merged_text(decision)
         for part in split_decision(decision)
     ]
 

@@ -30,13 +30,17 @@ class Guesses(NamedTuple):
         """Record a list's heuristic matches, and split refused ones into removal and addition."""
         rows = dict(zip(matching.segments, matching.rows, strict=True))
         for segment, row in [*rows.items()]:
-            self.atomic.update((*path, segment, f) for f in _extended_lists(matching, items, row))
+            self.atomic.update(
+                (*path, segment, f) for f in _lists_differing_in_additions(matching, items, row)
+            )
             if not (guessed := heuristic_matches_of_row(matching, items, row)):
                 continue
             old = items.original[row.original or 0]
             new = {side: items[side][row[side] or 0] for side in guessed}
             refused = [
-                s for s in guessed if not self.is_allowed or _is_other_principal(old, new[s], path)
+                s
+                for s in guessed
+                if not self.is_allowed or _has_different_subject(old, new[s], path)
             ]
             if not refused:
                 side = max(guessed, key=lambda s: len({*describe_versions(old, new[s])}))
@@ -86,7 +90,7 @@ class Guesses(NamedTuple):
             )
         return self.is_allowed
 
-    def mark(self, decision: Decision) -> Decision:
+    def attach_followed_match(self, decision: Decision) -> Decision:
         """Attach the innermost followed match around a decision."""
         for end in range(len(decision.path), 0, -1) if self.followed else ():
             if match := self.followed.get(decision.path[:end]):
@@ -94,7 +98,7 @@ class Guesses(NamedTuple):
         return decision
 
 
-def _extended_lists(matching: ListMatching, items: Items, row: Row) -> list[str]:
+def _lists_differing_in_additions(matching: ListMatching, items: Items, row: Row) -> list[str]:
     """Return the lists that must collide in two additions that only a heuristic takes for one.
 
     Keeping the longer list would drop the other item unseen. An RBAC rule is the exception, since
@@ -191,6 +195,6 @@ def principal_fields(item: MaybeValue, path: Path) -> dict[Value, Value]:
     return found
 
 
-def _is_other_principal(old: Value, new: Value, path: Path) -> bool:
+def _has_different_subject(old: Value, new: Value, path: Path) -> bool:
     before, after = principal_fields(old, path), principal_fields(new, path)
     return any(before[field] != after[field] for field in before.keys() & after.keys())

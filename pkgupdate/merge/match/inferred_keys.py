@@ -90,7 +90,7 @@ class InferredKey(NamedTuple):
         is_lone = len(self.old) == len(self.new) == 1
         if old and new and (old <= new or old >= new or (is_lone and old & new)):
             return False  # a list-valued key grew or shrank
-        if in_place and self._may_be_rewritten(old, new):
+        if in_place and self._key_may_be_edited(old, new):
             return False
         overlaps = len(old & new) >= MAJORITY * max(len(old), len(new))
         if overlaps and self.field in profile("overlapping"):
@@ -100,7 +100,7 @@ class InferredKey(NamedTuple):
             return True
         return not self._is_renamed(x, y, in_place)
 
-    def _may_be_rewritten(self, old: _KeyValue, new: _KeyValue) -> bool:
+    def _key_may_be_edited(self, old: _KeyValue, new: _KeyValue) -> bool:
         """Return whether the keys share a unique entry, or are scripts rather than names."""
         sides = self.old.values(), self.new.values()
         if any(all(sum(part in key for key in side) < 2 for side in sides) for part in old & new):
@@ -124,7 +124,7 @@ class InferredKey(NamedTuple):
 
 def infer_key(old: Iterable[Value], new: Iterable[Value]) -> InferredKey | None:
     """Return the field that distinguishes the items of two versions of a list, if any does."""
-    return _best_key(*(dict(enumerate(map(_flatten, side))) for side in (old, new)))
+    return _best_key(*(dict(enumerate(map(_flatten_item_fields, side))) for side in (old, new)))
 
 
 def _best_key(old: Mapping[int, _Fields], new: Mapping[int, _Fields]) -> InferredKey | None:
@@ -166,13 +166,13 @@ def _rank_field(field: str, old: list[_Fields], new: list[_Fields]) -> tuple[int
     return None
 
 
-def _flatten(item: Value, prefix: str = "") -> _Fields:
+def _flatten_item_fields(item: Value, prefix: str = "") -> _Fields:
     """Return the scalars and lists of an item by their dotted paths."""
     found: _Fields = {}
     for key, value in item.items() if isinstance(item, dict) else ():
         field = prefix + key_text(key)
         if isinstance(value, dict) and field not in profile("opaque"):
-            found |= _flatten(value, f"{field}.")
+            found |= _flatten_item_fields(value, f"{field}.")
         elif value != NULL:
             if field in profile("action") and isinstance(value, str):
                 value = value.partition("@")[0]
@@ -186,7 +186,7 @@ def _key_parts(field: str, entry: Value) -> list[Hashable]:
     """Split an entry of a key into its scalars, except the match type of a path or header."""
     if field in profile("qualifier"):
         return [(field, to_hashable(entry))]
-    nested = (item for item in _flatten(entry).items() if not item[0].endswith(".type"))
+    nested = (item for item in _flatten_item_fields(entry).items() if not item[0].endswith(".type"))
     return [(path, part) for path, parts in nested for part in parts] or [to_hashable(entry)]
 
 

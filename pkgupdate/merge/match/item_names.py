@@ -29,7 +29,7 @@ def matches_profile_pattern(table: str, field: str) -> bool:
     return any(re.fullmatch(pattern, field) for pattern in profile(table))
 
 
-def key_by_rule(rule: ListRule) -> KeyOf:
+def key_by_merge_keys(rule: ListRule) -> KeyOf:
     """Key items by a schema's merge keys, using its defaults for omitted keys."""
 
     def item_merge_key(item: Value) -> Keyed | None:
@@ -83,7 +83,7 @@ def item_path_segments(items: list[Value], schema: Schema) -> Sequence[Segment]:
     rule = schema.list_rule
     keyed = (rule is not None and rule.kind == "map") or not schema.is_known
     keys = (
-        keys_of_all_items(items, key_by_name if rule is None else key_by_rule(rule))
+        keys_of_all_items(items, key_by_name if rule is None else key_by_merge_keys(rule))
         if keyed
         else None
     )

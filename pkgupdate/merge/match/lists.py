@@ -23,8 +23,8 @@ from pkgupdate.merge.match.cli_flags import edited_flags
 from pkgupdate.merge.match.item_names import (
     KeyOf,
     key_by_identity,
+    key_by_merge_keys,
     key_by_name,
-    key_by_rule,
     key_by_value,
     keys_of_all_items,
     profile,
@@ -42,7 +42,7 @@ from pkgupdate.merge.match.rows import (
 )
 from pkgupdate.merge.match.same_item import (
     has_distinctive_fields,
-    keeps_identity,
+    is_still_same_item,
     nested_strings,
     non_key_fields,
     renamed_namespaces,
@@ -120,7 +120,7 @@ def _match_by_image_suffix(m: RowMatcher) -> Pairs[Row]:
             yield old, new
 
 
-def profile_key(row: profiles.Row, item: Value) -> Hashable:
+def item_key_from_profile(row: profiles.Row, item: Value) -> Hashable:
     """Return an item's key under one `[[key]]` row of the profile, or None if it lacks a field."""
     if any(value_at_path(item, field) is None for field in row["names"]):
         return None
@@ -134,7 +134,7 @@ def _match_by_profile_key(m: RowMatcher) -> Pairs[Row]:
     """Propose items that agree in one of the keys of the profile, such as `id`."""
     rows = profiles.rows("matching", "key") if m.new else ()
     return dict.fromkeys(
-        pair for row in rows for pair in m.match_by_unique_key(partial(profile_key, row))
+        pair for row in rows for pair in m.match_by_unique_key(partial(item_key_from_profile, row))
     )
 
 
@@ -161,7 +161,7 @@ def _match_deleted_by_similarity(m: RowMatcher) -> Pairs[Row]:
             from pkgupdate.merge.match.inferred_keys import infer_key
 
             key = infer_key([old], [new])
-            if keeps_identity(old, new) and not (key and key.are_different_items(0, 0)):
+            if is_still_same_item(old, new) and not (key and key.are_different_items(0, 0)):
                 yield a, b
 
 
@@ -226,7 +226,7 @@ def match_list_items(
         return None
     key_of: KeyOf | None = None
     if rule is not None:
-        key_of = key_by_value if rule.kind == "set" else key_by_rule(rule)
+        key_of = key_by_value if rule.kind == "set" else key_by_merge_keys(rule)
         if matching := match_by_key(items, key_of, "declared"):
             return _follow_changed_keys(matching, sides, rule, refinements, in_use)
     elif refinements.follows_contents and schema.type_name in profile("named_in_metadata"):
@@ -242,7 +242,7 @@ def match_list_items(
     elif not schema.is_known and (matching := _match_by_name(items)):
         matching = join_renamed_items(matching, items, sides, ["name"])
         return join_matching_rows(matching, items, KEY_PASSES[:1], _CHANGED + _ADDED)
-    matching = _match_unkeyed(sides, items, refinements) if refinements.pairs_items else None
+    matching = _match_unkeyed_list(sides, items, refinements) if refinements.pairs_items else None
     if not matching or not key_of or any(keys_of_all_items(side, key_of) is None for side in items):
         return matching
     # Two additions with one merge key are one item, even if the list already has that key.
@@ -273,9 +273,11 @@ def _follow_changed_keys(
     return matching
 
 
-def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> ListMatching | None:
+def _match_unkeyed_list(
+    sides: SlotSides, items: Items, refinements: Refinements
+) -> ListMatching | None:
     types = {type(item) for side in items for item in side}
-    if not is_list(sides.original) and not types <= {dict} and not _one_extends_other(items):
+    if not is_list(sides.original) and not types <= {dict} and not _one_list_contains_other(items):
         return None  # two lists that were written independently do not combine
     names = sides.map(lambda slot: _anchor_names(slot, sides.local))
     from pkgupdate.merge.match.positional import match_items, replaces_all_items
@@ -294,7 +296,7 @@ def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> 
     return matching
 
 
-def _one_extends_other(items: Items) -> bool:
+def _one_list_contains_other(items: Items) -> bool:
     """Return whether one side has the other's items in order, and more. `[]` may mean "all"."""
     shorter, longer = sorted(items[1:], key=len)
     rest = iter(longer)
@@ -350,13 +352,15 @@ def join_matching_rows(
         incomplete = [row for row in matching.rows if None in row]
         if len(incomplete) < 2:
             break
-        m = RowMatcher(incomplete, items, keys, old, new).run([step])
+        m = RowMatcher(incomplete, items, keys, old, new).run_passes([step])
         pairs = [(a, b) for a, b in m.pairs.items() if may_join(a, m.item[a], m.item[b])]
-        matching = _join_added_rows(matching, new, [(a, b, m.evidence[a]) for a, b in pairs])
+        matching = _join_old_and_added_rows(
+            matching, new, [(a, b, m.evidence[a]) for a, b in pairs]
+        )
     return matching
 
 
-def _join_added_rows(
+def _join_old_and_added_rows(
     matching: ListMatching, side: int, pairs: list[tuple[Row, Row, Evidence]]
 ) -> ListMatching:
     """Combine old rows with rows that `side` added. Only a local rename changes the segment."""
@@ -390,7 +394,7 @@ def combine_setter_matchings(
             for row in other.rows
             if row.original in removed and row[side] in added and None not in (row[0], row[side])
         ]
-        best = _join_added_rows(best, side, pairs)
+        best = _join_old_and_added_rows(best, side, pairs)
     return best._replace(is_replaced=all(m.is_replaced for m in found))
 
 

@@ -119,16 +119,14 @@ def _unify_alias_keys(
     names = sides.map(_alias_keys)
     common = {**names.original, **names.upstream, **names.local}
 
-    def with_common_spelling(
-        fields: dict[Value, Value], own: dict[str, Value]
-    ) -> dict[Value, Value]:
+    def unify_key_names(fields: dict[Value, Value], own: dict[str, Value]) -> dict[Value, Value]:
         return (
             _rename_keys({key: common[name] for name, key in own.items()}, fields)
             if own
             else fields
         )
 
-    return Sides(*map(with_common_spelling, data, names))
+    return Sides(*map(unify_key_names, data, names))
 
 
 def _rename_keys(new: dict[Value, Value], fields: dict[Value, Value]) -> dict[Value, Value]:

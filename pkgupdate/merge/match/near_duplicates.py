@@ -10,7 +10,7 @@ from pkgupdate import profiles
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.match.item_names import matches_profile_pattern, profile
-from pkgupdate.merge.match.lists import profile_key
+from pkgupdate.merge.match.lists import item_key_from_profile
 from pkgupdate.regex import regex
 
 _VERSION: Final = regex(
@@ -30,7 +30,10 @@ def is_near_duplicate(one: Value, other: Value) -> bool:
     if a == b:
         return True
     fewer, more = sorted(({*filter(_is_identifying_field, side)} for side in (a, b)), key=len)
-    keys = ([profile_key(row, v) for v in (one, other)] for row in profiles.rows("matching", "key"))
+    keys = (
+        [item_key_from_profile(row, v) for v in (one, other)]
+        for row in profiles.rows("matching", "key")
+    )
     return (
         bool(fewer)
         and fewer <= more & equal

@@ -25,7 +25,7 @@ class Orders(NamedTuple, Generic[K]):
 
     def entries_in_upstream_order(self) -> list[K]:
         """Return the local entries in upstream's order, keeping local additions in context."""
-        first, *between, last = self._local_only_runs()
+        first, *between, last = self._local_only_groups()
         places = {key: place for place, key in enumerate(self.common.upstream)}
         moved = [places[key] for key in self.common.local]
         at: dict[int, list[K]] = defaultdict(list)
@@ -37,7 +37,7 @@ class Orders(NamedTuple, Generic[K]):
             merged += [key, *at[place]]
         return [*merged, *last]
 
-    def _local_only_runs(self) -> list[list[K]]:
+    def _local_only_groups(self) -> list[list[K]]:
         """Return the local-only entries before, between and after the common ones."""
         common = set(self.common.local)
         gaps: list[list[K]] = [[]]

@@ -24,7 +24,7 @@ from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Res
 from pkgupdate.merge.match.same_item import (
     differ_by_extra_list_items,
     is_edit_of_same_value,
-    keeps_identity,
+    is_still_same_item,
 )
 from pkgupdate.merge.match.similarity import are_unrelated_scalars, is_yaml_file_name, similarity
 from pkgupdate.merge.match.split_join import find_joined_items
@@ -62,7 +62,7 @@ class SideMatcher(Matcher[int]):
         return infer_key(self.before, self.after) if is_needed else None
 
     @cached_property
-    def key_pairs(self) -> dict[int, int]:
+    def pairs_by_inferred_key(self) -> dict[int, int]:
         """The changed items that the inferred key links."""
         return (
             self.inferred_key.match_items_by_key({*self.removed_items()}, {*self.added_items()})
@@ -74,7 +74,7 @@ class SideMatcher(Matcher[int]):
         """Score a pair, or return 0 if they are different things. `in_place` is less strict."""
         old, new, is_lone = self.before[x], self.after[y], len(self.old) == len(self.new) == 1
         is_strict = self.compare is similarity and not in_place
-        if is_strict and not keeps_identity(old, new, is_lone=is_lone):
+        if is_strict and not is_still_same_item(old, new, is_lone=is_lone):
             return 0.0
         if self.inferred_key and self.inferred_key.are_different_items(x, y, in_place=in_place):
             return 0.0
@@ -141,8 +141,8 @@ def _match_by_name(m: SideMatcher) -> Pairs[int]:
 
 
 def _match_by_inferred_key(m: SideMatcher) -> Pairs[int]:
-    for x, y in m.key_pairs.items():
-        if m.inferred_key and keeps_identity(
+    for x, y in m.pairs_by_inferred_key.items():
+        if m.inferred_key and is_still_same_item(
             m.before[x], m.after[y], has_key=m.inferred_key.is_name_like(x)
         ):
             yield x, y
@@ -207,7 +207,7 @@ JOINED: Final[Pass[SideMatcher, int]] = Pass("item-joined", "heuristic")
 
 def _reconcile_side_matches(upstream: SideMatcher, local: SideMatcher) -> None:
     """Correct each side's matches with the evidence of the other side."""
-    for x, j, k in _shared_edits(upstream, local):
+    for x, j, k in _rows_with_overlapping_edits(upstream, local):
         upstream.accept_pairs(SHARED_EDIT, [(x, j)])
         local.accept_pairs(SHARED_EDIT, [(x, k)])
     directions = (upstream, local), (local, upstream)
@@ -216,17 +216,19 @@ def _reconcile_side_matches(upstream: SideMatcher, local: SideMatcher) -> None:
         for x in [*filter(own.is_edited, other.pairs)]:
             if not other.is_edited(x) and own.frozen[own.pairs[x]] in new[other]:
                 own.unmatch(x)  # the other side has both items, so they are different things
-    for own, pairs in [(own, [*_safe_replacements(own, other)]) for own, other in directions]:
+    for own, pairs in [
+        (own, [*_match_unedited_replacements(own, other)]) for own, other in directions
+    ]:
         own.accept_pairs(REPLACED, pairs)
     for own, other in directions:
         for absorbed, x, y in [*find_joined_items(own.before, own.after, own.pairs, other.pairs)]:
             if absorbed in own.pairs:
                 own.unmatch(absorbed)
             own.accept_pairs(JOINED, [(x, y)])
-    _unite_equal_items(upstream, local)
+    _unmatch_duplicating_guesses(upstream, local)
 
 
-def _unite_equal_items(upstream: SideMatcher, local: SideMatcher) -> None:
+def _unmatch_duplicating_guesses(upstream: SideMatcher, local: SideMatcher) -> None:
     """Withdraw guesses that give one new value different origins, which would duplicate it."""
     counts = Counter([*local.frozen_before, *upstream.frozen, *local.frozen])
     shared = {value for value in {*upstream.frozen} & {*local.frozen} if counts[value] == 2}
@@ -238,7 +240,7 @@ def _unite_equal_items(upstream: SideMatcher, local: SideMatcher) -> None:
                     m.unmatch(found[value])
 
 
-def _safe_replacements(own: SideMatcher, other: SideMatcher) -> Pairs[int]:
+def _match_unedited_replacements(own: SideMatcher, other: SideMatcher) -> Pairs[int]:
     """Propose the doubtful pairs that carry no edit, unless the other side added the new item."""
     new = other.new_values()
     for x, y in own.replaced.items():
@@ -247,7 +249,9 @@ def _safe_replacements(own: SideMatcher, other: SideMatcher) -> Pairs[int]:
             yield x, y
 
 
-def _shared_edits(upstream: SideMatcher, local: SideMatcher) -> list[tuple[int, ...]]:
+def _rows_with_overlapping_edits(
+    upstream: SideMatcher, local: SideMatcher
+) -> list[tuple[int, ...]]:
     """Find rows for unmatched items in which one side's edit includes the other side's."""
     unmatched = {*upstream.removed_items(), *local.removed_items()}
     theirs, ours = _successor_candidates(upstream), _successor_candidates(local)
@@ -394,7 +398,7 @@ def match_items(
 def _match_by_position(items: Items, compare: Similarity, names: Names) -> ListMatching:
     frozen = items.map(lambda side: [*map(to_hashable, side)])
     upstream, local = (
-        SideMatcher(items, frozen, names, side, compare).run(SIDE_PASSES)
+        SideMatcher(items, frozen, names, side, compare).run_passes(SIDE_PASSES)
         for side in (UPSTREAM, LOCAL)
     )
     _reconcile_side_matches(upstream, local)
@@ -403,7 +407,7 @@ def _match_by_position(items: Items, compare: Similarity, names: Names) -> ListM
     added = AdditionMatcher(
         items, Sides(*map(_replace_items_by_names, frozen, names)), upstream, local
     )
-    added.run(ADDITION_PASSES if added.new else ())
+    added.run_passes(ADDITION_PASSES if added.new else ())
     rows: list[Row] = [Sides(x, upstream.pairs.get(x), local.pairs.get(x)) for x in local.old]
     rows += [Sides(None, added.pairs.get(k), k) for k in added.old]
     rows += [Sides(None, j, None) for j in added.added_items()]
@@ -427,7 +431,7 @@ def replaces_all_items(items: Items, rows: list[Row], names: Names = _NO_NAMES) 
         return True
     if [] in (upstream, local):
         return any(row.original is None for row in rows)
-    if _includes_maps(upstream, local) or _includes_maps(local, upstream):
+    if _contains_all_maps(upstream, local) or _contains_all_maps(local, upstream):
         return False
 
     def is_item_kept(side: int, row: Row) -> bool:
@@ -441,5 +445,5 @@ def replaces_all_items(items: Items, rows: list[Row], names: Names = _NO_NAMES) 
     return not all(any(is_item_kept(side, row) for row in rows) for side in (UPSTREAM, LOCAL))
 
 
-def _includes_maps(items: list[Value], others: list[Value]) -> bool:
+def _contains_all_maps(items: list[Value], others: list[Value]) -> bool:
     return all(isinstance(item, dict) and item in items for item in others)

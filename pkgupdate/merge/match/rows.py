@@ -59,7 +59,7 @@ class ListMatching(NamedTuple):
     """Flags that one side deleted while the other changed their value."""
     respelled: tuple[Respelled, ...] = ()
 
-    def replaces_references(self, path: Path) -> bool:
+    def one_side_replaced_backends(self, path: Path) -> bool:
         """Return whether one side replaced all backends of a list while the other added some."""
         old = [row for row in self.rows if row.original is not None]
         new = [row for row in self.rows if row.original is None]
@@ -112,7 +112,7 @@ def row_slots(sides: SlotSides, row: Row) -> SlotSides:
     )
 
 
-def row_orders(rows: Sequence[Row]) -> Sides[list[int]]:
+def row_order_by_side(rows: Sequence[Row]) -> Sides[list[int]]:
     """Return the row numbers in the order of each side."""
 
     def rows_in_order(side: int) -> list[int]:

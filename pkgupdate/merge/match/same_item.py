@@ -103,18 +103,20 @@ def is_edit_of_same_value(old: Value, new: Value) -> bool:
     if not isinstance(old, str) or not isinstance(new, str):
         rest = non_key_fields(old, ["name"]), non_key_fields(new, ["name"])
         return similarity(old, new, ignore_extra=True) >= SIMILAR_ITEM or has_same_content(*rest)
-    name = _final_component(old)
-    keeps_name = bool(name) and not name.isdigit() and name == _final_component(new)
+    name = _last_path_component(old)
+    keeps_name = bool(name) and not name.isdigit() and name == _last_path_component(new)
     return keeps_name or set_same_option(old, new) or word_similarity(old, new) >= SIMILAR_ITEM
 
 
-def _final_component(text: str) -> str:
+def _last_path_component(text: str) -> str:
     if "://" in text:  # many URLs end in the same file name
         return "/".join(text.split("/")[-2:])
     return text.rpartition("/")[2].partition(":")[0]
 
 
-def keeps_identity(old: Value, new: Value, *, has_key: bool = False, is_lone: bool = False) -> bool:
+def is_still_same_item(
+    old: Value, new: Value, *, has_key: bool = False, is_lone: bool = False
+) -> bool:
     """Return whether the other side's edits of an unkeyed map may follow it to `new`.
 
     The map must keep its label or everything else. Without a label or an inferred key (`has_key`),
@@ -155,10 +157,10 @@ def differ_by_extra_list_items(one: Value, other: Value) -> bool:
 def _adds_network_peer(old: Value, new: Value) -> bool:
     if not isinstance(old, list) or not isinstance(new, list):
         return False
-    return not all(any(_is_peer_within(peer, other) for other in old) for peer in new)
+    return not all(any(_is_peer_subset(peer, other) for other in old) for peer in new)
 
 
-def _is_peer_within(peer: Value, other: Value) -> bool:
+def _is_peer_subset(peer: Value, other: Value) -> bool:
     match peer, other:
         case {"ipBlock": {"cidr": str(part), **own}}, {"ipBlock": {"cidr": str(whole), **more}}:
             return own | more == own and is_subnet(part, whole)

@@ -11,7 +11,7 @@ from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.match.cli_flags import is_flag, single_flags
 from pkgupdate.merge.match.guesses import lists_subjects_or_tenants
-from pkgupdate.merge.match.item_names import key_by_rule, matches_profile_pattern
+from pkgupdate.merge.match.item_names import key_by_merge_keys, matches_profile_pattern
 from pkgupdate.merge.match.near_duplicates import is_near_duplicate
 from pkgupdate.merge.match.rows import ListMatching, Row, list_items
 from pkgupdate.merge.rules.context import Node
@@ -50,7 +50,9 @@ def report_near_duplicates(node: Node, matching: ListMatching, first: int) -> No
         _report_overrides(node, matching, first, single_flags(items))
         return
     if matching.has_repeats and (rule := node.schema.list_rule) and rule.keys:
-        _report_overrides(node, matching, first, items.map(lambda s: [*map(key_by_rule(rule), s)]))
+        _report_overrides(
+            node, matching, first, items.map(lambda s: [*map(key_by_merge_keys(rule), s)])
+        )
     added = [(s, r) for s, r in zip(matching.segments, matching.rows, strict=True) if r[0] is None]
     ours = [(s, r.local) for s, r in added if r.upstream is None and r.local is not None]
     theirs = [(s, r.upstream) for s, r in added if r.local is None and r.upstream is not None]

@@ -20,7 +20,7 @@ from pkgupdate.document.values import Value
 from pkgupdate.document.write.anchors import is_same_anchor
 from pkgupdate.document.write.changeset import group_edits
 from pkgupdate.document.write.edits import Edit, OnCopy
-from pkgupdate.document.write.intent import Intent, apply_to_data
+from pkgupdate.document.write.intent import Intent, expected_data_after_edits
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.rules.anchors import (
@@ -72,10 +72,10 @@ def expand_unsafe_aliases(
     assert documents.local is not None
     indexes = documents.map(AnchorIndex)
     _store_merged_values(indexes, documents.local, _collect_edits(found))
-    routes = sorted({*_risky_alias_routes(indexes), *_mismerged_routes(indexes)}, key=repr)
+    routes = sorted({*_risky_alias_paths(indexes), *_wrongly_merged_alias_paths(indexes)}, key=repr)
     if not routes:
         return found
-    _follow_shared_anchors(indexes)
+    _resolve_new_shared_aliases(indexes)
 
     def try_merge(expanded: list[_Expansion]) -> _Attempt:
         in_local, in_upstream = (
@@ -91,7 +91,7 @@ def expand_unsafe_aliases(
         assert local is not None
         decisions = merge(copies) if expanded else found
         collisions = sum(decision.kind is Kind.COLLISION for decision in decisions)
-        resolved = ResolvedData(apply_to_data(local, _collect_edits(decisions)))
+        resolved = ResolvedData(expected_data_after_edits(local, _collect_edits(decisions)))
         if local is not documents.local:
             copy = OnCopy(local)
             decisions = [d._replace(edits=(copy, *d.edits)) if d.edits else d for d in decisions]
@@ -147,7 +147,7 @@ def swapped_anchor_values(documents: Sides[Document | None]) -> Sides[dict[int, 
     """
     indexes = documents.map(AnchorIndex)
 
-    def moved_slots(side: AnchorIndex) -> dict[int, Slot]:
+    def moved_anchor_values(side: AnchorIndex) -> dict[int, Slot]:
         local = indexes.local
         common = {route for route in side.nodes.keys() & local.nodes.keys() if None not in route}
         there = side.paths_by_anchor(common)
@@ -160,10 +160,10 @@ def swapped_anchor_values(documents: Sides[Document | None]) -> Sides[dict[int, 
             for route in places
         }
 
-    return indexes.map(moved_slots)
+    return indexes.map(moved_anchor_values)
 
 
-def _risky_alias_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
+def _risky_alias_paths(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
     """Yield the routes where an added or removed alias could change an unedited value.
 
     Pointing an alias at a different anchor is a deliberate edit, unless both already shared a
@@ -180,7 +180,7 @@ def _risky_alias_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
             if new:
                 aliased = [now[to].data for to in new]
                 replaced = [alias.data for alias in before.values() if route[-1] is not None]
-                is_suspect = _replaces_existing(original, other, route, aliased) or any(
+                is_suspect = _alias_replaces_existing_value(original, other, route, aliased) or any(
                     original.share_anchor(route, to)
                     or (to not in known and now[to].data in replaced)
                     for to in new
@@ -192,10 +192,10 @@ def _risky_alias_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
                 yield route
 
 
-def _mismerged_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
+def _wrongly_merged_alias_paths(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
     """Yield the alias routes whose merged value differs from the only side that changed them.
 
-    If both sides changed a list of aliases to list items, `_reflects_both_sides` checks it.
+    If both sides changed a list of aliases to list items, `_has_changes_of_both_sides` checks it.
     """
     original, upstream, local = indexes
     known: dict[Route, bool] = {}
@@ -204,14 +204,14 @@ def _mismerged_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
         if place not in known:
             changed = [s for s in (upstream, local) if not s.is_unchanged_at_path(place, original)]
             if len(changed) < 2:
-                known[place] = not (changed or [local])[0].matches_result(place)
+                known[place] = not (changed or [local])[0].equals_merged_value(place)
             elif None in route and any(side.alias_points_into_list(route) for side in indexes):
-                known[place] = not _reflects_both_sides(indexes, place)
+                known[place] = not _has_changes_of_both_sides(indexes, place)
         if known.get(place):
             yield route
 
 
-def _reflects_both_sides(indexes: Sides[AnchorIndex], place: Route) -> bool:
+def _has_changes_of_both_sides(indexes: Sides[AnchorIndex], place: Route) -> bool:
     """Return whether the merged value reflects exactly both sides' additions and deletions."""
     original, upstream, local = (
         Counter(
@@ -239,7 +239,7 @@ def _scalar_leaves(value: Value, above: Route = ()) -> Iterator[tuple[Route, Has
         yield above, to_hashable(value)
 
 
-def _replaces_existing(
+def _alias_replaces_existing_value(
     original: AnchorIndex, other: AnchorIndex, route: Route, aliased: list[Value]
 ) -> bool:
     """Return whether new aliases overlap the original value, or the other side edited it."""
@@ -308,11 +308,13 @@ def _store_merged_values(
                 if id(alias.target) not in side.merged_values:
                     value = merged.value_at_path(to)
                     if value is None:  # the item may have been renamed
-                        value = _merged_anchor(alias.target, side, indexes.original, intent)
+                        value = _merged_anchor_value(alias.target, side, indexes.original, intent)
                     side.merged_values[id(alias.target)] = value
 
 
-def _merged_anchor(target: Node, side: AnchorIndex, original: AnchorIndex, intent: Intent) -> Value:
+def _merged_anchor_value(
+    target: Node, side: AnchorIndex, original: AnchorIndex, intent: Intent
+) -> Value:
     """Return the merged value of an anchor, looking it up by name."""
     assert side.document is not None
     before = original.document.nodes_by_anchor.get(target.anchor, ()) if original.document else ()
@@ -325,7 +327,7 @@ def _merged_anchor(target: Node, side: AnchorIndex, original: AnchorIndex, inten
     return target.data
 
 
-def _follow_shared_anchors(indexes: Sides[AnchorIndex]) -> None:
+def _resolve_new_shared_aliases(indexes: Sides[AnchorIndex]) -> None:
     """Make new aliases of already shared values expand to the merged value."""
     original, upstream, local = indexes
     for side, other in ((upstream, local), (local, upstream)):

@@ -111,7 +111,7 @@ class AnchorIndex:
             for step in paths[id(alias.target)]
         )
 
-    def matches_result(self, place: Route) -> bool:
+    def equals_merged_value(self, place: Route) -> bool:
         """Return whether the merged value equals this version's, allowing for merged anchors."""
         merged = self.merged.value_at_path(place)
         nodes = self.nodes.get(place)
@@ -143,9 +143,7 @@ class AnchorIndex:
             self._names[id(node)] = (*route, f"&{node.anchor}") if None in route else route
         if not isinstance(node, Mapping | Sequence):
             return
-        for index, (entry, step) in enumerate(
-            zip(node.entries, _route_segments(node), strict=True)
-        ):
+        for index, (entry, step) in enumerate(zip(node.entries, _path_segments(node), strict=True)):
             inner = (*route, step)
             entry_path = (*path, index if entry.key is None else key_text(key_data(entry)))
             aliases = [n for n in _inherited_maps(entry) if isinstance(n, Alias)]
@@ -211,7 +209,7 @@ def _inherited_maps(entry: Entry) -> list[Node]:
     return [entry.value]
 
 
-def _route_segments(node: Mapping | Sequence) -> list[Value | None]:
+def _path_segments(node: Mapping | Sequence) -> list[Value | None]:
     """Return the route segment of each entry. Alias items are unnamed."""
     if isinstance(node, Mapping):
         return [key_data(entry) for entry in node.entries]

@@ -82,7 +82,7 @@ class Node(NamedTuple):
         """Whether this is a volume or a list of volumes."""
         return self.schema.type_name in profiles.names("merge_rules", "volume_type")
 
-    def retained_mounts(self) -> frozenset[Keyed]:
+    def volumes_still_mounted(self) -> frozenset[Keyed]:
         """Return the volumes mounted by values that one side deleted but the merge retained."""
         retained = (
             d.result
@@ -94,7 +94,7 @@ class Node(NamedTuple):
 
     def match_items(self) -> ListMatching | None:
         """Match list items, retrying with setters substituted if some remain unmatched."""
-        how = self.schema, self.record.policy.refinements, self.retained_mounts()
+        how = self.schema, self.record.policy.refinements, self.volumes_still_mounted()
         matching = match_list_items(self.sides, *how)
         if not matching or not (matching.is_replaced or any(None in row for row in matching.rows)):
             return matching

@@ -12,11 +12,11 @@ from pkgupdate.document.nodes import Mapping, Node, Scalar, walk_nodes
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue, Typed, Value, key_text, to_plain
 from pkgupdate.document.write.apply import apply_edits
-from pkgupdate.document.write.intent import apply_to_data
-from pkgupdate.document.write.joined_check import check_text, expected_documents
+from pkgupdate.document.write.intent import expected_data_after_edits
+from pkgupdate.document.write.joined_check import check_joined_documents, expected_documents
 from pkgupdate.document.write.verify import same_value
 from pkgupdate.errors import DocumentError, WriteCheckError
-from pkgupdate.merge.comments.attachment import located_comments
+from pkgupdate.merge.comments.attachment import comments_with_offsets
 from pkgupdate.merge.comments.by_line import merge_comments_by_line
 from pkgupdate.merge.comments.headers import align_header_boundaries
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule, Subject
@@ -25,7 +25,7 @@ from pkgupdate.merge.judge import Case, clean_change_decisions, pick_winner
 from pkgupdate.merge.match.guesses import Guesses, attach_match
 from pkgupdate.merge.match.lists import match_resources
 from pkgupdate.merge.match.order import common_orders, insertion_points
-from pkgupdate.merge.match.rows import Row, row_orders
+from pkgupdate.merge.match.rows import Row, row_order_by_side
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
@@ -146,23 +146,25 @@ def _combine_json(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         documents = texts.map(Document)
         decisions = merge_data(Sides(*documents), policy)
         edits = [edit for decision in decisions for edit in decision.edits]
-        intended = to_plain(apply_to_data(documents.local, edits))
+        intended = to_plain(expected_data_after_edits(documents.local, edits))
     except (ValueError, DocumentError):
         return None
     try:
         merged = apply_edits(documents.local, edits)
         _parse_json(merged)
-        return _wrap_merged_string(_with_merged_ending(merged, texts), Rule.JSON, decisions)
+        return _wrap_merged_string(_merge_trailing_newlines(merged, texts), Rule.JSON, decisions)
     except (ValueError, DocumentError):
         pass
     if any(_parse_json(d.text) != to_plain(d.data) for d in documents):
         return None  # to YAML, NaN and 1e400 are strings
     return _wrap_merged_string(
-        _with_merged_ending(_dump_json_in_style(texts.local, intended), texts), Rule.JSON, decisions
+        _merge_trailing_newlines(_dump_json_in_style(texts.local, intended), texts),
+        Rule.JSON,
+        decisions,
     )
 
 
-def _with_merged_ending(merged: str, texts: Sides[str]) -> str:
+def _merge_trailing_newlines(merged: str, texts: Sides[str]) -> str:
     """Merge the trailing newlines separately from the text."""
     ends = texts.map(_trailing_newlines)
     end = ends.upstream if ends.local == ends.original else ends.local
@@ -192,12 +194,16 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
             return None
         decisions, changed = _merge_matched_documents(rows, documents, policy, merge_data)
         only = guesses.followed.get((0,)) if len(documents.local) == 1 else None  # has no index
-        decisions = attach_match(decisions, only) if only else [*map(guesses.mark, decisions)]
+        decisions = (
+            attach_match(decisions, only)
+            if only
+            else [*map(guesses.attach_followed_match, decisions)]
+        )
         added = [*_added_documents(rows, streams.upstream)]
         merged = streams.local.render(changed, added)
         parts = [part.text for part in streams.local.parts]
-        check_text("", merged, expected_documents(parts, changed, added))
-        merged = _with_merged_ending(merged, texts)
+        check_joined_documents("", merged, expected_documents(parts, changed, added))
+        merged = _merge_trailing_newlines(merged, texts)
         lines = merge_lines(*texts)  # preserves both sides' formatting
         if not lines.collisions and _are_equivalent(lines.text, merged):
             merged = lines.text
@@ -240,7 +246,7 @@ def _are_equivalent(a: str, b: str) -> bool:
     """Return whether two texts have the same data, key order and comment positions."""
     try:
         one, other = ([part.document for part in Stream(text).parts] for text in (a, b))
-        marks = [[[m for _, m in located_comments(d)] for d in side] for side in (one, other)]
+        marks = [[[m for _, m in comments_with_offsets(d)] for d in side] for side in (one, other)]
         return marks[0] == marks[1] and same_value([d.data for d in one], [d.data for d in other])
     except DocumentError:
         return False
@@ -264,7 +270,7 @@ def _match_documents(documents: Sides[list[Document]], guesses: Guesses) -> list
     have_new = (any(r.original is None and r[side] is not None for r in rows) for side in (1, 2))
     if not matching and both_deleted and all(have_new):
         return None  # both sides replaced the same document
-    if len({tuple(side) for side in common_orders(row_orders(rows)).common}) > 1:
+    if len({tuple(side) for side in common_orders(row_order_by_side(rows)).common}) > 1:
         return None
     return None if any(_is_deleted_and_edited(row, documents) for row in rows) else rows
 
@@ -282,7 +288,7 @@ def _data_and_comments(document: Document) -> tuple[Value, list[str]]:
 
 def _added_documents(rows: list[Row], upstream: Stream) -> Iterator[tuple[int, str]]:
     """Yield each new upstream document with the index of its local predecessor, or -1."""
-    places = row_orders(rows)
+    places = row_order_by_side(rows)
     for number, neighbour in insertion_points(places, places.local).items():
         row = rows[number]
         if row.original is None and row.upstream is not None:
@@ -330,12 +336,12 @@ def _is_plain_data(document: Document) -> bool:
         and isinstance(document.data, dict | list)
         and not document.duplicate_keys
         and not any(_has_templated_key(key) for key in _nested_keys(document.data))
-        and not any(map(_is_braced_text, walk_nodes(document.root)))
+        and not any(map(_is_text_in_braces, walk_nodes(document.root)))
         and not any(_STATEMENT.search(comment) for _, comment in document.all_comments)
     )
 
 
-def _is_braced_text(node: Node) -> bool:
+def _is_text_in_braces(node: Node) -> bool:
     """Detect text such as `{job="shop"}`, which YAML parses as a key without a value."""
     return (
         isinstance(node, Mapping)

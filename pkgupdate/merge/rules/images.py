@@ -35,7 +35,7 @@ from pkgupdate.references.image_ref import (
     has_registry,
     parse_image,
     repository_path,
-    split_qualified,
+    split_prefixed_image,
 )
 
 
@@ -68,7 +68,7 @@ def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combin
 
 def combine_qualified_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combined | None:
     """Merge strings such as `--image=…` that have the same prefix, a registry and a version."""
-    qualified = [split_qualified(value) for value in values if isinstance(value, str)]
+    qualified = [split_prefixed_image(value) for value in values if isinstance(value, str)]
     options = {option for option, _ in qualified}
     if len(options) > 1 or not all(image for _, image in qualified) or len(qualified) < len(values):
         return None
@@ -228,7 +228,7 @@ def only_overrides_image_name(deleted: Value, key: object = "") -> bool:
         )
     if isinstance(deleted, list):
         return any(map(only_overrides_image_name, deleted))
-    option = split_qualified(deleted)[0] if isinstance(deleted, str) else ""
+    option = split_prefixed_image(deleted)[0] if isinstance(deleted, str) else ""
     is_split = any(key == row["name"] for row in profiles.rows("images", "split"))
     return is_split or option[:1] not in ("", "-")
 
@@ -239,7 +239,7 @@ def _without_registry(image: str) -> str:
 
 
 def _without_registries(text: str) -> str:
-    option, image = split_qualified(text)
+    option, image = split_prefixed_image(text)
     if image:
         return option + _without_registry(image)
     for fields in map(field_pattern, image_keys()):

@@ -19,7 +19,7 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import Content, DeleteEntry, Edit, FromData, FromEntry, SetValue
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.match.maps import Fields, map_fields
-from pkgupdate.merge.match.rows import ListMatching, row_orders, row_slots
+from pkgupdate.merge.match.rows import ListMatching, row_order_by_side, row_slots
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.rules.setters import revert_upstream_setters
@@ -123,14 +123,14 @@ def is_deleted_and_extended(sides: SlotSides) -> bool:
     """Return whether upstream deleted a map to which local added a key at any depth."""
     original, upstream, local = sides
     is_deleted = isinstance(upstream, Missing) and is_map(local)
-    return is_deleted and _is_extended_locally(slot_value(original), slot_value(local))
+    return is_deleted and _has_local_additions(slot_value(original), slot_value(local))
 
 
-def _is_extended_locally(original: MaybeValue, local: MaybeValue) -> bool:
+def _has_local_additions(original: MaybeValue, local: MaybeValue) -> bool:
     if not isinstance(original, dict) or not isinstance(local, dict):
         return False
     return any(
-        key not in original or _is_extended_locally(original[key], local[key]) for key in local
+        key not in original or _has_local_additions(original[key], local[key]) for key in local
     )
 
 
@@ -187,7 +187,7 @@ def relabel_map_key_deletions(record: Record, first: int) -> None:
             record.decisions[i] = decision._replace(rule=Rule.FREE_KEYS)
 
 
-def restore_entries(node: Node, matching: ListMatching | None) -> None:
+def recreate_deleted_collection(node: Node, matching: ListMatching | None) -> None:
     """Recreate a locally deleted map or list from the entries that upstream added."""
     (record, _, substitution, *_), sides, _, path, _, insertion_point = node
     _, upstream, local = sides
@@ -196,7 +196,7 @@ def restore_entries(node: Node, matching: ListMatching | None) -> None:
     for key, old, slot in _upstream_entries(sides, matching):
         value = revert_upstream_setters(old, slot, node.setters)
         if value != slot_value(old):
-            value = substitution.incoming_value(slot).node.data
+            value = substitution.substituted_upstream_value(slot).node.data
         values = Sides[MaybeValue](slot_value(old), value, MISSING)
         outcome = decide_three_way(*values)
         assert outcome is not None
@@ -206,7 +206,7 @@ def restore_entries(node: Node, matching: ListMatching | None) -> None:
     results = [verdict.result for verdict in verdicts]
     edits: tuple[Edit, ...] = ()
     if any(not isinstance(result, Missing) for result in results):
-        part = _filtered_copy(substitution.incoming_value(upstream), results)
+        part = _copy_with_merged_values(substitution.substituted_upstream_value(upstream), results)
         edits = edits_to_set_value(part, local, insertion_point)
     for verdict in verdicts:
         is_applied = not isinstance(verdict.result, Missing)
@@ -225,14 +225,14 @@ def _upstream_entries(
     else:
         found = [
             (matching.segments[number], row_slots(sides, matching.rows[number]))
-            for number in row_orders(matching.rows).upstream
+            for number in row_order_by_side(matching.rows).upstream
         ]
     for name, (old, new, _) in found:
         assert isinstance(new, Slot)
         yield name, old, new
 
 
-def _filtered_copy(upstream: Slot, results: list[MaybeValue]) -> FromEntry:
+def _copy_with_merged_values(upstream: Slot, results: list[MaybeValue]) -> FromEntry:
     """Copy upstream's collection, with its comments, replacing its values by `results`."""
     alone = _copy_to_new_document(upstream.as_edit_content())
     entries = slot_collection(alone)

@@ -58,7 +58,7 @@ def renamed_keys(
     original, upstream, local = sides.map(map_fields)
     if original.keys() <= upstream.keys() & local:
         return []
-    theirs, ours = (KeyMatcher(original, side).run(KEY_PASSES) for side in (upstream, local))
+    theirs, ours = (KeyMatcher(original, side).run_passes(KEY_PASSES) for side in (upstream, local))
     if not (evidence := theirs.evidence | ours.evidence) or (
         schema.is_known and schema.shape != "map"
     ):  # may load CRDs

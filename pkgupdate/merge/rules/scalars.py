@@ -13,7 +13,7 @@ from pkgupdate.document.values import (
     Missing,
     Typed,
     Value,
-    resolve_plain,
+    parse_plain_scalar,
 )
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import newer_side
@@ -59,7 +59,7 @@ def apply_new_setter_pattern(node: Node, proposal: Proposal) -> Proposal | None:
     present = getattr(node.values, proposal.outcome.winner if proposal.outcome else "local")
     if isinstance(value, Missing) or value == present:
         return None
-    return Proposal(_DERIVED, _substituted_result(value), SUBSTITUTED)
+    return Proposal(_DERIVED, _setter_result(value), SUBSTITUTED)
 
 
 def keep_local_deletion(node: Node, proposal: Proposal) -> Proposal | None:
@@ -76,7 +76,7 @@ def keep_local_deletion(node: Node, proposal: Proposal) -> Proposal | None:
 def apply_upstream_deletion(node: Node, proposal: Proposal) -> Proposal | None:
     """Apply upstream's deletion if all local edits are mechanical."""
     if _is_deleted_against_edit(proposal, Rule.DELETE_EDIT, node.sides.upstream) and (
-        rule := _mechanical_edit_rule(node)
+        rule := _rule_explaining_local_edits(node)
     ):
         return Proposal(Outcome(Kind.APPLIED, rule, "upstream"))
     return None
@@ -87,7 +87,7 @@ def merge_config_by_key(node: Node, proposal: Proposal) -> Proposal | None:
     format = config_format_by_name(node.path[-1]) if node.path else ""
     if not format or setter_pattern(node.sides.local):
         return None
-    is_guarded = proposal.rule is Rule.UPSTREAM_ONLY and node.record.protects_key(
+    is_guarded = proposal.rule is Rule.UPSTREAM_ONLY and node.record.may_protect_config_key(
         node.path, node.values
     )
     if proposal.rule is not Rule.EDIT_EDIT and not is_guarded:
@@ -104,7 +104,7 @@ def combine_edits(node: Node, proposal: Proposal) -> Proposal | None:
         return None
     combined = _combine_scalars(node)
     if combined is None:
-        return Proposal(_DERIVED) if _mechanical_edit_rule(node) is Rule.DERIVED else None
+        return Proposal(_DERIVED) if _rule_explaining_local_edits(node) is Rule.DERIVED else None
     return _make_proposal(combined, node)
 
 
@@ -123,7 +123,7 @@ def label_word_collision(node: Node, proposal: Proposal) -> Proposal | None:
     return Proposal(proposal.outcome._replace(rule=Rule.WORDS)) if has_words else None
 
 
-def _substituted_result(value: Value) -> Combined:
+def _setter_result(value: Value) -> Combined:
     return Combined(value, Rule.DERIVED, False, SUBSTITUTED)
 
 
@@ -132,7 +132,7 @@ def _combine_scalars(node: Node) -> Combined | None:
     sides, values, path, record = node.sides, node.values, node.path, node.record
     substituted = reapply_setters(sides, node.setters)
     if not isinstance(substituted, Missing):
-        return _substituted_result(substituted)
+        return _setter_result(substituted)
     choice = record.user_choice(path)
     if choice == "protect":
         return None
@@ -162,7 +162,7 @@ def _combine_text(node: Node, winner: OnConflict, *, may_prefer_newer: bool) -> 
     name = path[-1] if path and isinstance(path[-1], str) else ""
     merged = merge_strings(values, policy, node.context.options.merge_data, name)
     if record.policy.refinements.merges_lines and (merged is None or merged.collides):
-        merged = _combine_folded(sides) or merged
+        merged = _merge_folded_scalars(sides) or merged
     if merged and _breaks_embedded_config(node, merged):
         return None
     if merged is None or not merged.parts:
@@ -211,7 +211,7 @@ def _with_new_type(original: Scalar, upstream: Scalar, local: Scalar) -> Value |
         return other.data if other is local else None
     if isinstance(retyped.data, str):
         return other.text
-    value = resolve_plain(other.text)
+    value = parse_plain_scalar(other.text)
     is_same_type = isinstance(value, Typed) and (
         value.tag == retyped.data.tag or {value.tag, retyped.data.tag} == _NUMBERS
     )
@@ -239,7 +239,7 @@ def _is_image_field(sides: SlotSides, path: Path) -> bool:
     )
 
 
-def _combine_folded(sides: SlotSides) -> Combined | None:
+def _merge_folded_scalars(sides: SlotSides) -> Combined | None:
     """Merge folded scalars by their source lines; None if any line collides."""
     texts = [
         text
@@ -260,7 +260,7 @@ def _is_deleted_against_edit(proposal: Proposal, deletion: Rule, side: Slot | Mi
     return proposal.rule is deletion or is_emptied
 
 
-def _mechanical_edit_rule(node: Node) -> Rule | None:
+def _rule_explaining_local_edits(node: Node) -> Rule | None:
     """Return the rule that explains all local edits: setters, bulk edits or a registry mirror."""
     (original, _, local), path, record, setters = node.sides, node.path, node.record, node.setters
     if isinstance(original, Missing) or isinstance(local, Missing):

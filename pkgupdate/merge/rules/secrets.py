@@ -33,7 +33,9 @@ def is_resealed(values: Sides[MaybeValue], path: Path) -> bool:
     return isinstance(local, dict) and bool(local) and not any(v in known for v in local.values())
 
 
-def shadowing_paths(documents: Sides[Document | None], policy: Policy) -> frozenset[Path]:
+def overriding_string_data_paths(
+    documents: Sides[Document | None], policy: Policy
+) -> frozenset[Path]:
     """Return upstream's `stringData` keys that would override a locally edited `data` key."""
     is_local_kept = policy.ends_collision(in_secret=True) is OnConflict.LOCAL
     if not is_local_kept or not documents.local or not documents.upstream:

@@ -14,7 +14,7 @@ from pkgupdate.document.values import (
     Typed,
     Value,
     key_text,
-    resolve_plain,
+    parse_plain_scalar,
 )
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.slots import Slot, child_slot, is_list, is_map, root_slot, slot_collection
@@ -86,7 +86,7 @@ def substitute_setters(
     if not names & values.keys() or not names <= known.keys():
         return MISSING
     text = _NAME.sub(lambda name: known[name[1]], pattern)
-    return resolve_plain(text) if text and not isinstance(like, str) else text
+    return parse_plain_scalar(text) if text and not isinstance(like, str) else text
 
 
 def fits_setter_pattern(pattern: str, values: Mapping[str, str], text: Value) -> bool:
@@ -134,7 +134,7 @@ def _infer_placeholder_type(value: MaybeValue, slot: Slot, parent: str, key: str
     is_plain = isinstance(node, nodes.Scalar) and not node.style and not node.tag
     if not is_plain or not isinstance(value, str) or not value:
         return value
-    typed = resolve_plain(value)
+    typed = parse_plain_scalar(value)
     if not isinstance(typed, Typed) or typed.tag not in ("int", "float", "bool"):
         return value
     paths = {f"{parent}/{key}", f"{parent}/*", f"*/{key}"}

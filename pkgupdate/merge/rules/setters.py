@@ -144,7 +144,7 @@ def has_new_pattern(sides: SlotSides) -> bool:
     return original != upstream != ""
 
 
-def loses_setter(sides: SlotSides, runs: Sequence[Setters]) -> bool:
+def drops_customized_setter(sides: SlotSides, runs: Sequence[Setters]) -> bool:
     """Return whether upstream replaced a locally customized setter, which would reset the value.
 
     The replacement is either a setter with no local value (perhaps a rename), or a literal where
@@ -153,7 +153,7 @@ def loses_setter(sides: SlotSides, runs: Sequence[Setters]) -> bool:
     original, upstream, local = sides
     if not runs or isinstance(upstream, Missing) or isinstance(local, Missing):
         return False
-    names = sides.map(_setters_used_at)
+    names = sides.map(_setters_used_by_value)
     pattern, value = setter_pattern(original), slot_value(original)
     lost = (names.original & names.local & runs[0].local.keys()) - names.upstream
     new = names.upstream - names.original
@@ -181,12 +181,12 @@ def is_setter_list(sides: SlotSides, runs: Sequence[Setters]) -> bool:
     return (is_changed or has_new_pattern(sides)) and (
         reapply_setters(sides, runs) is not MISSING
         or is_setter_output(sides.original, sides.local, runs)
-        or (has_new_pattern(sides) and loses_setter(sides, runs))
+        or (has_new_pattern(sides) and drops_customized_setter(sides, runs))
         or setter_would_undo_edit(sides, slot_value(sides.local), runs)
     )
 
 
-def _setters_used_at(slot: Slot | Missing) -> set[str]:
+def _setters_used_by_value(slot: Slot | Missing) -> set[str]:
     """Return the setters used by a value or its descendants."""
     if isinstance(slot, Missing):
         return set()
@@ -217,7 +217,7 @@ def setter_would_undo_edit(sides: SlotSides, result: MaybeValue, runs: Sequence[
     return given not in (MISSING, result) and not fits_setter_pattern(pattern, values, result)
 
 
-def substitute_incoming(document: Document, setters: Setters) -> Document:
+def substitute_into_upstream(document: Document, setters: Setters) -> Document:
     """Substitute the setters whose merged values differ from upstream's into its document."""
     return _substitute_in_document(document, setters.merged, setters.equals_upstream_for_pattern)
 
@@ -273,7 +273,7 @@ class Substitution:
 
         return substituted_sides("merged"), substituted_sides("placeholder")
 
-    def incoming_value(self, slot: Slot) -> Slot:
+    def substituted_upstream_value(self, slot: Slot) -> Slot:
         """Return an upstream value with the merged setters substituted."""
         is_same = not self._runs or self._runs[0].equals_upstream
         return (
@@ -334,7 +334,7 @@ class Substitution:
         key = id(document), kind
         if key not in self._copies:
             if kind == "incoming":
-                new = substitute_incoming(document, self._runs[0])
+                new = substitute_into_upstream(document, self._runs[0])
             elif kind == "merged":
                 new = _substitute_in_document(document, self._runs[0].merged)
             else:

@@ -44,15 +44,15 @@ def _skip_alias_on_all_sides(node: Node) -> Shape | None:
     return _SKIP if is_shared else None
 
 
-def _sealed_secret_shape(node: Node) -> Shape | None:
+def _merge_resealed_atomically(node: Node) -> Shape | None:
     return _ATOMIC if is_resealed(node.values, node.path) else None
 
 
-def _atomic_selector_shape(node: Node) -> Shape | None:
+def _merge_selector_atomically(node: Node) -> Shape | None:
     return _ATOMIC if maps.is_unsafe_selector_merge(node.sides, node.path) else None
 
 
-def _map_merge_shape(node: Node) -> Shape | None:
+def _choose_merge_by_field(node: Node) -> Shape | None:
     """Merge two maps by field. A duplicate key is an error only if both sides changed the map."""
     sides, documents = node.sides, node.record.present
     if not (is_map(sides.upstream) and is_map(sides.local)):
@@ -65,20 +65,20 @@ def _map_merge_shape(node: Node) -> Shape | None:
     return None
 
 
-def _list_merge_shape(node: Node) -> Shape | None:
+def _choose_merge_by_item(node: Node) -> Shape | None:
     """Merge two lists by item, unless a setter supplies the whole list."""
     if not (is_list(node.sides.upstream) and is_list(node.sides.local)):
         return None
-    return _ATOMIC if is_setter_list(node.sides, node.setters) else _entrywise_merge_shape(node)
+    return _ATOMIC if is_setter_list(node.sides, node.setters) else _choose_merge_by_entry(node)
 
 
-def _emptied_collection_shape(node: Node) -> Shape | None:
+def _keep_edited_entries(node: Node) -> Shape | None:
     """Keep only the locally edited entries of a deleted collection, where the caller asks to."""
     applies = node.path in node.context.options.emptied and maps.is_deleted_and_edited(node.sides)
-    return (_entrywise_merge_shape(node) or _SKIP) if applies else None
+    return (_choose_merge_by_entry(node) or _SKIP) if applies else None
 
 
-def _open_collection_shape(node: Node) -> Shape | None:
+def _treat_deleted_as_empty(node: Node) -> Shape | None:
     """Treat a deleted open map or keyed list as empty if the other side added entries."""
     _, upstream, local = node.sides
     if not maps.is_deleted_and_gained_entries(node):
@@ -87,18 +87,18 @@ def _open_collection_shape(node: Node) -> Shape | None:
     if not (is_map(upstream) or is_list(local) or is_allowed):
         return None
     if is_map(local) or is_list(local):
-        return (_entrywise_merge_shape(node) or _SKIP)._replace(is_open=True)
+        return (_choose_merge_by_entry(node) or _SKIP)._replace(is_open=True)
     return Shape("restore", node.match_items() if is_list(upstream) else None)
 
 
-def _kpt_deleted_map_shape(node: Node) -> Shape | None:
+def _keep_additions_like_kpt(node: Node) -> Shape | None:
     """Like kpt, keep only the local additions to a map that upstream deleted."""
     policy = node.record.policy
     like_kpt = not policy.refinements.spares_edits and policy.on_conflict is OnConflict.RULES
     return Shape("remnant") if like_kpt and maps.is_deleted_and_extended(node.sides) else None
 
 
-def _entrywise_merge_shape(node: Node) -> Shape | None:
+def _choose_merge_by_entry(node: Node) -> Shape | None:
     if is_map(node.sides.local):
         return _FIELDS
     if node.path in node.context.options.custom_lists:
@@ -106,20 +106,20 @@ def _entrywise_merge_shape(node: Node) -> Shape | None:
     matching = node.match_items()
     if matching is None or both_added_atomic_list(node):
         return None
-    if matching.is_replaced or matching.replaces_references(node.path):
+    if matching.is_replaced or matching.one_side_replaced_backends(node.path):
         return Shape("atomic", collision=Rule.LIST_REPLACED)
     return Shape("items", matching)
 
 
 SHAPE_RULES: Final[tuple[tuple[Callable[[Node], Shape | None], str | None], ...]] = (
     (_skip_alias_on_all_sides, None),
-    (_sealed_secret_shape, None),
-    (_atomic_selector_shape, "frees_keys"),
-    (_map_merge_shape, None),
-    (_list_merge_shape, None),
-    (_emptied_collection_shape, None),
-    (_open_collection_shape, "frees_keys"),
-    (_kpt_deleted_map_shape, None),
+    (_merge_resealed_atomically, None),
+    (_merge_selector_atomically, "frees_keys"),
+    (_choose_merge_by_field, None),
+    (_choose_merge_by_item, None),
+    (_keep_edited_entries, None),
+    (_treat_deleted_as_empty, "frees_keys"),
+    (_keep_additions_like_kpt, None),
 )
 """Each rule, with the field of `Refinements` that enables it. The first answer wins."""
 

@@ -97,20 +97,20 @@ def merge_exclusive_fields(
         parts = Sides(
             *({k: v for k, v in data.items() if group.has_field(k)} for data in fields.data)
         )
-        if (proposal := _propose_for_group(group, parts)) is None:
+        if (proposal := _field_group_outcome(group, parts)) is None:
             continue
         outcome, note = proposal
         if any((*path, key_text(key)) in as_fetched for key in parts.local):
             outcome = Outcome(Kind.APPLIED, Rule.DERIVED, "upstream")
             note = "the local setter values move with it"
         values: Sides[MaybeValue] = parts.map(lambda part: part or MISSING)
-        restriction = _group_restriction(record, values, path, schema)
+        restriction = _field_group_restriction(record, values, path, schema)
         verdict = record.pick_winner(outcome, record.make_case(path, values), restriction)
         result, is_custom = verdict.result, isinstance(verdict.winner, FreeValue)
         if group.result is not None and verdict.winner == "upstream":
             result, is_custom = dict(group.result), True
         record.add_verdict(
-            verdict, _group_edits(fields, group, result, is_custom), result=result, note=note
+            verdict, _field_group_edits(fields, group, result, is_custom), result=result, note=note
         )
         decided.update(filter(group.has_field, fields.keys))
     return decided
@@ -181,7 +181,7 @@ def _grants_more_access(new: Value | None, *others: Value | None) -> bool:
     return "*" not in known and (not items or any(item not in known for item in items))
 
 
-def _propose_for_group(
+def _field_group_outcome(
     group: FieldGroup, parts: Sides[dict[Value, Value]]
 ) -> tuple[Outcome, str] | None:
     """Return the outcome and note for a group; None if its fields can be merged one by one."""
@@ -208,10 +208,10 @@ def _can_merge_by_field(group: FieldGroup, parts: Sides[dict[Value, Value]]) -> 
     """Return whether a merge by field is certain to give one side's version of the group."""
     _, upstream, local = parts
     is_close = upstream.keys() == local.keys() and sum(upstream[k] != local[k] for k in local) < 2
-    return not group.about and (_one_side_subsumes(parts) or (is_close and not group.winner))
+    return not group.about and (_one_side_has_all_changes(parts) or (is_close and not group.winner))
 
 
-def _one_side_subsumes(parts: Sides[dict[Value, Value]]) -> bool:
+def _one_side_has_all_changes(parts: Sides[dict[Value, Value]]) -> bool:
     """Return whether one side made all of the other side's changes."""
     keys = {key for part in parts for key in part}
     original, upstream, local = parts.map(lambda part: [part.get(key, MISSING) for key in keys])
@@ -220,7 +220,7 @@ def _one_side_subsumes(parts: Sides[dict[Value, Value]]) -> bool:
     )
 
 
-def _group_restriction(
+def _field_group_restriction(
     record: Record, values: Sides[MaybeValue], path: Path, schema: Schema
 ) -> Restriction:
     """Withhold the entire group if the policy withholds any part of it."""
@@ -231,7 +231,7 @@ def _group_restriction(
     return ASKED
 
 
-def _group_edits(
+def _field_group_edits(
     fields: Fields, group: FieldGroup, result: MaybeValue, is_custom: bool
 ) -> tuple[Edit, ...]:
     """Return the edits that set the group's local fields to `result`."""

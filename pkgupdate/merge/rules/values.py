@@ -9,8 +9,8 @@ from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, NULL, Missing, restore_null_fields
 from pkgupdate.document.write.edits import Content, FromData, FromEntry
 from pkgupdate.merge.comments.by_node import (
-    lost_local_note,
-    lost_upstream_note,
+    lost_local_comments_note,
+    lost_upstream_comments_note,
     unplaced_comments_note,
 )
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
@@ -21,7 +21,7 @@ from pkgupdate.merge.rules.embedded import Combined
 from pkgupdate.merge.rules.in_use import why_port_needed, why_volume_needed
 from pkgupdate.merge.rules.maps import is_deleted_and_lost_entries
 from pkgupdate.merge.rules.setter_patterns import setter_pattern
-from pkgupdate.merge.rules.setters import loses_setter, setter_would_undo_edit
+from pkgupdate.merge.rules.setters import drops_customized_setter, setter_would_undo_edit
 from pkgupdate.merge.slots import (
     Slot,
     apply_local_string_style,
@@ -54,7 +54,7 @@ def _compare_three_versions(node: Node) -> Outcome | None:
     return decide_three_way(*node.sides, same=same_value)
 
 
-def _emptied_collection_rule(node: Node, proposal: Proposal) -> Proposal | None:
+def _treat_emptied_as_deleted(node: Node, proposal: Proposal) -> Proposal | None:
     """Treat emptying a collection like deleting it: local wins the collision."""
     values = node.values
     if proposal.rule is not Rule.EDIT_EDIT and proposal.rule is not Rule.LIST_REPLACED:
@@ -73,7 +73,7 @@ def _report_renamed_item(node: Node, proposal: Proposal) -> Proposal | None:
 
 def _collide_on_lost_setter(node: Node, _: Proposal) -> Proposal | None:
     """Collide if upstream drops a setter that has a local value."""
-    is_lost = loses_setter(node.sides, node.setters)
+    is_lost = drops_customized_setter(node.sides, node.setters)
     return Proposal(forced_collision(Rule.EDIT_EDIT, "local")) if is_lost else None
 
 
@@ -100,7 +100,7 @@ def _collide_if_in_use(node: Node, proposal: Proposal) -> Proposal | None:
     """Collide if one side removed a volume or port that the merged document still uses."""
     if node.is_volume:
         return _propose_collision(
-            node, proposal, why_volume_needed(node.sides, node.retained_mounts())
+            node, proposal, why_volume_needed(node.sides, node.volumes_still_mounted())
         )
     return _propose_collision(node, proposal, why_port_needed(node.sides, node.path))
 
@@ -131,7 +131,7 @@ def _collide_if_setter_overwrites(node: Node, proposal: Proposal) -> Proposal | 
 
 
 VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str | None], ...]] = (
-    (_emptied_collection_rule, None),
+    (_treat_emptied_as_deleted, None),
     (_report_renamed_item, None),
     (scalars.apply_new_setter_pattern, None),
     (scalars.keep_local_deletion, None),
@@ -164,14 +164,16 @@ def propose_outcome(node: Node, collision: Rule) -> Proposal:
     return proposal
 
 
-def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bool:
+def record_value_decision(node: Node, proposal: Proposal, restriction: Restriction) -> bool:
     """Judge a proposal and record the decision. Return False if the local value is deleted."""
     (outcome, combined, note), sides, record = proposal, node.sides, node.record
     assert outcome is not None
     case = record.make_case(node.path, sides.map(value_with_aliases))
     if record.policy.prefer_newer:  # a note means that the collision has a further cause
-        case = case._replace(is_comparable=bool(combined or not note) and _has_same_owner(node))
-    if proposal.rule is not Rule.KEYS and record.protects_key(node.path, node.values):
+        case = case._replace(
+            is_comparable=bool(combined or not note) and _has_same_chart_or_image(node)
+        )
+    if proposal.rule is not Rule.KEYS and record.may_protect_config_key(node.path, node.values):
         restriction = PROTECTED
     verdict = record.pick_winner(outcome, case, restriction)
     parts: tuple[Decision, ...] = ()
@@ -191,7 +193,7 @@ def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bo
     return verdict.result is not MISSING or node.values.local is MISSING
 
 
-def _has_same_owner(node: Node) -> bool:
+def _has_same_chart_or_image(node: Node) -> bool:
     """Return whether sibling fields, such as `chart`, name the same thing on both sides."""
     from pkgupdate.merge.versions import is_same_image
 
@@ -224,9 +226,9 @@ def _lost_comments_note(
     is_manual = isinstance(verdict.winner, FreeValue) and bool(verdict.winner.text)
     if node.context.commented:
         if is_kept:
-            note = lost_upstream_note(node.sides)
+            note = lost_upstream_comments_note(node.sides)
         elif isinstance(local, Slot) and not is_manual and (content is None or node.has_collection):
-            note = lost_local_note(original, local, is_deleted=content is None)
+            note = lost_local_comments_note(original, local, is_deleted=content is None)
     if not note and node.insertion_point is not None and isinstance(content, FromEntry):
         return unplaced_comments_note(content, node.record.documents.local, node.insertion_point)
     return note

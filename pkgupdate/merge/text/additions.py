@@ -110,7 +110,9 @@ class TextAdditions:
             if (sides := piece.collision) and not sides.original and not above.endswith("\\"):
                 rest = chain.from_iterable(p.lines for p in islice(pieces, number + 1, None))
                 below = next(filter(strip_comment, rest), "[end]")
-                if all(_is_self_contained(side, below, ends_statements) for side in sides[1:]):
+                if all(
+                    _are_complete_statements(side, below, ends_statements) for side in sides[1:]
+                ):
                     order = _safe_insertion_order(sides)
             for side in order:
                 run = [Piece((line,), side) for line in getattr(sides, side)]
@@ -163,7 +165,7 @@ class TextAdditions:
         return not self._is_flat and (is_known or key in self._repeated_keys)
 
 
-def _is_self_contained(lines: Sequence[str], below: str, ends_statements: bool) -> bool:
+def _are_complete_statements(lines: Sequence[str], below: str, ends_statements: bool) -> bool:
     """Return whether inserted lines are whole statements that leave the line `below` in its block.
 
     ends_statements: the text ends each statement with a semicolon.

@@ -90,12 +90,12 @@ def _lines_matched_across_blocks(original: list[str], changed: list[str], pairs:
             was, now = original[old[a]], changed[new[b]]
             is_renamed = after[was] < before[was] and after[now] > before[now]
             is_same = was == now or is_renamed or kept.get(old[a]) == new[b]
-            if old[a] in strays or not (is_same or _is_deleted_alone(old[a], kept)):
+            if old[a] in strays or not (is_same or _is_isolated_deletion(old[a], kept)):
                 strays.add(a)
     return strays
 
 
-def _is_deleted_alone(line: int, kept: dict[int, int]) -> bool:
+def _is_isolated_deletion(line: int, kept: dict[int, int]) -> bool:
     """Return whether a line's neighbours became adjacent, so no other block is involved."""
     return line - 1 in kept and kept.get(line + 1) == kept[line - 1] + 1
 
@@ -104,8 +104,8 @@ def _has_new_parent(lines: list[str], unchanged: Sequence[int]) -> bool:
     """Return whether a changed line is less indented than the next unchanged one. This is quick."""
     for above, at in pairwise((-1, *unchanged)):
         if at > above + 1:
-            own = [n for n in map(_level_in_block, lines[above + 1 : at]) if n is not None]
-            below = (_level_in_block(lines[n]) for n in range(at, len(lines)))
+            own = [n for n in map(_block_indent_level, lines[above + 1 : at]) if n is not None]
+            below = (_block_indent_level(lines[n]) for n in range(at, len(lines)))
             if own and min(own) < next((n for n in below if n is not None), -1):
                 return True
     return False
@@ -122,7 +122,7 @@ def _parent_lines(lines: list[str]) -> dict[int, int]:
     found: dict[int, int] = {}
     stack: list[tuple[int, int]] = []
     for number, line in enumerate(lines):
-        if (level := _level_in_block(line)) is not None:
+        if (level := _block_indent_level(line)) is not None:
             while stack and stack[-1][1] >= level:
                 stack.pop()
             if stack:
@@ -131,7 +131,7 @@ def _parent_lines(lines: list[str]) -> dict[int, int]:
     return found
 
 
-def _level_in_block(line: str) -> int | None:
+def _block_indent_level(line: str) -> int | None:
     """Return a line's level; None if its indentation says nothing, as in a comment or action."""
     is_free = line.lstrip().startswith(("#", ";", "{{")) or _is_closing_line(line)
     return None if is_free else indent_level(line)
@@ -148,20 +148,20 @@ def _split_at_block_end(original: list[str], edit: LineEdit) -> list[LineEdit]:
     return [edit._replace(lines=lines[:end]), LineEdit(edit.end, edit.end, lines[end:])]
 
 
-def slide_edits(
+def shift_ambiguous_edits(
     original: list[str], edits: Sequence[LineEdit], placing: Placing = "block"
 ) -> list[LineEdit]:
     """Slide ambiguous insertions and deletions to a block boundary, or fully down or up."""
     found: list[LineEdit] = []
     for number, edit in enumerate(edits):
-        up, down = _slide_limits(original, edit)
+        up, down = _max_edit_shift(original, edit)
         lowest = edits[number + 1].start - 1 if number + 1 < len(edits) else len(original)
         # Joined with the edit above, it would hide from `can_slide_over_change` how far it moved.
         highest = min(found[-1].end + (placing == "high"), edit.start) if found else 0
         places = range(-min(up, edit.start - highest), min(down, max(lowest - edit.end, 0)) + 1)
         if placing == "block" and len(places) > 1:
             moves = (_shift_edit(edit, by) for by in places[-_MAX_SLIDE:])
-            moved = min(reversed([*moves]), key=partial(_slide_penalty, original))
+            moved = min(reversed([*moves]), key=partial(_edit_position_penalty, original))
         else:
             moved = _shift_edit(edit, places[0] if placing == "high" else places[-1])
         if found and found[-1].end == moved.start:
@@ -180,7 +180,7 @@ def align_insertions(original: list[str], sides: list[list[LineEdit]]) -> list[l
     def latest_insertion_points(edits: list[LineEdit]) -> dict[int, int]:
         limits = [edit.start - 1 for edit in edits[1:]] + [len(original)]
         return {
-            min(_slide_range(original, edit)[1], limits[i]): i
+            min(_equivalent_edit_range(original, edit)[1], limits[i]): i
             for i, edit in enumerate(edits)
             if edit.start == edit.end
         }
@@ -210,23 +210,23 @@ def _split_previous_block_lines(original: list[str], edit: LineEdit) -> list[Lin
 def _count_nested_lines(lines: Sequence[str], block: list[str]) -> int:
     """Count the first `lines` that are nested deeper than the header of `block`, if it has one."""
     header = min(_parent_lines(block).values(), default=None) if lines else None
-    if header is None or any(_level_in_block(line) is not None for line in block[:header]):
+    if header is None or any(_block_indent_level(line) is not None for line in block[:header]):
         return 0
     nested = takewhile(
         lambda x: x.isspace() or indent_level(x) > indent_level(block[header]), lines
     )
     return max(
-        (n for n, line in enumerate(nested, 1) if _level_in_block(line) is not None), default=0
+        (n for n, line in enumerate(nested, 1) if _block_indent_level(line) is not None), default=0
     )
 
 
-def _slide_penalty(original: list[str], edit: LineEdit) -> tuple[bool, int, bool]:
+def _edit_position_penalty(original: list[str], edit: LineEdit) -> tuple[bool, int, bool]:
     """Score an insertion or deletion by its first line."""
     lines = edit.lines or original[edit.start : edit.end]
-    return _start_penalty(lines[0], original[edit.start - 1] if edit.start else "")
+    return _block_start_penalty(lines[0], original[edit.start - 1] if edit.start else "")
 
 
-def _start_penalty(line: str, above: str) -> tuple[bool, int, bool]:
+def _block_start_penalty(line: str, above: str) -> tuple[bool, int, bool]:
     """Score a line as the start of a block; lower is better."""
     closes = _is_closing_line(line) and not line.rstrip().endswith(("{", "[", "("))
     return closes, indent_level(line), not _is_closing_line(above)
@@ -307,8 +307,8 @@ def _find_earlier_copy(
         return None
     below = start + whole
     if (
-        _start_penalty(changed[below], changed[below - 1])[:2]
-        > _start_penalty(changed[start], "")[:2]
+        _block_start_penalty(changed[below], changed[below - 1])[:2]
+        > _block_start_penalty(changed[start], "")[:2]
     ):
         return None  # it is the passage above that is new
     between = list(dropwhile(_is_closing_line, changed[below : b - (start - j)]))
@@ -328,7 +328,7 @@ def track_lines(text: str, changed: str, line: int, number: int) -> str | None:
     before = lines_of(text)
     edits = [
         edit
-        for edit in slide_edits(before, diff_line_edits(before, lines_of(changed)))
+        for edit in shift_ambiguous_edits(before, diff_line_edits(before, lines_of(changed)))
         if (edit.start < end and edit.end > start) or edit.start == edit.end == start == end
     ]
     if edits and (edits[0].start < start or edits[-1].end > end):
@@ -350,15 +350,15 @@ def ambiguously_placed_lines(
         parts = split_edit(before, edit) if edit.start < edit.end else [edit]
         return [line for part in parts if not part.is_known for line in part.lines]
 
-    def ends_ambiguously(edit: LineEdit) -> bool:
+    def has_ambiguous_end(edit: LineEdit) -> bool:
         last = next((line for line in reversed(edit.lines) if not line.isspace()), "")
         return belongs(last) or (edit.start < edit.end and any(map(belongs, inserted_lines(edit))))
 
     before = lines_of(original)
     places = sorted(
-        (*_slide_range(before, edit), side, edit)
+        (*_equivalent_edit_range(before, edit), side, edit)
         for side, text in enumerate((upstream, local))
-        for edit in slide_edits(before, diff_line_edits(before, lines_of(text)))
+        for edit in shift_ambiguous_edits(before, diff_line_edits(before, lines_of(text)))
     )
     found: set[str] = set()
     near: list[tuple[int, int, LineEdit]] = []
@@ -369,7 +369,7 @@ def ambiguously_placed_lines(
             is_ambiguous = (
                 _adds_lines(edit)
                 and _adds_lines(other)
-                and any(map(ends_ambiguously, (edit, other)))
+                and any(map(has_ambiguous_end, (edit, other)))
             )
             if is_beside and (last > start or is_ambiguous):
                 found.update(
@@ -390,7 +390,9 @@ def can_slide_over_change(
 
     So can an entire block, over lines that the other side appended to a block.
     """
-    spans = [(*_slide_range(original, e), e.lines or original[e.start : e.end]) for e in moved]
+    spans = [
+        (*_equivalent_edit_range(original, e), e.lines or original[e.start : e.end]) for e in moved
+    ]
     return any(
         start < edit.end and edit.start < end
         if edit.start < edit.end
@@ -402,17 +404,17 @@ def can_slide_over_change(
 
 def _starts_more_indented(lines: Sequence[str], block: Sequence[str]) -> bool:
     """Return whether `lines` start deeper than some line of `block`."""
-    new, old = ([n for n in map(_level_in_block, x) if n is not None] for x in (lines, block))
+    new, old = ([n for n in map(_block_indent_level, x) if n is not None] for x in (lines, block))
     return bool(new and old) and new[0] > min(old)
 
 
-def _slide_range(original: list[str], edit: LineEdit) -> tuple[int, int]:
+def _equivalent_edit_range(original: list[str], edit: LineEdit) -> tuple[int, int]:
     """Return the range of original lines that an edit can slide across."""
-    up, down = _slide_limits(original, edit)
+    up, down = _max_edit_shift(original, edit)
     return edit.start - up, edit.end + down
 
 
-def _slide_limits(original: list[str], edit: LineEdit) -> tuple[int, int]:
+def _max_edit_shift(original: list[str], edit: LineEdit) -> tuple[int, int]:
     """Return how far an insertion or deletion can slide up and down with the same result."""
     start, end, lines = edit.start, edit.end, edit.lines
     run = list(lines) if start == end else original[start:end]

@@ -26,7 +26,7 @@ from pkgupdate.merge.text.diff import (
     apply_line_edits,
     can_slide_over_change,
     diff_line_edits,
-    slide_edits,
+    shift_ambiguous_edits,
     split_edit,
 )
 from pkgupdate.merge.three_way import Winner, decide_three_way, includes_changes
@@ -142,7 +142,7 @@ def _merge_text_lines(
     adds_beside: bool,
     additions: TextAdditions | None,
 ) -> TextMerge:
-    regions = _best_regions(original, upstream, local)
+    regions = _regions_with_fewest_conflicts(original, upstream, local)
     if markers is None:
         regions = _balance_brackets(original, regions)
     pieces = [*_merged_text_segments(original, _merge_trailing_commas(regions), adds_beside)]
@@ -228,13 +228,17 @@ class _Region(NamedTuple):
         return _hunk_winner(self.sides, OnConflict.RULES)[1]
 
 
-def _best_regions(original: list[str], upstream: list[str], local: list[str]) -> list[_Region]:
+def _regions_with_fewest_conflicts(
+    original: list[str], upstream: list[str], local: list[str]
+) -> list[_Region]:
     """Return the changed regions, sliding ambiguous edits if that avoids all collisions."""
     found: list[_Region] = []
     first: list[list[LineEdit]] = []
     unplaced = [diff_line_edits(original, side) for side in (upstream, local)]
     for placing in PLACINGS:
-        edits = align_insertions(original, [slide_edits(original, s, placing) for s in unplaced])
+        edits = align_insertions(
+            original, [shift_ambiguous_edits(original, s, placing) for s in unplaced]
+        )
         if edits == first:
             continue
         first = first or edits
@@ -282,7 +286,7 @@ def _make_region(original: list[str], upstream: list[LineEdit], local: list[Line
 def _balance_brackets(original: list[str], regions: list[_Region]) -> list[_Region]:
     """Join regions so that brackets stay balanced whichever side wins a collision."""
     found = regions.copy()
-    while run := _unbalanced_run(found):
+    while run := _regions_to_join_for_brackets(found):
         first, *others = found[run.start : run.stop]
         for region in others:
             between = tuple(original[first.end : region.start])
@@ -292,7 +296,7 @@ def _balance_brackets(original: list[str], regions: list[_Region]) -> list[_Regi
     return found
 
 
-def _unbalanced_run(regions: Sequence[_Region]) -> range | None:
+def _regions_to_join_for_brackets(regions: Sequence[_Region]) -> range | None:
     """Return the shortest balanced run of regions around the first unbalanced collision."""
     depths = [Counter[str]()]
     for _, _, (_, upstream, local) in regions:

@@ -56,7 +56,7 @@ def _section_lines(
         _match_statements(original, local),
     )
     retained = {s.path for s in local if s.path in merged} - {s.path for s in upstream}
-    owners = _statement_owners(original)
+    owners = _key_of_each_statement(original)
     removed = {k for i, k in in_local.items() if i not in in_upstream and owners[i] not in retained}
     insertions = _upstream_insertions(sides, in_upstream, in_local, merged)
     for k in range(len(local) + 1):
@@ -81,7 +81,7 @@ def _upstream_insertions(
     shared = _unique_pairs(upstream, local) | {
         j: in_local[i] for j, i in was.items() if i in in_local
     }
-    known, owners = {*shared.values(), *in_local.values()}, _statement_owners(upstream)
+    known, owners = {*shared.values(), *in_local.values()}, _key_of_each_statement(upstream)
     twins = _match_commented_out_settings(upstream, local, shared)
     keys: dict[int, list[Statement]] = defaultdict(list)
     comments: dict[int, list[Statement]] = defaultdict(list)
@@ -133,7 +133,7 @@ def _skip_local_additions(local: list[Statement], start: int, known: set[int]) -
     return start
 
 
-def _statement_owners(statements: list[Statement]) -> list[Name]:
+def _key_of_each_statement(statements: list[Statement]) -> list[Name]:
     """Return, for each statement, the key or header that it is or is directly above."""
     found, owner = [], Name()
     for statement in reversed(statements):

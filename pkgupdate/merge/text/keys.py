@@ -12,7 +12,7 @@ from pkgupdate.document.config_files.parse import ConfigFile, format_value, pars
 from pkgupdate.document.config_files.statements import Name, Statement
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, to_plain
-from pkgupdate.document.write.intent import apply_to_data
+from pkgupdate.document.write.intent import expected_data_after_edits
 from pkgupdate.errors import DocumentError
 from pkgupdate.lines import detect_newline
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
@@ -255,7 +255,9 @@ def _combined_arrays(
         if any(s and d.data != {key: s.value} for s, d in zip(sides, documents, strict=True)):
             return None  # JSON has no dates
         decisions = merge_data(Sides(*documents), Policy(matching="exact"))
-        merged = apply_to_data(documents.local, [edit for d in decisions for edit in d.edits])
+        merged = expected_data_after_edits(
+            documents.local, [edit for d in decisions for edit in d.edits]
+        )
         items = merged[key] if isinstance(merged, dict) else None
         if isinstance(items, list) and not any(d.kind is Kind.COLLISION for d in decisions):
             statement = _with_raw_value(local, edit_array(local.raw, items), "toml")

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from posixpath import dirname, normpath
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.three_way import forced_collision
@@ -54,7 +54,7 @@ def keep_function_configs(kptfiles: Iterable[str], loaded: Loaded, draft: Draft)
 
 def _config_paths(kptfile: str, state: FileState | None) -> set[str]:
     try:
-        data = Document(lenient_text(state.content), name=kptfile).data if state else None
+        data = Document(decode_lenient(state.content), name=kptfile).data if state else None
     except DocumentError:
         return set()
     paths = field_values(data, "pipeline.*.*.configPath")

@@ -21,7 +21,7 @@ from pkgupdate.document.merge_comment import (
     strip_merge_comment,
 )
 from pkgupdate.document.stream import Stream, prepend_header, split_header, strip_start_marker
-from pkgupdate.document.write.joined_check import check_text, expected_documents
+from pkgupdate.document.write.joined_check import check_joined_documents, expected_documents
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.lines import detect_newline, lines_of, match_line_endings
 from pkgupdate.matching.thresholds import MAJORITY
@@ -42,7 +42,7 @@ from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.combine.resources import Merged
-from pkgupdate.package.load.document_text import has_own_margins
+from pkgupdate.package.load.document_text import has_local_margin_changes
 from pkgupdate.package.load.headers import comment_lines, local_header_comments
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.model.file_types import Route, file_type
@@ -54,7 +54,7 @@ def replace_documents(stream: Stream, texts: Mapping[int, str]) -> bytes:
     """Return a file's content with some documents replaced. Raises WriteCheckError."""
     text = stream.render(dict(texts))
     documents = [texts.get(index, part.text) for index, part in enumerate(stream.parts)]
-    check_text(stream.name, text, documents)
+    check_joined_documents(stream.name, text, documents)
     return text.encode("utf-8")
 
 
@@ -172,7 +172,7 @@ def _prefer_upstream_layout(
     if upstream is None or sources.original.entry(path) != sources.local.entry(path):
         return joined
     in_file = [item.unit for item in items if item.path == path]
-    if any(o and n and has_own_margins(o.part.text, n.part.text) for o, _, n in in_file):
+    if any(o and n and has_local_margin_changes(o.part.text, n.part.text) for o, _, n in in_file):
         return joined
     documents = (header.removeprefix(BOM), *(part.text for part in upstream.parts))
     if sorted(map(_content_lines, documents)) != sorted(map(_content_lines, joined.documents)):
@@ -209,7 +209,9 @@ def _place_comments(
     reported = line_merge_decisions(Place(path), texts, joined.text, text, decisions, policy)
     if found is None or reported is None:
         return joined._replace(decisions=[*joined.decisions, *(reported or ())])
-    check_text(path, joined.text, joined.documents)  # the new text is verified by its data
+    check_joined_documents(
+        path, joined.text, joined.documents
+    )  # the new text is verified by its data
     own = [*drop_stale_decisions(joined.decisions, texts.local, text), *reported]
     return Joined(text, (found[0].removeprefix(BOM), *found[1:]), own)
 

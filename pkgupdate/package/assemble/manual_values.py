@@ -12,7 +12,7 @@ from typing import Final
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.entry_comments import CommentPlace, comment_span
 from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.nodes import Collection, is_block
@@ -67,7 +67,7 @@ def write_manual_values(
             if state is None:
                 continue
             check_write(path, state)
-            text = new = lenient_text(state.content)
+            text = new = decode_lenient(state.content)
             with suppress(DocumentError, SpliceError):
                 before = _locate_in_file(local.text(place.file) or "", place)
                 new = _insert_typed_text(text, place, choice, before)
@@ -213,7 +213,7 @@ def _answer_edits(answer: FreeValue, slot: Slot, before: Slot) -> Iterator[Edit]
     yield SetValue(collection, index, content)
     new, source = content.document.entry_comments(content.collection, 0), content.document.geometry
     below = source.lines(
-        source.content_end(content.collection, 0), source.entry_end(content.collection, 0)
+        source.entry_content_end(content.collection, 0), source.entry_end(content.collection, 0)
     )
     comments: dict[CommentPlace, tuple[str, ...]] = {"foot": tuple(map(str.strip, below))}
     if new.head:

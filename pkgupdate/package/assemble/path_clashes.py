@@ -42,7 +42,7 @@ class Clash(NamedTuple):
         return f"local has a {local} where upstream has a {upstream}; {end}"
 
 
-def find_clashes(present: Set[str], added: Set[str]) -> list[Clash]:
+def find_path_clashes(present: Set[str], added: Set[str]) -> list[Clash]:
     """Find clashes among the final paths (`present`), of which `added` are new."""
     ours: dict[str, set[str]] = defaultdict(set)
     new: dict[str, set[str]] = defaultdict(set)
@@ -60,7 +60,7 @@ def settle_clashes(loaded: Loaded, files: Mapping[str, FileState | None]) -> lis
     local = set(loaded.trees.local.entries)
     written = {path for path, state in files.items() if state}
     decisions = []
-    for clash in find_clashes((local - files.keys()) | written, written - local):
+    for clash in find_path_clashes((local - files.keys()) | written, written - local):
         verdict = clash.pick_winner(loaded.policy)
         decisions.append(verdict.decision(note=clash.describe_verdict(verdict)))
         if verdict.winner == "upstream":
@@ -75,8 +75,8 @@ def settle_clashes(loaded: Loaded, files: Mapping[str, FileState | None]) -> lis
 
 
 def refuse_clashes(present: Set[str], added: Set[str]) -> None:
-    """Raise PackageError `paths-clash` if `find_clashes` finds any."""
-    clashes = find_clashes(present, added)
+    """Raise PackageError `paths-clash` if `find_path_clashes` finds any."""
+    clashes = find_path_clashes(present, added)
     if clashes:
         raise PackageError(
             "paths-clash",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import encode_like_previous, lenient_text
+from pkgupdate.document.encoding import decode_lenient, encode_like_previous
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import FreeValue, Rule
 from pkgupdate.merge.sides import Sides
@@ -13,7 +13,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.combine.files import FileMerger
 from pkgupdate.package.combine.stage import Draft
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.directories import enclosing_directory_guess, find_additions_to_move
+from pkgupdate.package.match.directories import enclosing_directory_match, find_additions_to_move
 from pkgupdate.package.match.files import judge_move, refused_rename_collision
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.file_types import (
@@ -51,7 +51,7 @@ def assemble_package(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
         )
     for i, d in enumerate(draft.decisions if loaded.options.guesses else ()):
         if not d.matched_by and (
-            guess := enclosing_directory_guess(d.file, loaded.options.guesses)
+            guess := enclosing_directory_match(d.file, loaded.options.guesses)
         ):
             draft.decisions[i] = d._replace(matched_by=guess)
     return draft
@@ -59,7 +59,7 @@ def assemble_package(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
 
 def _update_file_references(loaded: Loaded, matched: Matched, draft: Draft) -> None:
     """Keep the file references of kustomizations and pipelines valid."""
-    pipelines = _pipelines_at_risk(loaded.sources, draft)
+    pipelines = _kptfiles_missing_a_config(loaded.sources, draft)
     if pipelines or any(map(is_kustomization, loaded.sources.local.paths | draft.files.keys())):
         from pkgupdate.package.assemble.path_references import follow_path_references
 
@@ -70,7 +70,7 @@ def _update_file_references(loaded: Loaded, matched: Matched, draft: Draft) -> N
         keep_function_configs(pipelines, loaded, draft)
 
 
-def _pipelines_at_risk(sources: PackageVersions, draft: Draft) -> list[str]:
+def _kptfiles_missing_a_config(sources: PackageVersions, draft: Draft) -> list[str]:
     """Return the Kptfiles that use `configPath` and enclose a file that the result lacks."""
     _, upstream, local = sources
     lost = (p for p in local.paths | upstream.paths if not draft.files.get(p, p in local.paths))
@@ -157,7 +157,7 @@ def _merge_moved_setters(kptfile: str, loaded: Loaded, draft: Draft) -> None:
     if state is None:
         return
     check_write(path, state)
-    document = Document(lenient_text(state.content), name=path)
+    document = Document(decode_lenient(state.content), name=path)
     if decisions := merge_moved_setter_edits(moved, document, loaded.policy):
         from pkgupdate.package.combine.apply import apply_decisions
 

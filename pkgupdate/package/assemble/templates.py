@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator
 
 from pkgupdate.document.alignment import align
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part, Stream, split_header
 from pkgupdate.document.template import UnsafeTemplate
 from pkgupdate.document.template_tags import count_tags
@@ -70,7 +70,7 @@ def _template_destination(path: str, loaded: Loaded, draft: Draft) -> str:
 def _restore_template(path: str, target: str, loaded: Loaded, draft: Draft) -> Restored:
     """Match the merged file's documents with the template's, then restore the template."""
     template, state = loaded.local.templates[path], draft.files[target]
-    merged = lenient_text(state.content if state else b"")
+    merged = decode_lenient(state.content if state else b"")
     if merged == template.yaml:
         return Restored(template.source)
     if loaded.local.text(path) != template.yaml:  # a `List` was converted

@@ -31,14 +31,16 @@ def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
     rows = [*profiles.rows("validation", "rules"), *custom]
 
     def violations_of_side(index: int) -> list[tuple[Path, str]]:
-        return list(dict.fromkeys(_find_violations(ctx.blended_resources[index][0], rows)))
+        return list(dict.fromkeys(_find_violations(ctx.resources_from_both_sides[index][0], rows)))
 
     done = {}
-    if sum(len(new.text) for new, _ in ctx.blended_resources) >= MIN_PARALLEL_CHARACTERS:
+    if sum(len(new.text) for new, _ in ctx.resources_from_both_sides) >= MIN_PARALLEL_CHARACTERS:
         from pkgupdate.package.workers import map_in_workers, worker_count
 
-        done = map_in_workers(violations_of_side, range(len(ctx.blended_resources)), worker_count())
-    for index, (new, sides) in enumerate(ctx.blended_resources):
+        done = map_in_workers(
+            violations_of_side, range(len(ctx.resources_from_both_sides)), worker_count()
+        )
+    for index, (new, sides) in enumerate(ctx.resources_from_both_sides):
         found = done[index] if index in done else violations_of_side(index)
         if not found or is_patch(new, ctx.result):
             continue

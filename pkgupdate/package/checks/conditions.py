@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.document.template_tags import TAG, count_closed_and_open_blocks
 from pkgupdate.lines import indent_width, is_blank_or_comment, lines_of
@@ -32,10 +32,10 @@ def partly_updated_entries(ctx: CheckContext) -> Iterator[Finding]:
     for path, before, after in ((c.path, c.before, c.after) for c in ctx.changes):
         if not before or not after or path in reported or not _has_template_tags(before.content):
             continue
-        upstream, result = ctx.sources.upstream.text(path) or "", lenient_text(after.content)
+        upstream, result = ctx.sources.upstream.text(path) or "", decode_lenient(after.content)
         if is_fetched_copy(result, upstream):
             continue
-        if not _conditional_blocks(old := lines_of(lenient_text(before.content))):
+        if not _conditional_blocks(old := lines_of(decode_lenient(before.content))):
             continue
         stale = ", ".join(str(start + 1) for start in _unchanged_copies(old, lines_of(result)))
         if stale and not _conditional_blocks(lines_of(upstream)):

@@ -146,13 +146,13 @@ class CheckContext:
         ]
 
     @cached_property
-    def blended_resources(self) -> Sequence[tuple[Manifest, Sequence[Manifest]]]:
+    def resources_from_both_sides(self) -> Sequence[tuple[Manifest, Sequence[Manifest]]]:
         """The resources that differ from both sides, each with its versions on those sides."""
         combined, found = set(self.files_differing_from_upstream), []
         upstream = self.upstream.for_files(
             {*self.results, *(r.path for m in self.merged if (r := m.unit.upstream))}
         )
-        in_upstream, in_local = _version_finder(upstream), _version_finder(self.before)
+        in_upstream, in_local = _make_resource_lookup(upstream), _make_resource_lookup(self.before)
         for old, new in self.restructured_resources:
             if new.file in combined:
                 sides = in_upstream(new)
@@ -179,7 +179,7 @@ class CheckContext:
 Detector = Callable[[CheckContext], Iterable[Finding]]
 
 
-def _version_finder(index: ReferenceIndex) -> Callable[[Manifest], list[Manifest]]:
+def _make_resource_lookup(index: ReferenceIndex) -> Callable[[Manifest], list[Manifest]]:
     """Index a version's resources by file and name, then by name, then by file and kind."""
 
     def lookup_keys(m: Manifest) -> list[tuple[str, str, str]]:

@@ -30,7 +30,7 @@ _Items: TypeAlias = dict[Place, tuple[list[tuple[Path, ReferencedItem]], set[Ref
 def dangling_item_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report a dangling reference within a document if it resolves on every side that has it."""
 
-    def resolution_results(side: _Items, place: Place, item: ReferencedItem) -> set[bool]:
+    def is_defined_on_each_side(side: _Items, place: Place, item: ReferencedItem) -> set[bool]:
         return {
             item in defined
             for other, (references, defined) in side.items()
@@ -50,8 +50,8 @@ def dangling_item_references(ctx: CheckContext) -> Iterator[Finding]:
     local = _index_items(ctx.local.for_files(ctx.results)) if dangling else {}
     upstream = cache(lambda: _index_items(ctx.upstream))
     for place, path, item in dangling:
-        locally = resolution_results(local, place, item)
-        if all(locally) and locally | resolution_results(upstream(), place, item) == {True}:
+        locally = is_defined_on_each_side(local, place, item)
+        if all(locally) and locally | is_defined_on_each_side(upstream(), place, item) == {True}:
             yield Finding(
                 place, f"references {item.kind} `{item.name}`, which no longer exists", path
             )
@@ -60,7 +60,7 @@ def dangling_item_references(ctx: CheckContext) -> Iterator[Finding]:
 def _index_items(index: ReferenceIndex) -> _Items:
     found: _Items = {}
     for manifest in index.manifests:
-        kinds, text_filter = _checked_items()
+        kinds, text_filter = _item_kinds_to_check()
         if not manifest.holds_arbitrary_data and text_filter.search(manifest.text):
             references, defined = found.setdefault(place_of(manifest), ([], set()))
             references += (ref for ref in item_references(manifest.value) if ref[1].kind in kinds)
@@ -69,7 +69,7 @@ def _index_items(index: ReferenceIndex) -> _Items:
 
 
 @cache
-def _checked_items() -> tuple[Set[str], re.Pattern[str]]:
+def _item_kinds_to_check() -> tuple[Set[str], re.Pattern[str]]:
     """Return the kinds to check and a filter for their references, which skips pod `template`s."""
     rows = [row for row in item_types() if not row.get("collides")]
     uses, lists = (

@@ -149,7 +149,7 @@ def _added_references(
 
 def unexpanded_variables(ctx: CheckContext) -> Iterator[Finding]:
     """Report a `$(VAR)` that expands on every side that has it, but not in the result."""
-    for new, sides in ctx.blended_resources:
+    for new, sides in ctx.resources_from_both_sides:
         if sides and "$(" in new.text and not new.holds_arbitrary_data:
             for path, name, problem in _unexpanded_references(new):
                 if all(

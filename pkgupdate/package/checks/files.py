@@ -10,7 +10,7 @@ from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource_index import file_documents
-from pkgupdate.package.match.paths import are_variants
+from pkgupdate.package.match.paths import are_environment_variants
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import old_path
 
@@ -30,12 +30,12 @@ def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
     }
     variants: Mapping[tuple[str, str], list[str]] = defaultdict(list)
     for path in sorted(new - updated) if moved else ():
-        for key in _variant_keys(path):
+        for key in _path_variants(path):
             variants[key].append(path)
     for path in sorted(moved):
         copies = [
             other
-            for key in _variant_keys(path)
+            for key in _path_variants(path)
             for other in variants.get(key, ())
             if _is_new_variant_copy(ctx, path, other)
         ]
@@ -44,7 +44,7 @@ def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
             yield Finding(Place(path), note)
 
 
-def _variant_keys(path: str) -> Iterator[tuple[str, str]]:
+def _path_variants(path: str) -> Iterator[tuple[str, str]]:
     """Yield the path with each component left out in turn; variants share one of these."""
     names = path.split("/")
     return (("/".join(names[:i]), "/".join(names[i + 1 :])) for i in range(len(names)))
@@ -52,7 +52,7 @@ def _variant_keys(path: str) -> Iterator[tuple[str, str]]:
 
 def _is_new_variant_copy(ctx: CheckContext, path: str, other: str) -> bool:
     """Return whether `other` is a new variant with a similar resource of the same name."""
-    if not are_variants(path, other) or any(
+    if not are_environment_variants(path, other) or any(
         other in paths for paths in ctx.local_successors().successor_files.values()
     ):
         return False

@@ -35,21 +35,21 @@ def changed_immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
 def _is_recreated(ctx: CheckContext, old: Manifest, new: Manifest) -> bool:
     """Return whether the next rollout creates a new object instead of changing the old one."""
 
-    def has_listed_condition(table: str) -> bool:
+    def matches_profile_condition(table: str) -> bool:
         return any(
             evaluate_condition(new.data, condition)
             for condition in profiles.names("lifecycle", table)
         )
 
     ttl = value_at_path(old.data, "spec.ttlSecondsAfterFinished") if old.kind == "Job" else None
-    if has_listed_condition("recreated") or (isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL):
+    if matches_profile_condition("recreated") or (isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL):
         return True
-    if has_listed_condition(
+    if matches_profile_condition(
         "helm_hook"
     ):  # Helm runs the hooks of a chart, but not those of rendered manifests
         folders = ("", *ancestors(new.file))
         return any(path_in(folder, "Chart.yaml") in ctx.result.paths for folder in folders)
-    return has_listed_condition("argo_hook")
+    return matches_profile_condition("argo_hook")
 
 
 def _immutable_field_changes(old: Manifest, new: Manifest, row: Row) -> Iterator[tuple[Path, str]]:
@@ -59,7 +59,7 @@ def _immutable_field_changes(old: Manifest, new: Manifest, row: Row) -> Iterator
                 old.text, field
             ) == excerpt_at_path(new.text, field):
                 continue
-            if not _row_applies(old, new, row):
+            if not _rule_applies(old, new, row):
                 return
             before, after = (
                 {
@@ -77,7 +77,7 @@ def _immutable_field_changes(old: Manifest, new: Manifest, row: Row) -> Iterator
                     yield path, row.get("message", problem)
 
 
-def _row_applies(old: Manifest, new: Manifest, row: Row) -> bool:
+def _rule_applies(old: Manifest, new: Manifest, row: Row) -> bool:
     return (
         bool(old.data and new.data)
         and all(evaluate_condition(old.data, condition) for condition in row.get("when", ()))

@@ -65,20 +65,20 @@ def _describe_permission_differences(
     old, upstream, local, new = map(frozenset, versions)
     found = {}
     if not collided:
-        found["restores permissions that were removed locally"] = _exclusive_permissions(
+        found["restores permissions that were removed locally"] = _permissions_only_in_one(
             old | new, (old, new), (local,)
         )
     if not collided and len(new) > len(old):  # otherwise one permission merely replaced another
-        found["grants permissions that neither side did"] = _exclusive_permissions(
+        found["grants permissions that neither side did"] = _permissions_only_in_one(
             new, (), (upstream, local)
         )
-    found["drops permissions that both sides grant"] = _exclusive_permissions(
+    found["drops permissions that both sides grant"] = _permissions_only_in_one(
         old, (upstream, local), (new,)
     )
     return [f"{what}: {_format_permissions(granted)}" for what, granted in found.items() if granted]
 
 
-def _exclusive_permissions(
+def _permissions_only_in_one(
     granted: Set[_Permission],
     allowed_by: Sequence[Set[_Permission]],
     denied_by: Sequence[Set[_Permission]],
@@ -96,24 +96,24 @@ def _granted_permissions(data: Any, locations: profiles.Row) -> Iterator[_Permis
         for rule in rules if isinstance(rules, list) else [rules]:
             if isinstance(rule, dict):
                 items = (
-                    [*_expand_alternatives(rule.get(field), field)] or [_ALL] for field in fields
+                    [*_expand_rule_values(rule.get(field), field)] or [_ALL] for field in fields
                 )
                 yield from ((*permission, direction) for permission in product(*items))
 
 
-def _expand_alternatives(value: Any, field: str, name: str = "") -> Iterator[str]:
+def _expand_rule_values(value: Any, field: str, name: str = "") -> Iterator[str]:
     """Expand a value into alternatives. Map fields and `when` conditions must all hold."""
     if isinstance(value, dict) or (isinstance(value, list) and field == "when"):
         entries = sorted(value.items()) if isinstance(value, dict) else enumerate(value)
         parts = (
-            [*_expand_alternatives(each, str(key), str(key))]
+            [*_expand_rule_values(each, str(key), str(key))]
             for key, each in entries
             if key != "apiGroup"
         )
         start = [[name]] if name.endswith("Selector") else []
         yield from (" ".join(part) or _ALL for part in product(*start, *filter(None, parts)))
     elif isinstance(value, list):
-        yield from chain.from_iterable(_expand_alternatives(item, "", name) for item in value)
+        yield from chain.from_iterable(_expand_rule_values(item, "", name) for item in value)
     elif value is not None:
         yield f"{name}={value}" if name else str(value) or _CORE_GROUP
 

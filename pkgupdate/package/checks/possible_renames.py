@@ -33,7 +33,7 @@ def possible_successors(ctx: CheckContext) -> Iterator[Finding]:
             old, is_local = merged.unit.original, decision.rule is Rule.EDIT_DELETE
             if old and not decision.path and (is_local or decision.rule is Rule.DELETE_EDIT):
                 where = "locally, without upstream's" if is_local else "upstream, without local"
-                unrelated = partial(ctx.finder.configure_different_packages, is_local=is_local)
+                unrelated = partial(ctx.finder.are_configs_of_other_packages, is_local=is_local)
                 if message := _describe_successors(
                     old, added(is_local), f"{where} changes", unrelated
                 ):

@@ -64,7 +64,7 @@ def restructures_resources(ctx: CheckContext) -> bool:
 
 def mixes_both_sides_of_resource(ctx: CheckContext) -> bool:
     """Require a resource that differs from both sides."""
-    return bool(ctx.blended_resources)
+    return bool(ctx.resources_from_both_sides)
 
 
 def edits_resources(ctx: CheckContext) -> bool:

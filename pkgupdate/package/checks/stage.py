@@ -15,13 +15,13 @@ from pkgupdate.package.checks.registry import CHECKS, Probe
 from pkgupdate.package.load.links import report_outside_links
 
 
-def _detect(probe: Probe, ctx: CheckContext) -> list[Finding]:
+def _run_detector(probe: Probe, ctx: CheckContext) -> list[Finding]:
     found = list(probe.detect(ctx))
     ctx.reported.update((probe.detect, finding.place.file) for finding in found)
     return found
 
 
-def _run_probes(ctx: CheckContext) -> list[tuple[str, Probe, Finding]]:
+def _run_detectors(ctx: CheckContext) -> list[tuple[str, Probe, Finding]]:
     """Return each finding with its check and probe, in the order of the registry."""
     checks = (check for check in CHECKS if not is_ignored_everywhere(check, ctx.policy))
     probes = [(check, probe) for check in checks for probe in CHECKS[check]]
@@ -33,9 +33,9 @@ def _run_probes(ctx: CheckContext) -> list[tuple[str, Probe, Finding]]:
             if probe.is_slow and probe.is_slow(ctx):
                 from pkgupdate.package.workers import in_background
 
-                result = workers.enter_context(in_background(partial(_detect, probe, ctx)))
+                result = workers.enter_context(in_background(partial(_run_detector, probe, ctx)))
             else:
-                result = _detect(probe, ctx).copy
+                result = _run_detector(probe, ctx).copy
             results.append((check, probe, result))
         return [(check, probe, found) for check, probe, get in results for found in get()]
 
@@ -48,7 +48,7 @@ def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
     warnings = [
         MergeWarning(d.check, d.file, d.resource, d.path, d.note) for d in ctx.decisions if d.check
     ]
-    for check, probe, finding in _run_probes(ctx):
+    for check, probe, finding in _run_detectors(ctx):
         about, place, message = finding.decision, finding.place, finding.message
         if not about or about.kind is not Kind.COLLISION:
             location = place.file, place.resource, finding.path

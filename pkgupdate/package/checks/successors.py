@@ -47,10 +47,10 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
             new
             for new in added(is_local)
             if new.is_named and new.identity != old.identity
-            if not ctx.finder.configure_different_packages(old, new, is_local=is_local)
+            if not ctx.finder.are_configs_of_other_packages(old, new, is_local=is_local)
         ]
         for new in _find_successors(old, decision, candidates):
-            yield _successor_finding(new, decision, is_local)
+            yield _replacement_warning(new, decision, is_local)
 
 
 def _find_successors(
@@ -86,7 +86,7 @@ def _is_successor(old: Resource, new: Resource) -> bool:
     return len(before & after) >= max(MIN_SHARED, share * len(after))
 
 
-def _successor_finding(new: Resource, decision: Decision, is_local: bool) -> Finding:
+def _replacement_warning(new: Resource, decision: Decision, is_local: bool) -> Finding:
     old = decision.resource + (f" {format_path(decision.path)}" if decision.path else "")
     whose = "upstream's" if is_local else "local"
     message = f"may replace {old}, but lacks {whose} changes to it"

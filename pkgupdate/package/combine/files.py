@@ -8,7 +8,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.document.config_files import config_format_by_name
-from pkgupdate.document.encoding import decode, decoding_problem, lenient_text
+from pkgupdate.document.encoding import decode, decode_lenient, decoding_problem
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError
@@ -73,7 +73,7 @@ class FileMerger:
         if outcome.rule is Rule.EDIT_EDIT:
             assert before is not None
             return self._merge_edited_on_both_sides(file, before, outcome)
-        return self._take_winner(file, pick_winner(outcome, self._policy, file.file_case))
+        return self._take_winning_file(file, pick_winner(outcome, self._policy, file.file_case))
 
     def keep_local_file(self, paths: Sides[str], note: str) -> FileMerge:
         """Keep the local file, because a protection cannot be enforced within it."""
@@ -82,7 +82,7 @@ class FileMerger:
         if outcome is None or outcome.kind in (Kind.KEPT, Kind.AGREED):
             return self.merge_file(paths)
         closed = Restriction(Allowed.NOTHING, Rule.PROTECTED)
-        return self._take_winner(
+        return self._take_winning_file(
             file, pick_winner(outcome, self._policy, file.file_case, closed), note
         )
 
@@ -92,7 +92,7 @@ class FileMerger:
         if not file.entries.upstream or not (is_edited or policy.protected):
             return None
         states = Sides(*(s.file_state(p) for s, p in zip(self._sources, file.paths, strict=True)))
-        texts = states.map(lambda state: lenient_text(state.content) if state else "")
+        texts = states.map(lambda state: decode_lenient(state.content) if state else "")
         is_guarded = policy.protects_inside(file.file_case.place, (), texts)
         is_text = all(
             s.kind.is_file and content_type(s.content) is Content.TEXT for s in states if s
@@ -127,7 +127,9 @@ class FileMerger:
     def take_whole_file(self, path: str, outcome: Outcome, note: str = "") -> FileMerge:
         """Take one side's whole file, given the three-way outcome."""
         file = self._load_file(Sides(path, path, path))
-        return self._take_winner(file, pick_winner(outcome, self._policy, file.file_case), note)
+        return self._take_winning_file(
+            file, pick_winner(outcome, self._policy, file.file_case), note
+        )
 
     def merge_mode(self, path: str) -> tuple[FileKind, list[Decision]]:
         """Merge only the mode of a file."""
@@ -142,7 +144,7 @@ class FileMerger:
         entries = Sides(*(s.entry(p) for s, p in zip(self._sources, paths, strict=True)))
         return _File(entries, paths, path or paths.local, note)
 
-    def _take_winner(self, file: _File, verdict: Verdict, note: str = "") -> FileMerge:
+    def _take_winning_file(self, file: _File, verdict: Verdict, note: str = "") -> FileMerge:
         """Return the winning side's file."""
         if verdict.winner != "upstream":
             state = self._sources.local.file_state(file.paths.local)
@@ -168,10 +170,12 @@ class FileMerger:
         assert upstream and local
         outcome = outcome._replace(rule=Rule.LINK)
         if upstream.kind is local.kind:
-            return self._take_winner(file, pick_winner(outcome, self._policy, file.file_case))
+            return self._take_winning_file(file, pick_winner(outcome, self._policy, file.file_case))
         verdict = pick_winner(outcome._replace(winner="local"), self._policy, file.file_case)
         stays = "; the local one stays" if verdict.winner == "local" else ""
-        return self._take_winner(file, verdict, f"one side has a symlink, the other a file{stays}")
+        return self._take_winning_file(
+            file, verdict, f"one side has a symlink, the other a file{stays}"
+        )
 
     def _merge_file_mode(self, file: _File) -> tuple[FileKind, list[Decision]]:
         kinds = file.entries.map(lambda entry: entry.kind if entry else MISSING)

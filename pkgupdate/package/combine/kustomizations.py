@@ -86,7 +86,8 @@ def rewrite_kustomization_paths(
         before[file.original].add(None if is_own else file.local)
     names = [_Names(folders, _final_paths(side), matched.in_local) for side in (before, later)]
     return [
-        _translate_unit(unit, names, place, matched.in_upstream, renamed) for unit in matched.units
+        _rewrite_kustomization(unit, names, place, matched.in_upstream, renamed)
+        for unit in matched.units
     ]
 
 
@@ -148,7 +149,7 @@ def _locally_added_entries(original: Resource | None, local: Resource) -> Mappin
     return {place: text for place, text in new.items() if place not in old}
 
 
-def _translate_unit(
+def _rewrite_kustomization(
     unit: Unit,
     names: Sequence[_Names],
     place: Callable[[Unit], str | None],

@@ -59,7 +59,7 @@ from pkgupdate.package.combine.resource_changes import (
 )
 from pkgupdate.package.load.document_text import (
     apply_local_margins,
-    core_text,
+    normalize_document_text,
     split_after_metadata,
 )
 from pkgupdate.package.load.headers import local_header_comments
@@ -124,7 +124,7 @@ class UnitMerger:
             merger = copy(self)
             merger._policy = policy
         try:
-            return merger._merge_by_presence(unit)
+            return merger._merge_add_delete_or_edit(unit)
         finally:
             for resource in unit:
                 if resource:
@@ -148,7 +148,7 @@ class UnitMerger:
         _, upstream, local = unit
         assert local
         if upstream:
-            return self._resolve_path(unit, upstream, local)[0]
+            return self._resolve_final_path(unit, upstream, local)[0]
         return None if self._decide_upstream_deletion(unit, local).text is None else local.path
 
     def needs_parsing(self, unit: Unit) -> bool:
@@ -162,7 +162,7 @@ class UnitMerger:
             return False
         return not self._can_take_upstream_text(original, upstream, local)
 
-    def _merge_by_presence(self, unit: Unit) -> Merged:
+    def _merge_add_delete_or_edit(self, unit: Unit) -> Merged:
         original, upstream, local = unit
         if local is None:
             if upstream is None:
@@ -195,9 +195,14 @@ class UnitMerger:
             note = SUBSTITUTED
             is_applied = verdict.kind is Kind.APPLIED
             verdict = verdict._replace(rule=Rule.DERIVED) if is_applied else verdict
-        return Merged(unit, self._new_text(upstream), upstream.path, [verdict.decision(note=note)])
+        return Merged(
+            unit,
+            self._text_of_added_resource(upstream),
+            upstream.path,
+            [verdict.decision(note=note)],
+        )
 
-    def _new_text(self, upstream: Resource) -> str:
+    def _text_of_added_resource(self, upstream: Resource) -> str:
         identity = (upstream.as_upstream or upstream).identity
         if not self._loaded.options.merge_comments or not identity or not identity.is_named:
             return upstream.part.text
@@ -279,7 +284,7 @@ class UnitMerger:
     def _merge_shared_resource(self, unit: Unit, upstream: Resource, local: Resource) -> Merged:
         """Merge a resource that both sides have, with or without an original."""
         original = unit.original
-        path, moves = self._resolve_path(unit, upstream, local)
+        path, moves = self._resolve_final_path(unit, upstream, local)
         is_unchanged = original is not None and original.bare_text == upstream.bare_text
         if is_unchanged and (upstream.bare_text == local.bare_text or not self._policy.takes_back):
             is_upstreams = path != local.path and original and original.part.text == local.part.text
@@ -294,7 +299,7 @@ class UnitMerger:
             text, decisions = self._take_upstream_text(unit, upstream, local)
         else:
             text, decisions = self._take_upstream_keeping_metadata(unit, upstream, local)
-        return Merged(unit, _follow_rename(text, unit), path, moves + decisions)
+        return Merged(unit, _update_identity_comments(text, unit), path, moves + decisions)
 
     def _can_take_upstream_text(
         self, original: Resource, upstream: Resource, local: Resource
@@ -343,7 +348,7 @@ class UnitMerger:
         )
         return text + apply_local_margins(new, old, own), [verdict.decision()]
 
-    def _resolve_path(
+    def _resolve_final_path(
         self, unit: Unit, upstream: Resource, local: Resource
     ) -> tuple[str, list[Decision]]:
         """Return the resource's final path, and the decision if upstream moved it."""
@@ -406,7 +411,7 @@ class UnitMerger:
             return local.part.text, [verdict.decision()]
         winner = OnConflict.UPSTREAM if verdict.winner == "upstream" else OnConflict.LOCAL
         text = merge_lines(*texts, on_conflict=winner).text
-        return text, [verdict.decision(result=fingerprint(core_text(text)))]
+        return text, [verdict.decision(result=fingerprint(normalize_document_text(text)))]
 
     def _judge_whole_resource(self, unit: Unit) -> Verdict:
         """Decide the whole resource."""
@@ -449,7 +454,7 @@ class UnitMerger:
             ignoring=partial(self._without_pipeline_edits, local.path),
         )
         try:
-            found = walk.run(schemas.for_resource(api_version, kind))
+            found = walk.merge_document_tree(schemas.for_resource(api_version, kind))
             decisions = [decision for decision in found if not is_kept_fetch_annotation(decision)]
             if not any(decision.edits for decision in decisions):
                 return local.part.text, decisions
@@ -522,7 +527,7 @@ def _is_moved_to_json(upstream: Resource, local: Resource) -> bool:
     return upstream.path != local.path and file_type(upstream.path) is Route.JSON
 
 
-def _follow_rename(text: str, unit: Unit) -> str:
+def _update_identity_comments(text: str, unit: Unit) -> str:
     """Update the fetch marks after upstream renamed the resource."""
     original, upstream, local = (r.identity if r else None for r in unit)
     if not (original and upstream and local) or original == upstream or not upstream.is_named:

@@ -113,7 +113,7 @@ def _merge_renamed_file(paths: Sides[str], merger: FileMerger, loaded: Loaded) -
 
 def _why_withheld(path: str, loaded: Loaded) -> str:
     """Explain why a line merge could overwrite a protected value; empty if it cannot."""
-    protections = loaded.protections(path)
+    protections = loaded.protections_for_file(path)
     if not protections or loaded.file_type(path) is not Route.PLAIN:
         return ""
     why = loaded.as_text.get(path, Reason("it is not read as YAML")).note

@@ -62,9 +62,9 @@ class PackageSchemas:
     @cached_property
     def _crd_documents(self) -> list[Part]:
         """All distinct CRD documents."""
-        from pkgupdate.package.workers import refuse_in_worker
+        from pkgupdate.package.workers import require_parent_process
 
-        refuse_in_worker()  # workers cannot share the pipe from Git
+        require_parent_process()  # workers cannot share the pipe from Git
         upstream, local = self._sources.upstream, self._sources.local
         found: dict[str, Part] = {}
         for source, paths in ((upstream, self._changed), (local, sorted(local.paths))):

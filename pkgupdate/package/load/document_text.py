@@ -17,7 +17,7 @@ _BLOCK_SCALAR = regex(r"[|>][-+0-9]*[ \t]*(?:#[^\n]*)?(?:\n|\Z)")
 _TOP = regex(r"(?:\r?\n)*+(?:---[ \t]*\r?\n)?(?:\r?\n)*+")
 
 
-def core_text(text: str) -> str:
+def normalize_document_text(text: str) -> str:
     """Strip separators, byte order mark, CRs, outer blank lines and the merge comment."""
     core = strip_merge_comment(text.removeprefix(BOM))
     core = core.replace("\r\n", "\n") if "\r" in core else core
@@ -41,7 +41,7 @@ def apply_local_margins(text: str, original: str, local: str) -> str:
     return text
 
 
-def has_own_margins(original: str, local: str) -> bool:
+def has_local_margin_changes(original: str, local: str) -> bool:
     """Return whether local changed a document's margins or line endings."""
     return _document_margins(original) != _document_margins(local)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 
-from pkgupdate.document.encoding import decoding_problem, lenient_text
+from pkgupdate.document.encoding import decode_lenient, decoding_problem
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Then
 from pkgupdate.merge.policy import Policy, Target
@@ -24,7 +24,7 @@ def applicable_protections(path: str, content: bytes, policy: Policy) -> Iterato
     The file may not parse, so kinds and names are read from its lines. In doubt, a protection
     applies: groups and namespaces are ignored, and a templated name matches every pattern.
     """
-    fields = _FIELD.findall("\n".join(filter(str.strip, lenient_text(content).split("\n"))))
+    fields = _FIELD.findall("\n".join(filter(str.strip, decode_lenient(content).split("\n"))))
     kinds, names = ({value for key, value in fields if key == of} for of in ("kind", "name"))
     for target in policy.protected:
         if (target.path and target.names("", path)) or _target_may_select_file(

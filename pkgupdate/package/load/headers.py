@@ -23,7 +23,7 @@ def align_headers(sources: PackageVersions, paths: Iterable[str]) -> None:
         tops = [split_header(text) for text in texts]
         if not any("#" in header for header, _ in tops):
             continue
-        if (is_first := _belongs_to_document(texts)) or _is_below_marker(tops):
+        if (is_first := _header_describes_document(texts)) or _is_header_below_marker(tops):
             for source, (header, rest) in zip(sources, tops, strict=True):
                 comments = strip_start_marker(header.removeprefix(BOM))
                 if is_first or not has_start_marker(rest):
@@ -43,7 +43,7 @@ def align_headers(sources: PackageVersions, paths: Iterable[str]) -> None:
                     )
 
 
-def _belongs_to_document(texts: Sequence[str]) -> bool:
+def _header_describes_document(texts: Sequence[str]) -> bool:
     """Return whether the top comments describe the first document rather than the file.
 
     They do if some version has them above a later document.
@@ -56,7 +56,7 @@ def _belongs_to_document(texts: Sequence[str]) -> bool:
     return any(side[0] and side[0] in further for side in heads if side)
 
 
-def _is_below_marker(tops: Sequence[tuple[str, str]]) -> bool:
+def _is_header_below_marker(tops: Sequence[tuple[str, str]]) -> bool:
     """Return whether one version has the others' top comments below its first `---`.
 
     tops: the header and the remaining text of each version.

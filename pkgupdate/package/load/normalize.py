@@ -31,7 +31,7 @@ from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.record import EditFilter
 from pkgupdate.merge.rules.setters import Setters, revert_setter_changes
 from pkgupdate.merge.slots import Slot, root_slot
-from pkgupdate.package.load.document_text import core_text
+from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.paths import Path
 from pkgupdate.regex import regex
@@ -108,7 +108,7 @@ def drop_comments_lost_by_kpt(text: str) -> str:
 
 def is_unchanged(original: Part, local: Part) -> bool:
     """Return whether data and comments are equal, ignoring layout and fetch marks."""
-    if core_text(original.text) == core_text(local.text):
+    if normalize_document_text(original.text) == normalize_document_text(local.text):
         return True
     try:
         one, other = original.document, local.document
@@ -130,7 +130,11 @@ def has_same_data(
     setters: values that these substituted locally are ignored.
     ignoring: functions that remove further edits from the local data.
     """
-    if original.is_empty or local.is_empty or core_text(original.text) == core_text(local.text):
+    if (
+        original.is_empty
+        or local.is_empty
+        or normalize_document_text(original.text) == normalize_document_text(local.text)
+    ):
         return is_unchanged(original, local)
     try:
         one, other = original.document, local.document

@@ -11,8 +11,8 @@ from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
 from pkgupdate.matching.scores import Feature, Features
 from pkgupdate.merge.rules.setter_patterns import MARK, setter_pattern_at_path
-from pkgupdate.merge.rules.setters import Setters, substitute_incoming
-from pkgupdate.package.load.document_text import core_text
+from pkgupdate.merge.rules.setters import Setters, substitute_into_upstream
+from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
 from pkgupdate.package.similarity import FILE, line_features, string_features, value_features
@@ -96,7 +96,7 @@ class Resource:
             document = self.part.document
         except DocumentError:
             return self
-        new = substitute_incoming(document, runs[0])
+        new = substitute_into_upstream(document, runs[0])
         if new is document:
             return self
         part = Part(BOM * document.bom + new.text, self.part.name, self.part.first_line)
@@ -105,7 +105,7 @@ class Resource:
     @cached_property
     def bare_text(self) -> str:
         """The normalized text, for detecting changes."""
-        return core_text(self.part.text)
+        return normalize_document_text(self.part.text)
 
     @cached_property
     def features(self) -> Features:

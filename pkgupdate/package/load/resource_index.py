@@ -93,7 +93,7 @@ class LocalFinder:
         """Return the resources that upstream added, likewise."""
         return self._added_resources(self._sources.upstream)
 
-    def configure_different_packages(
+    def are_configs_of_other_packages(
         self, old: Resource, new: Resource, *, is_local: bool = False
     ) -> bool:
         """Return whether both are function configs of different packages, upstream or locally."""

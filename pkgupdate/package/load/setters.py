@@ -17,7 +17,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Value, key_text
 from pkgupdate.document.write.edits import Edit, FromData
-from pkgupdate.document.write.intent import apply_to_data
+from pkgupdate.document.write.intent import expected_data_after_edits
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.functions import (
@@ -419,7 +419,9 @@ class PackageSetters:
 
 def _data_after_decisions(document: Document, decisions: list[Decision]) -> Value:
     """Return a document's data with the decisions applied."""
-    return apply_to_data(document, [edit for decision in decisions for edit in decision.edits])
+    return expected_data_after_edits(
+        document, [edit for decision in decisions for edit in decision.edits]
+    )
 
 
 def _first_document(source: PackageVersion, path: str) -> Document | None:

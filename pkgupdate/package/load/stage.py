@@ -18,7 +18,7 @@ from pkgupdate.package.load.headers import align_headers
 from pkgupdate.package.load.links import hide_submodules
 from pkgupdate.package.load.resource_index import LocalFinder, file_documents
 from pkgupdate.package.load.templates import LocalVersion
-from pkgupdate.package.model.file_types import Reason, Route, file_type, why_template
+from pkgupdate.package.model.file_types import Reason, Route, file_type, why_file_is_template
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.model.subpackages import kptfile_dirs
@@ -109,7 +109,7 @@ class Loaded:
         reason = self.as_text.get(path)
         return reason.as_text if reason else self.is_plain_file(path)
 
-    def protections(self, path: str) -> list[str]:
+    def protections_for_file(self, path: str) -> list[str]:
         """List the protections that may apply to a part of a local YAML or JSON file."""
         policy, local = self.policy, self.sources.local
         if not (policy.protected or policy.rules) or path not in local.paths:
@@ -207,7 +207,7 @@ def _may_have_converted_list(path: str, loaded: Loaded) -> bool:
 def _reasons_to_treat_as_text(path: str, loaded: Loaded) -> Reason | None:
     """Find files that the fast paths, which skip the parser, must not split into documents."""
     sources = loaded.sources
-    if loaded.protections(path):
+    if loaded.protections_for_file(path):
         from pkgupdate.package.load.enforcement import why_fields_unreadable
 
         if why := why_fields_unreadable(path, sources):
@@ -217,7 +217,7 @@ def _reasons_to_treat_as_text(path: str, loaded: Loaded) -> Reason | None:
         return None
     sides = [[resource.part for resource in file_documents(source, path)] for source in sources]
     parts = [part for side in sides for part in side]
-    if reason := why_template(parts):
+    if reason := why_file_is_template(parts):
         return reason
     if max(map(len, sides)) > 1 and any(is_encrypted(part.text) for part in parts):
         return Reason("its documents are encrypted together")

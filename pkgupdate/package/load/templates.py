@@ -53,7 +53,7 @@ class LocalVersion(PackageVersion):
             self.replace_text(path, template.source)
 
     @cached_property
-    def _lacks_a_template(self) -> bool:
+    def _template_is_missing_locally(self) -> bool:
         from pkgupdate.document.template import is_template
 
         original = self._upstreams[0]
@@ -73,7 +73,11 @@ class LocalVersion(PackageVersion):
         copied = (version.text(name) or "" for version in self._upstreams for name in {path, stem})
         if (stem == path and not is_template(text)) or any(map(is_template, copied)):
             return None
-        if self._upstreams and path not in self._upstreams[0].paths and self._lacks_a_template:
+        if (
+            self._upstreams
+            and path not in self._upstreams[0].paths
+            and self._template_is_missing_locally
+        ):
             return None  # this file may be that template under a new name
         template = read_template(text)
         return template if template and _has_distinct_resources(template, is_yaml) else None

@@ -118,7 +118,7 @@ def _decide_repinned_by_both(
     place = Place(f"{directory}/{KPTFILE}")
     verdict = decide_upstream_ref(data, place, policy)
     if verdict and verdict.winner == "upstream":
-        restriction = _first_restriction(policy, files.local, sources.local)
+        restriction = _first_protection_in_package(policy, files.local, sources.local)
         if restriction and restriction.rule:
             verdict = decide_upstream_ref(
                 data, place, policy, restriction._replace(allowed=Allowed.NOTHING)
@@ -149,9 +149,9 @@ def _decide_upstream_deletion(
         return None
     outcome = decide_three_way(True, MISSING, is_as_fetched)
     assert outcome is not None
-    case = _package_case(directory, Sides(_PACKAGE, MISSING, _PACKAGE))
+    case = _whole_package_case(directory, Sides(_PACKAGE, MISSING, _PACKAGE))
     verdict = pick_winner(
-        outcome, policy, case, _first_restriction(policy, files.local, sources.local)
+        outcome, policy, case, _first_protection_in_package(policy, files.local, sources.local)
     )
     is_deleted = verdict.winner == "upstream"
     note = note_on_deleted_comments(_pair_documents(files.local, sources)) if is_deleted else ""
@@ -209,7 +209,7 @@ def _decide_local_deletion(
     outcome = decide_three_way("as fetched", "changed", MISSING)
     assert outcome is not None
     verdict = pick_winner(
-        outcome, policy, _package_case(directory, Sides(_PACKAGE, _PACKAGE, MISSING))
+        outcome, policy, _whole_package_case(directory, Sides(_PACKAGE, _PACKAGE, MISSING))
     )
     comes_back = verdict.winner == "upstream"
     if comes_back:
@@ -227,7 +227,7 @@ def _decide_added_on_both_sides(
     (upstream, theirs), (local, ours) = map(_package_identity, kptfiles)
     if theirs == ours:
         return None
-    case = _package_case(directory, Sides(MISSING, upstream, local))
+    case = _whole_package_case(directory, Sides(MISSING, upstream, local))
     verdict = pick_winner(forced_collision(Rule.EDIT_EDIT, "local"), policy, case)
     is_taken = verdict.winner == "upstream"
     if is_taken:
@@ -257,11 +257,11 @@ def _package_identity(kptfile: Kptfile | None) -> tuple[str, Hashable]:
     return name, (kptfile.name, None)
 
 
-def _package_case(directory: str, values: Sides[MaybeValue]) -> Case:
+def _whole_package_case(directory: str, values: Sides[MaybeValue]) -> Case:
     return Case(Place(directory), subject=Subject.PACKAGE, values=values)
 
 
-def _first_restriction(
+def _first_protection_in_package(
     policy: Policy, files: Set[str], source: PackageVersion
 ) -> Restriction | None:
     """Return the first restriction on any part of a package; it blocks the deletion."""

@@ -45,12 +45,12 @@ def find_additions_to_move(loaded: Loaded) -> list[Move]:
         added = [path for path in added if not named.isdisjoint((path, *ancestors(path)))]
     moves = [(path, new) for path in added if (new := new_path(path, renamed)) != path]
     return [
-        Move(Sides(old, new, old), new, enclosing_directory_guess(new, side.guesses))
+        Move(Sides(old, new, old), new, enclosing_directory_match(new, side.guesses))
         for old, new in moves
     ]
 
 
-def enclosing_directory_guess(path: str, guesses: Mapping[str, MatchedBy]) -> MatchedBy | None:
+def enclosing_directory_match(path: str, guesses: Mapping[str, MatchedBy]) -> MatchedBy | None:
     """Return the heuristic match of the innermost directory around a path that has one."""
     return next((guesses[d] for d in ancestors(path) if d in guesses), None)
 
@@ -109,8 +109,8 @@ class Successors:
         successors = self._successor_candidates(set().union(*vacated.values()))
         renamed: dict[str, str] = {}
         for directory, files in vacated.items():
-            m = DirectoryMatcher(self, directory, files, successors).run(DIRECTORY_PASSES)
-            renamed |= m.result(guesses=self._may_guess)
+            m = DirectoryMatcher(self, directory, files, successors).run_passes(DIRECTORY_PASSES)
+            renamed |= m.matched_pairs(guesses=self._may_guess)
             if self._may_guess and (
                 guess := describe_heuristic_match(m, directory, self._sources.index(self.other))
             ):
@@ -126,21 +126,22 @@ class Successors:
         old, new = sorted(removed), sorted(other.paths - original.paths if removed else ())
         plain = FileMatcher(original, [*filter(is_plain, old)], other, [*filter(is_plain, new)])
         found = defaultdict(
-            set, {path: {moved} for path, moved in plain.result(guesses=self._may_guess).items()}
+            set,
+            {path: {moved} for path, moved in plain.matched_pairs(guesses=self._may_guess).items()},
         )
         before = [r for path in old if not is_plain(path) for r in file_documents(original, path)]
         after = [r for path in new if not is_plain(path) for r in file_documents(other, path)]
         from pkgupdate.package.match.resources import match_two_versions
 
         matcher = match_two_versions(before, after, self._finder, original, other)
-        for resource, moved in matcher.result(guesses=self._may_guess).items():
+        for resource, moved in matcher.matched_pairs(guesses=self._may_guess).items():
             found[resource.path].add(moved.path)
         self.guessed_files.update(
             plain.heuristic_matches(), (r.path for r in matcher.heuristic_matches())
         )
         return dict(sorted(found.items()))
 
-    def share_unnamed_kind(self, old: str, new: str) -> bool:
+    def have_same_unnamed_kind(self, old: str, new: str) -> bool:
         """Return whether two files hold unnamed resources of the same kind."""
         return not self._is_plain(old) and bool(
             unnamed_kinds(self._sources.original, old) & unnamed_kinds(self.other, new)
@@ -200,7 +201,7 @@ def _match_by_file_names(m: DirectoryMatcher) -> Pairs[str]:
         unnamed = [
             path
             for path, name in m.names.items()
-            if path not in moved and m.side.share_unnamed_kind(path, place + name)
+            if path not in moved and m.side.have_same_unnamed_kind(path, place + name)
         ]
         if len(moved) + len(unnamed) > MAJORITY * len(m.names):
             yield m.old[0], place

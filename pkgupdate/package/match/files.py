@@ -19,7 +19,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide_three_way, forced_collision
 from pkgupdate.package.match.paths import (
-    are_variants,
+    are_environment_variants,
     pairs_by_words,
     pairs_in_moved_folders,
     pairs_in_renamed_folders,
@@ -64,7 +64,7 @@ def find_moves(
     def edited_paths(side: PackageVersion, paths: Set[str]) -> set[str]:
         return {p for p in paths if is_plain(p) and side.entry(p) != original.entry(p)}
 
-    def match_side(
+    def make_file_matcher(
         side: PackageVersion, old: Set[str], known: Set[str], edits: Set[str] | None = None
     ) -> FileMatcher:
         olds = sorted(filter(is_plain, old))
@@ -72,9 +72,9 @@ def find_moves(
         return FileMatcher(original, olds, side, news, edits)
 
     removed = (original.paths & local.paths) - upstream.paths
-    theirs = match_side(upstream, removed, local.paths, edited_paths(local, removed))
+    theirs = make_file_matcher(upstream, removed, local.paths, edited_paths(local, removed))
     removed = (original.paths & upstream.paths) - local.paths
-    ours = match_side(local, edited_paths(upstream, removed), upstream.paths)
+    ours = make_file_matcher(local, edited_paths(upstream, removed), upstream.paths)
     moves = [
         Move(Sides(old, new, old), new, theirs.heuristic_match(old, UPSTREAM))
         for old, new in theirs.pairs.items()
@@ -84,11 +84,13 @@ def find_moves(
         for old, new in ours.pairs.items()
     )
     removed = original.paths - upstream.paths - local.paths
-    a, b = (match_side(side, removed, theirs.taken | ours.taken) for side in (upstream, local))
+    a, b = (
+        make_file_matcher(side, removed, theirs.taken | ours.taken) for side in (upstream, local)
+    )
     for old in sorted(a.pairs.keys() & b.pairs.keys()):
         guess = a.heuristic_match(old, UPSTREAM) or b.heuristic_match(old, LOCAL)
         moves.append(Move(Sides(old, a.pairs[old], b.pairs[old]), b.pairs[old], guess))
-    return moves, theirs.notes() + ours.notes()
+    return moves, theirs.unfollowed_move_notes() + ours.unfollowed_move_notes()
 
 
 def describe_heuristic_match(m: Matcher[str], old: str, side: int) -> MatchedBy | None:
@@ -132,7 +134,7 @@ class FileMatcher(Matcher[str]):
         """The likely new path of each file, judging by directory names alone."""
         self.variants: list[tuple[str, str]] = []
         self._source = dict.fromkeys(old, original)
-        self.run(FILE_PASSES if new else ())
+        self.run_passes(FILE_PASSES if new else ())
 
     def blob_id(self, path: str) -> str | None:
         """Return the object id of a file."""
@@ -157,7 +159,7 @@ class FileMatcher(Matcher[str]):
         """Describe the match of a path if it is heuristic and carries edits."""
         return describe_heuristic_match(self, old, side) if old in self.edited else None
 
-    def notes(self) -> list[Decision]:
+    def unfollowed_move_notes(self) -> list[Decision]:
         """Report the possible moves that were not followed."""
         doubts = [(old, f"{new} may have taken its place") for old, new in sorted(self.variants)]
         doubts += (
@@ -202,7 +204,7 @@ def _match_by_similar_lines(m: FileMatcher) -> Pairs[str]:
     pairs = [
         *match_by_score(m, olds, m.added_items(), m.file_features, map(m.file_features, siblings))
     ]
-    m.variants = [pair for pair in pairs if are_variants(*pair, *m.sources)]
+    m.variants = [pair for pair in pairs if are_environment_variants(*pair, *m.sources)]
     return (pair for pair in pairs if pair not in m.variants)
 
 

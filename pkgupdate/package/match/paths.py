@@ -77,7 +77,7 @@ def pairs_by_words(before: Iterable[str], after: Iterable[str]) -> Pairs[str]:
     return ((a, b) for a, b in product(old, new) if old[a] <= new[b] or new[b] <= old[a])
 
 
-def are_variants(path: str, other: str, *versions: PackageVersion) -> bool:
+def are_environment_variants(path: str, other: str, *versions: PackageVersion) -> bool:
     """Return whether two paths look like variants, such as `values-prod` and `values-stage`.
 
     `prod/values.yaml` and `stage/values.yaml` are variants too, unless the two `versions` of the
@@ -110,14 +110,16 @@ def _moved_with_directory(
     if not end or old in parent_folders(after.paths) or new in parent_folders(before.paths):
         return False
 
-    def own_files(side: PackageVersion, folder: str) -> set[tuple[str, FileEntry | None]]:
+    def files_with_unique_content(
+        side: PackageVersion, folder: str
+    ) -> set[tuple[str, FileEntry | None]]:
         counts = Counter(map(side.entry, side.paths))
         inside = (p for p in side.paths if is_below(p, folder) and p not in (path, other))
         files = ((p.removeprefix(folder), side.entry(p)) for p in inside if not is_kustomization(p))
         return {(name, entry) for name, entry in files if counts[entry] == 1}
 
-    removed = own_files(before, old)
-    return 0 < MAJORITY * len(removed) <= len(removed & own_files(after, new))
+    removed = files_with_unique_content(before, old)
+    return 0 < MAJORITY * len(removed) <= len(removed & files_with_unique_content(after, new))
 
 
 def _is_same_word(word: str, other: str) -> bool:

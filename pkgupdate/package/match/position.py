@@ -36,7 +36,7 @@ def match_by_position(upstream: ResourceMatcher, local: ResourceMatcher) -> None
             score = m.scores[old, new] = _content_score(old, new, is_local=m is local)
             if twin and old in candidates[other]:
                 score = max(score, _content_score(twin, new))
-            is_similar = score >= SIMILAR_IN_PLACE and not _must_not_follow(old, new)
+            is_similar = score >= SIMILAR_IN_PLACE and not _rename_changes_meaning(old, new)
             agrees = twin is not None and twin.identity == new.identity
             if agrees or (is_similar and not _is_match_contradicted(m, other, old, new)):
                 pairs.append((old, new))
@@ -90,7 +90,7 @@ def _content_score(old: Resource, new: Resource, *, is_local: bool = False) -> f
     return similarity(_content_features(old), _content_features(new))
 
 
-def _must_not_follow(old: Resource, new: Resource) -> bool:
+def _rename_changes_meaning(old: Resource, new: Resource) -> bool:
     """Return whether the new name means a different principal, target or store of data."""
     assert old.identity
     kind = old.identity.kind

@@ -41,18 +41,18 @@ def confirms_rename(
         return True
     if not shares_words(stem, new.literal_name or names[1]):
         return False
-    if not had_new and _selects_same_thing(old, new, strings):
+    if not had_new and _keeps_old_name_in_selector(old, new, strings):
         return True
     switched = {*_users_switched_to_new_name(had_old, has_new, *names)} - had_new.keys()
     runs_image = any(path[-1:] == ("image",) for path, _ in strings)
     if is_retired:
-        namesakes_followed = _users_with_name(had_old, names[0]) <= switched
+        namesakes_followed = _referrers_with_name(had_old, names[0]) <= switched
         return not is_edited or (namesakes_followed and (runs_image or bool(switched)))
     is_own = runs_image or _differs_only_in_metadata(old, new)
     return (
         bool(switched & has_new.keys())
         and is_own
-        and not _users_with_name({**had_new, **has_new}, names[1])
+        and not _referrers_with_name({**had_new, **has_new}, names[1])
     )
 
 
@@ -70,7 +70,7 @@ def metadata_name(resource: Resource) -> str:
     return resource.identity.name if resource.identity else ""
 
 
-def _users_with_name(users: _Users, name: str) -> set[tuple[str, Identity]]:
+def _referrers_with_name(users: _Users, name: str) -> set[tuple[str, Identity]]:
     return {key for key in users if key[1].name == name}
 
 
@@ -101,7 +101,7 @@ def _users_switched_to_new_name(
             yield directory, identity
 
 
-def _selects_same_thing(old: Resource, new: Resource, strings: Set[Feature]) -> bool:
+def _keeps_old_name_in_selector(old: Resource, new: Resource, strings: Set[Feature]) -> bool:
     """Return whether only the name changed, and a field such as a selector keeps the old one."""
     return any(text == repr(metadata_name(old)) for _, text in strings) and all(
         metadata_name(a) in text

@@ -12,7 +12,12 @@ from typing import Final, Literal, Self, TypeAlias
 
 from pkgupdate.matching import thresholds
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
-from pkgupdate.matching.scores import Features, distinctive_similarity, match_by_score, similarity
+from pkgupdate.matching.scores import (
+    Features,
+    match_by_score,
+    similarity,
+    unique_feature_similarity,
+)
 from pkgupdate.merge.match.item_names import profile
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match import paths
@@ -120,7 +125,9 @@ class ResourceMatcher(Matcher[Resource]):
             for r in (old, new, *self.around.same_identity_resources(old, new))
             for f in r.features
         )
-        score = self.scores[old, new] = distinctive_similarity(old.features, new.features, holders)
+        score = self.scores[old, new] = unique_feature_similarity(
+            old.features, new.features, holders
+        )
         return score >= thresholds.SIMILAR_NAMESAKE
 
     def have_unique_text(self, old: Resource, new: Resource) -> bool:
@@ -129,7 +136,7 @@ class ResourceMatcher(Matcher[Resource]):
 
     def may_be_one_file(self, old: Resource, new: Resource) -> bool:
         """Rule out non-KRM files that are variants, or that share only keys and comments."""
-        is_variant = paths.are_variants(old.path, new.path, *self.sources)
+        is_variant = paths.are_environment_variants(old.path, new.path, *self.sources)
         return not is_variant and has_same_values(old.features, new.features)
 
 
@@ -180,7 +187,7 @@ def _match_by_literal_name(m: ResourceMatcher) -> Pairs[Resource]:
 def _match_extended_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
     """Match a name made only of setters to one with more setters, or with literal words."""
 
-    def is_extended(old: Resource, new: Resource) -> bool:
+    def has_longer_name_pattern(old: Resource, new: Resource) -> bool:
         before, after = old.name_setters, new.name_setters
         if not (before <= after or after <= before) or (old.literal_name and new.literal_name):
             return False
@@ -193,11 +200,12 @@ def _match_extended_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
         return common_strings(old.features.keys(), new.features.keys(), *names) is not None
 
     return m.propose_pairs_by_key(
-        lambda r: (r.path, group_and_kind(r)) if r.name_setters else None, when=is_extended
+        lambda r: (r.path, group_and_kind(r)) if r.name_setters else None,
+        when=has_longer_name_pattern,
     )
 
 
-def _match_lone_document(m: ResourceMatcher) -> Pairs[Resource]:
+def _match_last_unmatched_document(m: ResourceMatcher) -> Pairs[Resource]:
     """Match the last document of a file if it gained or lost its identity or name.
 
     An unnamed resource may also change kind within its group, as from Kustomization to Component.
@@ -390,7 +398,7 @@ def _match_similar_unnamed(
         is_krm = olds[0].identity is not None
         if by_lines and is_krm:
             continue
-        is_strict = by_lines or (is_krm and scope is _package_scope)
+        is_strict = by_lines or (is_krm and scope is _whole_package_key)
         least = thresholds.SIMILAR_UNNAMED if is_strict else thresholds.SIMILAR_CONTENT
         siblings = map(document_features, m.around.same_kind_resources(olds, news))
         for old, new in match_by_score(m, olds, news, document_features, siblings, least):
@@ -420,7 +428,7 @@ def _identity_without_namespace(r: Resource) -> Hashable:
     return r.identity and r.identity.with_name("", r.identity.name)
 
 
-def _package_scope(_: Resource) -> Hashable:
+def _whole_package_key(_: Resource) -> Hashable:
     return ""
 
 
@@ -434,7 +442,9 @@ _EQUAL: Final[tuple[ResourcePass, ...]] = (
     Pass("resource-identity", "exact", partial(_match_by_identity, _identity)),
     Pass("resource-merge-comment", "declared", partial(_match_by_identity, _fetched)),
 )
-_LONE: Final[ResourcePass] = Pass("resource-lone-document", "heuristic", _match_lone_document)
+_LONE: Final[ResourcePass] = Pass(
+    "resource-lone-document", "heuristic", _match_last_unmatched_document
+)
 _SAME_DIRECTORY: Final[ResourcePass] = Pass("resource-identity", "exact", _match_in_same_directory)
 ADDITION_PASSES: Final = (*_EQUAL, _LONE, _SAME_DIRECTORY)
 """For resources that both sides added."""
@@ -468,14 +478,14 @@ MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
     Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _file, by_lines=True)),
     Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _file)),
     Pass("resource-merge-comment", "declared", partial(_match_by_identity_across_files, _fetched)),
-    Pass("resource-group", "heuristic", partial(_match_across_api_groups, _package_scope)),
+    Pass("resource-group", "heuristic", partial(_match_across_api_groups, _whole_package_key)),
     Pass("resource-references", "heuristic", partial(_match_confirmed_renames, _directory)),
     Pass(
         "resource-similar",
         "heuristic",
-        partial(_match_similar_unnamed, _package_scope, by_lines=True),
+        partial(_match_similar_unnamed, _whole_package_key, by_lines=True),
     ),
-    Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _package_scope)),
+    Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _whole_package_key)),
     Pass("resource-file-name", "heuristic", _match_by_file_name),
 )
 """These run after `NAME_PASSES` on both sides have determined `ResourceMatcher.edited`."""

@@ -68,15 +68,15 @@ def match_resource_versions(
         versions = resources.original, resources[side]
         return ResourceMatcher(
             *versions, finder, files, config_paths[side], renames=renames, is_upstream=side == 1
-        ).run(NAME_PASSES)
+        ).run_passes(NAME_PASSES)
 
     upstream, local = make_matcher(1), make_matcher(2)
     upstream.edited = {old for old in upstream.removed_items() if _is_changed(old, local, setters)}
-    upstream.run(MOVE_PASSES)
+    upstream.run_passes(MOVE_PASSES)
     local.edited = {old for old in local.removed_items() if _is_changed(old, upstream, _no_setters)}
-    for old in local.run(MOVE_PASSES).removed_items():
+    for old in local.run_passes(MOVE_PASSES).removed_items():
         if old.is_named and (old in local.edited or upstream.pairs[old].path != old.path):
-            _search_package(local, old)
+            _search_for_moved_resource(local, old)
     if renames == "position" and any(m.edited - m.pairs.keys() for m in (upstream, local)):
         from pkgupdate.package.match.position import match_by_position
 
@@ -98,13 +98,13 @@ def match_two_versions(
     """Match two versions, as strictly as if every resource had edits to carry."""
     matcher = ResourceMatcher(old, new, finder, sources)
     matcher.edited = set(old)
-    return matcher.run(NAME_PASSES + MOVE_PASSES)
+    return matcher.run_passes(NAME_PASSES + MOVE_PASSES)
 
 
 def _match_additions(
     upstream: list[Resource], local: list[Resource], finder: Finder
 ) -> ResourceMatcher:
-    added = ResourceMatcher(upstream, local, finder).run(ADDITION_PASSES)
+    added = ResourceMatcher(upstream, local, finder).run_passes(ADDITION_PASSES)
     for new in added.removed_items():
         found = (
             finder.find_by_identity(new.identity, new.directory)
@@ -124,7 +124,7 @@ def _is_changed(old: Resource, side: ResourceMatcher, setters: _SettersOf) -> bo
     return not runs or not has_same_data(old.part, new.part, runs)
 
 
-def _search_package(local: ResourceMatcher, old: Resource) -> None:
+def _search_for_moved_resource(local: ResourceMatcher, old: Resource) -> None:
     """Look in all local files for a resource that seems to have been deleted."""
     assert old.identity
     searches, namespace = [(_FOUND, old.identity)], old.identity.namespace

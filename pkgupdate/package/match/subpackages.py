@@ -41,7 +41,7 @@ def find_renamed_subpackages(trees: Sides[Tree]) -> dict[Sides[str], MatchedBy |
     theirs, ours = (
         PackageMatcher(
             trees.original, tree, dirs.original - occupied, present - taken.original
-        ).run(PACKAGE_PASSES)
+        ).run_passes(PACKAGE_PASSES)
         for tree, present, occupied in zip(trees[1:], dirs[1:], taken[1:], strict=True)
     )
     upstream, local = theirs.pairs, ours.pairs

@@ -34,7 +34,7 @@ class WholeFiles:
             return False
         if is_kustomization(path) and self._has_local_moves_or_deletions:
             return False
-        gone, new = self._removed_and_added(path)
+        gone, new = self._removed_and_added_documents(path)
         if (gone or new) and not self._moved_documents.isdisjoint(gone | new):
             return False
         return upstream is None or self._needs_no_changes(path, new)
@@ -47,7 +47,7 @@ class WholeFiles:
         identities = {known if isinstance(known, Identity) else None for known in new}
         return not any(
             (self._loaded.options.merge_comments and identity)
-            or self._may_be_elsewhere(identity, path)
+            or self._may_match_in_edited_file(identity, path)
             for identity in identities
         )
 
@@ -59,7 +59,9 @@ class WholeFiles:
         is_followed = self._policy.refinements.follows_files
         return is_followed and any(original.entry(path) != local.entry(path) for path in gone)
 
-    def _removed_and_added(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
+    def _removed_and_added_documents(
+        self, path: str
+    ) -> tuple[set[Identity | str], set[Identity | str]]:
         """Return what upstream removed from and added to a file: identities, or non-KRM texts."""
         if path not in self._differences:
             self._differences[path] = self._compare_file_versions(path)
@@ -90,13 +92,13 @@ class WholeFiles:
         gone: set[Identity | str] = set()
         new: set[Identity | str] = set()
         for path in self._changed_resource_files():
-            removed, added = self._removed_and_added(path)
+            removed, added = self._removed_and_added_documents(path)
             gone |= removed
             new |= added
         follows_data = self._policy.refinements.follows_files
         return {known for known in gone & new if follows_data or isinstance(known, Identity)}
 
-    def _may_be_elsewhere(self, identity: Identity | None, path: str) -> bool:
+    def _may_match_in_edited_file(self, identity: Identity | None, path: str) -> bool:
         """Return whether a new document may match one in a locally edited file."""
         if identity is None:
             return None in self._kinds_moved_upstream and self._policy.refinements.follows_files
@@ -113,5 +115,5 @@ class WholeFiles:
             known.kind if isinstance(known, Identity) else None
             for path in self._changed_resource_files()
             if original.entry(path) != local.entry(path)
-            for known in self._removed_and_added(path)[0]
+            for known in self._removed_and_added_documents(path)[0]
         }

@@ -97,7 +97,7 @@ class Reason(NamedTuple):
         return cls("it is a template") if "{{" in near or "{%" in near else cls.from_error(error)
 
 
-def why_template(parts: Iterable[Part]) -> Reason | None:
+def why_file_is_template(parts: Iterable[Part]) -> Reason | None:
     """Return why a file's documents are a template, or None if they are YAML.
 
     One unparsable document taints the file: `---` may lie between `{{ if }}` and `{{ end }}`.

@@ -12,7 +12,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.document.merge_comment import read_merge_comment
-from pkgupdate.document.values import NULL, MaybeValue, resolve_plain, to_plain
+from pkgupdate.document.values import NULL, MaybeValue, parse_plain_scalar, to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.regex import regex
 
@@ -148,11 +148,11 @@ def _scan_metadata(lines: str) -> Mapping[str, str] | None:
     match = _METADATA.search(lines)
     if match is None:
         return None if "metadata" in lines and _ODD_TOP_KEY.search(lines) else {}
-    return _naming_fields(match["body"])
+    return _scan_name_fields(match["body"])
 
 
 @lru_cache(maxsize=1 << 12)  # the versions of a resource mostly have the same metadata
-def _naming_fields(body: str) -> Mapping[str, str] | None:
+def _scan_name_fields(body: str) -> Mapping[str, str] | None:
     indent = ""
     found: dict[str, str] = {}
     for line in body.split("\n"):
@@ -160,7 +160,7 @@ def _naming_fields(body: str) -> Mapping[str, str] | None:
         if not content.strip() or content.startswith("#"):
             continue
         indent = indent or line[: len(line) - len(content)]
-        if len(indent) != len(line) - len(content) or _is_other_field(content):
+        if len(indent) != len(line) - len(content) or _is_non_name_field(content):
             continue
         field = _FIELD.match(content)
         if field is None or field["key"] in found or _is_non_string_scalar(field):
@@ -169,14 +169,14 @@ def _naming_fields(body: str) -> Mapping[str, str] | None:
     return found
 
 
-def _is_other_field(content: str) -> bool:
+def _is_non_name_field(content: str) -> bool:
     key = re.match(r"[A-Za-z]\w*(?=:)", content)
     return key is not None and key[0] not in ("name", "namespace", "generateName")
 
 
 def _is_non_string_scalar(match: re.Match[str]) -> bool:
     """Return whether YAML reads a plain scalar as something other than a string."""
-    return not isinstance(resolve_plain(match["v_p"] or "a"), str)
+    return not isinstance(parse_plain_scalar(match["v_p"] or "a"), str)
 
 
 def _matched_value(match: re.Match[str]) -> str:

@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterable
 from typing import Final, NamedTuple
 
-from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.lines import plain_lines
 from pkgupdate.package.tree import FileKind, Tree
 
@@ -30,7 +30,7 @@ class Ignore:
                     self._add_ignore_file(path, tree.read(path))
 
     def _add_ignore_file(self, path: str, content: bytes) -> None:
-        lines = plain_lines(lenient_text(content))
+        lines = plain_lines(decode_lenient(content))
         directory = path.rpartition("/")[0]
         self._rules.setdefault(directory, []).append(Rules(lines))
 

@@ -11,7 +11,7 @@ from pkgupdate.package.assemble.manual_values import value_source_text
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.review.answers import initial_draft, read_value
+from pkgupdate.review.answers import initial_edit_value, read_value
 
 HEAD = "apiVersion: v1\nkind: Odd\nmetadata:\n  name: a\nspec:\n"
 MAP = """\
@@ -101,7 +101,7 @@ def test_custom_value_is_written_verbatim(name: str) -> None:
         if decision.kind is Kind.COLLISION
         for question in decision.questions
     )
-    shown = value_source_text(texts[2], decision, initial_draft(decision))
+    shown = value_source_text(texts[2], decision, initial_edit_value(decision))
     assert old in shown
     answer = read_value(shown.replace(old, new), decision, known=shown)
     assert not isinstance(answer, str)
