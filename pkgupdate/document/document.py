@@ -127,7 +127,7 @@ class Document:
 
     @cached_property
     def collection_parents(self) -> dict[int, tuple[Collection, int]]:
-        """For every collection below the root: the one that holds it, and at which index."""
+        """Each nested collection's parent and its index there."""
         parents: dict[int, tuple[Collection, int]] = {}
         pending = [self.root] if isinstance(self.root, Mapping | Sequence) else []
         while pending:
@@ -183,7 +183,7 @@ _INDICATORS = regex("[-+0-9]*")
 
 
 def last_block_scalar(document: Document) -> Scalar | None:
-    """Return the block scalar that the document ends with, None if it ends with something else."""
+    """Return the block scalar that ends the document, if any."""
     node = document.root
     while isinstance(node, Mapping | Sequence) and node.entries:
         node = node.entries[-1].value

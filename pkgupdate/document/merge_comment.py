@@ -30,7 +30,7 @@ def read_merge_comment(text: str) -> tuple[str, str] | None:
 
 
 def add_merge_comment(text: str, namespace: str, name: str) -> str:
-    """Return the text with this merge comment, in place of an earlier one; other bytes stay.
+    """Add or replace the merge comment, leaving all other bytes unchanged.
 
     Another comment beside `metadata:` moves to a line above. A document without a `metadata:` line
     (flow style) has no place for a merge comment and comes back unchanged, as it does without both.
@@ -48,7 +48,7 @@ def add_merge_comment(text: str, namespace: str, name: str) -> str:
 
 
 def drop_merge_comment(text: str) -> str:
-    """Return the text without its merge comment; other bytes stay."""
+    """Remove the merge comment, leaving all other bytes unchanged."""
     if read_merge_comment(text) is None:
         return text
     line = _LINE.search(text)

@@ -190,7 +190,7 @@ class _Builder:
                 data.append(node.data)
 
     def _build_scalar(self, event: Any, start: int, end: int) -> Scalar:
-        """Return a scalar that is quoted, in a block, tagged, anchored or empty."""
+        """Build a quoted, block, tagged, anchored or empty scalar."""
         text, value, style, tag = self.text, event.value, event.style or "", str(event.tag or "")
         if end <= start:  # nothing is written; the parsers differ in how far they looked
             while start and text[start - 1] in " \t\r\n":
@@ -234,7 +234,7 @@ class _Builder:
             raise _limit_error(event, "too-large", f"more than {MAX_ANCHORS:,} anchors and aliases")
 
     def _map_data_with_duplicates(self, entries: list[Entry]) -> Value:
-        """Return the data of a map in which a key is repeated; the repetitions are noted."""
+        """Return the data of a map with duplicate keys, and record the duplicates."""
         seen: set[Value] = set()
         for entry in entries:
             key = key_data(entry)

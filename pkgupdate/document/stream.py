@@ -157,7 +157,7 @@ class Stream:
         additions: Iterable[tuple[int, str]] = (),
         order: Sequence[int] | None = None,
     ) -> str:
-        """Return the text of the file after these changes; every other byte stays.
+        """Return the file's text after these changes, leaving all other bytes unchanged.
 
         replacements: part index to its new text, None to delete the part with its separator. A new
             text gets (or loses) the byte order mark and ``---`` line that the old one has (not).
@@ -198,7 +198,7 @@ class Stream:
         return self._join_documents(header, pieces) if pieces else ""
 
     def _copy_document_prefix(self, index: int, new: str) -> str:
-        """New text for a part, with the same byte order mark and ``---`` line as the old."""
+        """Give a document's new text the byte order mark and ``---`` line of the old one."""
         old = self.parts[index].text
         text = new.removeprefix(BOM)
         if has_start_marker(old.removeprefix(BOM)):
@@ -222,7 +222,7 @@ class Stream:
         return following
 
     def _split_file_header(self, text: str | None) -> tuple[str, str | None]:
-        """Comments at the top of the file belong to it, not to its first document.
+        """Split off the top comments, which belong to the file rather than its first document.
 
         `text` is the new text of the first part, None if that is deleted.
         """
@@ -299,7 +299,7 @@ def _leading_comments_end(text: str, start: int = 0) -> int:
 
 
 def _with_final_newline(text: str, last_part: str, newline: str) -> str:
-    """`text`, which ends with `last_part`, with a newline at the end and no value changed."""
+    """Append a newline to `text`, which ends with `last_part`, without changing any value."""
     if not text or text.endswith("\n") or text == BOM:
         return text
     if _ends_in_block_scalar(last_part):

@@ -32,7 +32,7 @@ def decide_three_way(
     *,
     same: Callable[[Any, Any], bool] = operator.eq,
 ) -> Outcome | None:
-    """Compare the three versions of one unit; `MISSING` stands for one that is not there.
+    """Compare the three versions of a value; `MISSING` represents an absent version.
 
     None: neither side differs from the original. Else the first row that holds:
 

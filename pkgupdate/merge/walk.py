@@ -392,7 +392,7 @@ class DocumentMerge:
         return regrouped
 
     def _record_match_evidence(self, sides: SlotSides, path: Path, matching: ListMatching) -> None:
-        """Record what matching found out, for the report and for the value rules."""
+        """Record the evidence from matching, for the report and for the value rules."""
         if matching.has_repeats:
             note = "merge keys repeat in this list, so its items were merged by position"
             self.record.add_note(

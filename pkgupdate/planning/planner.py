@@ -127,7 +127,7 @@ class Planner:
         strategy: str | None = None,
         left_out: Callable[[Sides[Tree]], list[str]] = lambda sides: [],
     ) -> PackagePlan:
-        """Plan the package in a directory, and put its new content into the workspace.
+        """Plan the package in a directory, and record its new content in the workspace.
 
         ref, strategy: None uses the Kptfile's value.
         left_out: given the three trees, returns the directories to exclude from the merge.
@@ -177,7 +177,7 @@ class Planner:
         return plan
 
     def _record_version(self, plan: PackagePlan, version: NextVersion) -> None:
-        """Take over the notes, warnings and annotations that come with the new version."""
+        """Record the notes, warnings and annotations of the new version."""
         place = f"{printable(plan.directory)}: " if plan.directory else ""
         self.notes += (place + note for note in version.notes)
         policy = policy_for_subdirectory(self._options.policy, plan.directory)

@@ -126,7 +126,7 @@ def _upstream_files(
     *,
     rotate: bool,
 ) -> tuple[Files, _Findings]:
-    """Lay a download out as `tracking` says, and keep the generated values of the base."""
+    """Arrange a download as `tracking` specifies, keeping the base's generated values."""
     if download.is_file:
         tracking.setdefault("file", next(iter(download.files)))
     else:

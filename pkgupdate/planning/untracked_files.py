@@ -127,7 +127,7 @@ def _needed_resources(sides: Sides[Tree]) -> Iterator[_Need]:
 
 
 def _new_references(tree: Tree, other: Tree, deleted: Collection[Key]) -> Iterator[_Need]:
-    """Yield what the documents that `other` lacks refer to, including their own CRDs."""
+    """Yield the resources and CRDs referenced by the documents that `other` lacks."""
     rows = [row for row in profiles.rows("references", "reference") if "selector" not in row]
     for file in tree.entries:
         unchanged = decode_lenient(other.read(file)) if file in other.entries else ""

@@ -81,7 +81,7 @@ def plan_and_ask(
 def refusal_error(
     config: Config, decisions: Sequence[Decision], on_collisions: CollisionRule | None = None
 ) -> PkgUpdateError | None:
-    """Return the error that keeps a merge from being written, if there is one."""
+    """Return the error that prevents writing a merge, if any."""
     collisions = [decision for decision in decisions if decision.is_unsettled]
     if on_collisions:
         return on_collisions(collisions) if collisions else None

@@ -216,7 +216,7 @@ class _CommitTracer:
         self._settled: set[str] = set()
 
     def trace_commit(self) -> None:
-        """Put the new files into the trace, with their marks."""
+        """Add the commit's files and their origins to the trace."""
         self._files.update(self._new)
         self._defer_scalar_changes()
         self._tracer.load_documents(self._old, self._old)
@@ -281,7 +281,7 @@ class _CommitTracer:
         self._record_deletions(old, {id(document) for document in former.values()})
 
     def _record_deletions(self, old: list[Resource], kept: set[int]) -> None:
-        """Record who deleted the old resources whose `id` is not in `kept`."""
+        """Record the commit that deleted each old resource whose `id` is not in `kept`."""
         for document in old:
             if id(document) not in kept and document.identity:
                 self._tracer.trace.gone[resource_key(document)] = self._deletion_origin(

@@ -91,7 +91,7 @@ def _is_too_long_for_line(value: MaybeValue) -> bool:
 
 
 def _as_yaml_texts(values: Iterable[MaybeValue]) -> list[MaybeValue]:
-    """Return the values as texts of YAML."""
+    """Format the values as YAML."""
     return [v if isinstance(v, Missing) else as_yaml(v).removesuffix("\n") for v in values]
 
 

@@ -312,9 +312,7 @@ def _describe_changed_lines(change: FileChange) -> str:
 
 
 def _replaced_crd(decision: Decision, change: FileChange) -> str:
-    """Return the CustomResourceDefinition that was replaced, alone or with its file; else
-    nothing.
-    """
+    """Return the CRD that was replaced, alone or with its file; empty if there is none."""
     resource = decision.resource
     if not resource and change.after:
         parts = Stream(decode(change.after.content) or "").parts

@@ -192,7 +192,7 @@ def excerpt_differing_words(texts: Sequence[str], room: int) -> list[str]:
 
 
 def _elide_words(text: str, words: Sequence[tuple[int, int]], kept: Set[int]) -> str:
-    """Return the text with an ellipsis for each row of words that are not kept."""
+    """Replace each run of omitted words with an ellipsis."""
     shown = ""
     for is_kept, group in groupby(range(len(words)), kept.__contains__):
         row = list(group)
@@ -261,14 +261,14 @@ def text_lines(value: MaybeValue) -> list[str]:
 
 
 def _quote_text(text: str) -> str:
-    """Return the text in the quotes that need fewer escapes within."""
+    """Quote the text in the style that needs fewer escapes."""
     if any(char in text for char in '"\\') and "'" not in text and text.isprintable():
         return f"'{text}'"
     return json.dumps(text, ensure_ascii=False)
 
 
 def as_yaml(value: MaybeValue) -> str:
-    """Return the value as YAML of several lines; nothing for one that is absent."""
+    """Format the value as multi-line YAML; empty if it is absent."""
     if isinstance(value, Missing):
         return ""
     value = _show_templates_verbatim(value)

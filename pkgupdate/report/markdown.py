@@ -176,7 +176,7 @@ def _render_collisions(report: Report, names: Names, most: int) -> Iterator[str]
 
 
 def _underline_spans(line: str, spans: Sequence[tuple[int, int]]) -> str:
-    """Return a line as code, some words of it underlined."""
+    """Format a line as code, underlining the given spans."""
     if not spans:
         return inline_code(line)
     pieces, end = [], 0
@@ -368,14 +368,12 @@ _PATH = regex(r"[A-Za-z0-9._~-]+(/[A-Za-z0-9._~-]+)+")
 
 
 def commit_url(repo: str, commit: str) -> str:
-    """Return the page of a commit, empty where the host is not known."""
+    """Return a commit's web URL; empty if the host is unknown."""
     return _host_url(repo, lambda host: host.commit.format(new=commit))
 
 
 def comparison_url(repo: str, old: str, new: str) -> str:
-    """Return the page of all changes from one commit to another, empty where the host is not
-    known.
-    """
+    """Return the web URL that compares two commits; empty if the host is unknown."""
     return _host_url(repo, lambda host: host.comparison.format(old=old, new=new))
 
 

@@ -292,7 +292,7 @@ class ItemCache:
         self._cache: dict[DecisionKey, tuple[Decision, tuple[Item, ...]]] = {}
 
     def items_for_decision(self, decision: Decision) -> tuple[Item, ...]:
-        """Return an item for each place of the decision."""
+        """Return a report item for each part of the decision."""
         known, items = self._cache.get(decision.key, (None, ()))
         if known != decision:
             if self._shows_secrets:
@@ -482,7 +482,7 @@ def report_plan(
     only_counts: bool = False,
     items: tuple[Item, ...] = (),
 ) -> Report:
-    """Return the report of an update, its decisions placed relative to the root package."""
+    """Return the report of an update, with paths relative to the root package."""
     report = make_report(
         command,
         plan.decisions,

@@ -182,9 +182,7 @@ def _without_fork_details(item: Item) -> Item:
 
 
 def render_markdown(packages: Sequence[PackageReport]) -> str:
-    """Return the report for a pull request; the table comes first, packages with collisions
-    unfolded.
-    """
+    """Render a pull request body: the table first, and packages with collisions expanded."""
     rows = [[inline_code(row[0]), *map(escape, row[1:])] for row in map(_table_row, packages)]
     blocks = [
         f"**{escape(summary_line(packages))}**",
@@ -207,7 +205,7 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
 
 
 def render_json(packages: Sequence[PackageReport]) -> str:
-    """Return the reports for machines, one after the other."""
+    """Return the JSON reports, one after the other."""
     found = [
         (package.folder, report_json(package.report) if package.report else None, package.error)
         for package in packages
@@ -218,7 +216,7 @@ def render_json(packages: Sequence[PackageReport]) -> str:
 def report_list_json(
     packages: Sequence[tuple[str, dict[str, Any] | None, PkgUpdateError | None]],
 ) -> str:
-    """Return one document for the documents (or the errors) of many packages."""
+    """Combine the JSON reports or errors of several packages into one document."""
     data = {
         "apiVersion": API_VERSION,
         "kind": KIND,

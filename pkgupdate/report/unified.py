@@ -135,9 +135,7 @@ def _invalidate_masked_hunks(diff: list[str], known: Set[str]) -> Iterator[str]:
 
 
 def _binary_patch(content: bytes) -> Iterator[str]:
-    """Yield the content as `git diff --binary` writes it: each line begins with how many bytes it
-    has.
-    """
+    """Encode the content as `git diff --binary` does, with a length at the start of each line."""
     yield f"GIT binary patch\nliteral {len(content)}\n"
     packed = zlib.compress(content)
     for start in range(0, len(packed), len(_LENGTHS)):
@@ -174,9 +172,7 @@ def _masked_lines(state: FileState | None, mask: Mask) -> list[str] | None:
 
 
 def _escape_invisible(line: str) -> str:
-    """Return the line with its end and blanks kept, and every other invisible character as an
-    escape.
-    """
+    """Escape invisible characters, except spaces and the line ending."""
     text = line.removesuffix("\n").removesuffix("\r")
     parts = re.split(f"({BLANKS})", text)
     parts[::2] = map(printable, parts[::2])

@@ -26,7 +26,7 @@ _TOKEN: Final = regex(
 def highlight_line(
     line: str, marks: Sequence[tuple[int, int]] = (), *, is_yaml: bool = True
 ) -> Markup:
-    """Return one line as markup. marks: spans of it that differ from the line's other versions."""
+    """Return one line as markup. marks: the spans that differ from the line's other versions."""
     rest = len(line) - LONGEST
     line = line[:LONGEST]
     pieces = _tokenize_line(line) if is_yaml else [("", 0, len(line))]
@@ -41,7 +41,7 @@ def highlight_line(
 
 
 def _tokenize_line(line: str) -> Iterator[tuple[str, int, int]]:
-    """Yield the tokens of a line, and what is between them: name, start, end."""
+    """Yield the name, start and end of each token and of the text between tokens."""
     end = 0
     for token in _TOKEN.finditer(line):
         if token.start() > end:
@@ -54,7 +54,7 @@ def _tokenize_line(line: str) -> Iterator[tuple[str, int, int]]:
 def _split_by_highlights(
     first: int, last: int, marks: Sequence[tuple[int, int]]
 ) -> Iterator[tuple[int, int, bool]]:
-    """Yield the parts of a span that are marked, and those that are not."""
+    """Split a span into highlighted and plain parts."""
     for start, end in marks:
         if end <= first or start >= last:
             continue

@@ -208,7 +208,7 @@ class Review:
         return next(filter(None, texts), "")
 
     def similar_collisions(self, decision: Decision) -> list[Decision]:
-        """Return the open collisions of the same kind, itself among them."""
+        """Return the unanswered collisions of the same kind, including this one."""
         found = _overridable_decisions(self.decisions)
         known = self._answers.choices
         return [
@@ -218,7 +218,7 @@ class Review:
         ]
 
     def section_content(self, section: ReviewSection) -> SectionContent:
-        """Return the document of a section as it is with the answers."""
+        """Return a section's document with the answers applied."""
         if section.number not in self._contents:
             self._contents = {section.number: SectionContent(section, self._texts)}
         return self._contents[section.number]
@@ -228,9 +228,7 @@ class Review:
         return self._texts.is_text_after_merge(section.new_path or section.file)
 
     def merged_file_text(self, section: ReviewSection) -> str | None:
-        """Return the file of a section as it will be written; None if it will not be there as
-        text.
-        """
+        """Return a section's merged file; None if it is deleted or binary."""
         return self._texts.merged_text(section.new_path or section.file)
 
     def answer_decision(
@@ -305,7 +303,7 @@ class Review:
         return [d for key in keys if (d := self.unredacted_decision(key))]
 
     def _apply_answers(self, answers: _Answers, decisions: Sequence[Decision]) -> None:
-        """Merge again with other answers, which concern these decisions. Raises NotYet."""
+        """Merge again after the answers to these decisions changed. Raises NotYet."""
         files = frozenset(path for d in decisions for path in (d.file, d.new_path) if path)
         are_most = len(files) > _MAX_QUICK_FILES and 2 * len(files) > len(self._changes)
         is_alone = not are_most and self._can_merge_separately(files)

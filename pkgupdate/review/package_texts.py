@@ -100,8 +100,7 @@ class PackageTexts:
         self._shows_secrets = shows_secrets
 
     def texts_by_version(self, resource: str, paths: Sequence[str]) -> dict[str, str]:
-        """Return the texts of a resource, or of a file (no resource), by version, absent ones left
-        out.
+        """Return a resource's text, or else the file's, in each version that has it.
 
         paths: the files that it is in, locally or upstream.
         """
@@ -163,7 +162,7 @@ class _Side:
         return decode(self._tree.read(path))
 
     def _resource_texts(self, path: str) -> list[tuple[str, str]]:
-        """Return the resources of a file with their texts; those in a List, too."""
+        """Return a file's resources with their texts, including the items of a List."""
         if path not in self._texts:
             text = self._read_text(path)
             found = self._texts[path] = []

@@ -39,8 +39,7 @@ def table_rows_by_path(
     *,
     is_yaml: bool,
 ) -> dict[Path, range]:
-    """Return the rows of the table that each decision is about, by its path; unknown ones are left
-    out.
+    """Map each decision's path to its table rows, omitting decisions that cannot be located.
 
     lines: of each version of the document.
     """
@@ -134,7 +133,7 @@ def _decision_rows(
 
 
 def _hunk_rows(version: _Version, hunk: range, end: int) -> range:
-    """Return the rows of some lines, and of those that other versions have in their place."""
+    """Return the rows of some lines, and of the corresponding lines in other versions."""
     before = version.rows.get(hunk.start - 1, -1)
     return range(before + 1, max(version.rows.get(hunk.stop, end), before + 2))
 

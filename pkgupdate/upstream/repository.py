@@ -72,7 +72,7 @@ class Upstream(CachedRepository):
         fetched: Fetched | None = None,
         prereleases: bool = False,
     ) -> ResolvedRef:
-        """Return the commit that `ref` means for the package in `directory`.
+        """Resolve `ref` to a commit for the package in `directory`.
 
         An empty ref is the default branch. fetched: the package's lock, for constraints.
         Raises UpstreamError `ref-unknown` (with near matches), `ref-ambiguous`, `version-unknown`,
@@ -149,7 +149,7 @@ class Upstream(CachedRepository):
     def newest_ref(
         self, ref: str, directory: str, *, fetched: Fetched, prereleases: bool = False
     ) -> ResolvedRef:
-        """Return where a package that follows `ref` could be updated to.
+        """Return the newest version available to a package that follows `ref`.
 
         | ref                                 | result                                            |
         |-------------------------------------|---------------------------------------------------|

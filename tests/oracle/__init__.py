@@ -1,8 +1,6 @@
-"""An oracle for merges that shares no code with them.
+"""A test oracle for merges that shares no code with the merge.
 
-It knows the right bytes in advance: a case is made together with its answer, and nothing here
-merges, or reads a document with `pkgupdate.document`. `recipes` makes documents from nothing, in
-odd but legal layouts; `lines` edits real manifests; `judge` compares what comes out.
-
-    python -m tests.oracle --help
+Each case is generated together with its expected bytes, so nothing here merges or parses with
+`pkgupdate.document`. `recipes` generates documents in unusual but valid layouts, `lines` edits real
+manifests, and `judge` compares the results. For usage, run `python -m tests.oracle --help`.
 """

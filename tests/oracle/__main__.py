@@ -32,7 +32,7 @@ CHUNK = 200
 
 
 def case_of(kind: str, folders: tuple[Path, ...], seed: int) -> Case:
-    """The case of a seed."""
+    """Generate the case for a seed."""
     rng = Random(seed)
     if kind == "recipes":
         return random_recipe(rng, f"shop-{seed}")
@@ -60,9 +60,9 @@ def _history(repositories: tuple[Path, ...]) -> list[Versions]:
 def check(
     make: Callable[[int], Case], seeds: range, *, is_alone: bool = False
 ) -> list[tuple[int, str]]:
-    """Which of the cases with these seeds fail, and how.
+    """Return the failing seeds with their failures.
 
-    is_alone: merge each as a package of its own; of real files, several hold the same resource.
+    is_alone: merge each case as a separate package, since real files may repeat a resource.
     """
     gc.disable()  # to look for cycles takes a fifth of the time, and grows with all that is loaded
     try:

@@ -19,7 +19,7 @@ ENDS: Final = ((), ("",), ("", ""))
 
 
 class Place(NamedTuple):
-    """An entry (or line of a text), and the collections that it lies in, the outermost first."""
+    """An entry or a line of a string, with its enclosing collections, outermost first."""
 
     item: Any
     around: tuple[tuple[Collection, Any], ...]
@@ -38,7 +38,7 @@ class Editor:
         """For each collection: in which of its items a side edited something."""
 
     def edit(self, side: Side) -> bool:
-        """One more edit by a side; False if no place was found for one."""
+        """Make one edit on a side; return False if there is no suitable location."""
         if self.rng.random() < 0.05 and self._document(side):
             return True
         number = self.rng.randrange(len(self.makers))
@@ -68,10 +68,9 @@ class Editor:
         return False
 
     def edit_ends(self) -> None:
-        """Let local change blank lines below documents, and whether the last line has an end.
+        """Change local's blank lines after documents, and its final newline.
 
-        It has the last word there: upstream's layout arrives only with documents that are as they
-        were fetched.
+        Local wins there: upstream's layout is applied only to unedited documents.
         """
         rng, last = self.rng, self.recipe.last_newline
         if not last.first and rng.random() < 0.7:
@@ -111,7 +110,7 @@ class Editor:
         return True
 
     def _is_separate(self, place: Place, side: Side) -> bool:
-        """Is it outside of whole edits and, in lists without keys, apart from the other's edits?"""
+        """Return whether a location avoids replaced values and nearby edits of unkeyed lists."""
         for collection, item in place.around:
             if item.added or item.deleted:
                 return False
@@ -134,7 +133,7 @@ class Editor:
         return not any(map(is_other, collection.entries[max(0, position - 1) :][:3]))
 
     def _value(self, place: Place, side: Side, maker: Maker) -> bool:
-        """Another scalar or line, or a value of another kind in place of the whole."""
+        """Change a scalar or a line, or replace the value with one of a different type."""
         item, inside = place.item, place.around[-1][0]
         versions = item.text if isinstance(item, TextLine) else item.value
         old = versions.first
@@ -168,7 +167,7 @@ class Editor:
         return True
 
     def _respell(self, place: Place, side: Side, maker: Maker) -> bool:
-        """Give a text another end, or here another indent; upstream's counts with a new value."""
+        """Change a string's ending or local indent. Upstream's style needs a new value too."""
         text = None if isinstance(place.item, TextLine) else place.item.value.first
         if not isinstance(text, Text) or place.item.value.edits:
             return False
@@ -214,7 +213,7 @@ class Editor:
         return True
 
     def _add(self, place: Place, side: Side, maker: Maker) -> bool:
-        """Add an item behind the place, or before it."""
+        """Add an item after or before the location."""
         collection = place.around[-1][0]
         items = _items(collection)
         if collection is self.recipe.documents[-1].root and not self.recipe.last_newline.first:
@@ -249,7 +248,7 @@ class Editor:
     def _put_below_comment(
         self, new: Entry, side: Side, beside: list[Entry], following: list[Entry]
     ) -> None:
-        """Let a new entry come between the next one and the comments over that, if it has some."""
+        """Insert a new entry between the next entry and its head comments, if any."""
         is_settled = not any(item.added or item.deleted for item in beside)
         if not (is_settled and following and following[0].above.first) or following[0].is_fixed:
             return
@@ -270,7 +269,7 @@ class Editor:
 
 
 def _edit_header(header: Versions, side: Side) -> bool:
-    """Change a line of what stands above a blank line; else it may be about the first entry."""
+    """Edit a header line above a blank line; other comments may describe the first entry."""
     if "" not in header.first or header.edits:
         return False
     header.edits[side] = (f"{header.first[0]} of {side}", *header.first[1:])
@@ -278,7 +277,7 @@ def _edit_header(header: Versions, side: Side) -> bool:
 
 
 def _begins_section(side: Side, new: Any, beside: Any) -> bool:
-    """Do both sides add an item to a list here, and local's alone has comments above it?"""
+    """Return whether both sides add a list item here, and only local's has head comments."""
     if not isinstance(new, Entry) or new.key or beside.added in (None, side):
         return False
     upstream, local = (new, beside) if side == "upstream" else (beside, new)
@@ -286,7 +285,7 @@ def _begins_section(side: Side, new: Any, beside: Any) -> bool:
 
 
 def _beside_others(items: list[Any], position: int, side: Side) -> int:
-    """The place of a new item: where both sides add some, local's come first."""
+    """Return a new item's position. Where both sides add items, local's come first."""
     while side == "upstream" and items[position:] and items[position].added == "local":
         position += 1
     while side == "local" and position and items[position - 1].added == "upstream":
@@ -312,7 +311,7 @@ def _index(items: list[Any], item: Any) -> int:
 
 
 def _is_same_scalar(item: Any, new: Any) -> bool:
-    """Are two items of a list the same scalar?"""
+    """Return whether two list items are the same scalar."""
     if isinstance(new, TextLine) or new.key:
         return False
     values = [entry.value.first for entry in (item, new)]
@@ -322,19 +321,19 @@ def _is_same_scalar(item: Any, new: Any) -> bool:
 
 
 def _shares_comment(item: Any, new: Any) -> bool:
-    """Do two new entries have the same comment above them?"""
+    """Return whether two new entries have the same head comment."""
     if isinstance(new, TextLine) or not item.added:
         return False
     return bool(new.above.first) and item.above.first == new.above.first
 
 
 def _has_comments(collection: Collection) -> bool:
-    """Do its items have lines of their own?"""
+    """Return whether the items are on separate lines, and so can have comments."""
     return isinstance(collection, Block) or (isinstance(collection, Flow) and collection.indent > 0)
 
 
 def _has_keys(collection: Collection) -> bool:
-    """Is it a map, or a list whose items have names?"""
+    """Return whether the value is a map or a list of named items."""
     if isinstance(collection, Text):
         return False
     first = collection.entries[0]
@@ -344,7 +343,7 @@ def _has_keys(collection: Collection) -> bool:
 
 
 def _is_change(old: Any, new: Any) -> bool:
-    """Does a value change as a whole, and by more than its spelling?"""
+    """Return whether a replaced value differs in more than formatting."""
     if isinstance(old, Scalar) and isinstance(new, Scalar):
         same = repr(old.data) == repr(new.data)
         return not same or (old.text != new.text and old.data == 3.1)  # of numbers it is a change

@@ -30,7 +30,7 @@ class Versions(NamedTuple):
     after: str
 
     def case(self, rng: Random) -> LineCase | None:
-        """None if the commits changed lines close to each other, or the file is no YAML."""
+        """Return the case; None if the commits changed nearby lines or the YAML is invalid."""
         texts = [self._text(oid) for oid in self[1:]]
         if any("\r" in text or not 0 < len(text) < MOST for text in texts):
             return None
@@ -58,7 +58,7 @@ Change: TypeAlias = "tuple[int, int, tuple[str, ...]]"
 
 
 def _changes(old: list[str], new: list[str]) -> list[Change]:
-    """Which lines of the old text become which others."""
+    """Return the changed line ranges of the old text, with their replacements."""
     codes = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
     return [(a, b, tuple(new[c:d])) for kind, a, b, c, d in codes if kind != "equal"]
 
@@ -69,7 +69,7 @@ def _edit(side: Side, lines: list[str], start: int, end: int, new: tuple[str, ..
 
 
 def history(*repositories: Path) -> list[Versions]:
-    """The YAML files of repositories, once for every two successive commits that changed them."""
+    """List the versions of each YAML file for every two successive commits that changed it."""
     return [versions for repository in repositories for versions in _history(repository)]
 
 
@@ -89,7 +89,7 @@ def _history(repository: Path) -> Iterator[Versions]:
 
 
 def history_case(rng: Random, choices: list[Versions]) -> LineCase:
-    """A case from one of these files. Raises ValueError if there is hardly one."""
+    """Build a case from one of the files. Raises ValueError if too few are suitable."""
     for _ in range(1000):
         if case := rng.choice(choices).case(rng):
             return case

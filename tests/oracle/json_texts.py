@@ -1,4 +1,4 @@
-"""JSON in the layouts that programs give it: as a document, and as a text in one."""
+"""JSON in common serializer layouts, as a document or embedded in a string."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ KEYS: Final = ("alpha", "beta", "gamma", "delta", "with-dash", "größe", "a b",
 
 @dataclass
 class JsonText:
-    """An object of which each side edits other fields. layouts: upstream's and the local one.
+    """An object in which the sides edit different fields. layouts: upstream's and local's.
 
-    is_held: is it the text of a ConfigMap?
+    is_held: whether it is embedded in a ConfigMap.
     """
 
     original: dict[str, Any]
@@ -45,7 +45,7 @@ class JsonText:
         return original, upstream, self._text(self.local, ours)
 
     def merged(self) -> dict[str, Any]:
-        """Each field as the side has it that changed it; local adds and deletes none."""
+        """Take each field from the side that changed it. Local adds and deletes none."""
         return {
             key: self.local[key] if _is_same(self.original.get(key, ...), value) else value
             for key, value in self.upstream.items()
@@ -81,7 +81,7 @@ class JsonText:
 
 
 def random_json(rng: Random) -> JsonText:
-    """An object with edits of both sides that do not collide."""
+    """Generate an object with non-colliding edits on both sides."""
     theirs = ours = rng.choice(LAYOUTS)
     if "indent" in theirs and rng.random() < 0.3:  # what arrives is indented anew, not more
         ours = theirs | {"indent": rng.choice((2, 3, 4, "\t"))}
@@ -104,7 +104,7 @@ def random_json(rng: Random) -> JsonText:
 
 
 def _is_same(one: Any, other: Any) -> bool:
-    """Are both the same JSON? To Python, `1` is `True`."""
+    """Return whether two values are equal as JSON. In Python, `1 == True`."""
     return one is not ... and json.dumps(one) == json.dumps(other)
 
 
@@ -120,7 +120,7 @@ def _value(rng: Random, depth: int) -> Any:
 
 
 def _edited(rng: Random, value: Any) -> Any:
-    """The value with an entry more, less or changed, or another one in its place."""
+    """Add, remove or change an entry, or replace the value."""
     if isinstance(value, dict):
         new = [*value.items()]
         place = rng.randint(0, len(new))

@@ -1,4 +1,4 @@
-"""Puts cases to the merge, and compares what comes out with what is right.
+"""Merge the cases and compare the results with the expected ones.
 
 The bytes of every result are compared. PyYAML and ruamel.yaml read the values of one in SAMPLE, and
 of every result with wrong bytes: reading them all would take several times as long as the merges.

@@ -1,9 +1,8 @@
-"""Lines: real manifests that both sides edit line by line, far enough apart.
+"""Real manifests that both sides edit line by line, far enough apart not to collide.
 
-What stands on which lines is asked of PyYAML. The edits are those that people make: another value,
-a remark, a comment, a new key, an entry or item less, a list item copied, another line in a text.
-Keys by which resources and list items find their partners are left alone (docs/merge-rules.md,
-Lists), and so is what would leave open whose comment is whose.
+PyYAML supplies the line numbers. The edits are typical ones: change a value, add an inline or head
+comment, add a key, delete an entry or item, copy a list item, edit a line of a string. Merge keys
+are never edited (docs/merge-rules.md, Lists), and no edit makes the owner of a comment ambiguous.
 """
 
 from __future__ import annotations
@@ -50,7 +49,7 @@ _COMMENT: Final = re.compile(r"[ \t]*#")
 
 @dataclass(frozen=True)
 class LineEdit:
-    """The lines `start:end` become `new`. gap: blank lines above that went along."""
+    """Replaces the lines `start:end` with `new`. gap: the removed blank lines above."""
 
     side: Side
     start: int
@@ -98,7 +97,7 @@ class LineCase:
             return False
 
     def smaller(self, start: int = 0) -> Iterator[LineCase]:
-        """Without one edit, or without some lines that no edit touches."""
+        """Yield copies without one edit, or without some unedited lines."""
         ways: list[tuple[int, int]] = []
         for size in (64, 16, 8, 4, 3, 2, 1):
             for first in range(len(self.lines) - size + 1):
@@ -122,7 +121,7 @@ class LineCase:
 
 
 class Loader(yaml.CSafeLoader):
-    """PyYAML's, but repeated keys are errors."""
+    """PyYAML's loader, except that duplicate keys are errors."""
 
     def construct_mapping(self, node: yaml.MappingNode, deep: bool = False) -> dict[Any, Any]:
         keys = [key.value for key, _ in node.value if isinstance(key, yaml.ScalarNode)]
@@ -132,10 +131,10 @@ class Loader(yaml.CSafeLoader):
 
 
 class Spot(NamedTuple):
-    """An entry in block style and the lines it stands on.
+    """A block-style entry and its lines.
 
-    start: of the comments above it. first: of its key or dash. column: of that. is_beside: another
-    entry's dash stands before it on the line.
+    start: the first line of its head comments. first, column: the position of its key or dash.
+    is_beside: a different entry's dash precedes it on the line.
     """
 
     start: int
@@ -191,7 +190,7 @@ class Manifest:
         return _COMMENT.match(self.lines[line]) is not None
 
     def _end(self, node: yaml.Node, line: int) -> int:
-        """The line after the last one of a value."""
+        """Return the line after a value's last line."""
         while not isinstance(node, yaml.ScalarNode) and not node.flow_style and node.value:
             last = node.value[-1]
             key, node = last if isinstance(last, tuple) else (None, last)
@@ -208,7 +207,7 @@ class Manifest:
 
     @cached_property
     def _deep_comments(self) -> list[int]:
-        """For each line: the column of the comment that is the next thing at or below it, or -1."""
+        """Return, for each line, the column of the next content if it is a comment, or -1."""
         columns = [-1]
         for line in reversed(self.lines):
             if line.strip():
@@ -218,7 +217,7 @@ class Manifest:
         return columns[::-1]
 
     def case(self, rng: Random) -> LineCase | None:
-        """One to three edits by each side; None if there is not room for one of each."""
+        """Make one to three edits on each side; None if there is no room for one each."""
         wanted: list[Side] = ["upstream", "local"]
         wanted += ["upstream"] * rng.randint(0, 2) + ["local"] * rng.randint(0, 2)
         edits: list[LineEdit] = []
@@ -245,7 +244,7 @@ class Manifest:
         return make(rng, side, spot, f"{side}{number}")
 
     def _value(self, rng: Random, side: Side, spot: Spot, mark: str) -> LineEdit | None:
-        """Another scalar."""
+        """Change a scalar."""
         node = spot.value
         if not isinstance(node, yaml.ScalarNode) or spot.key in IDENTITY:
             return None
@@ -266,7 +265,7 @@ class Manifest:
         return LineEdit(side, spot.first, spot.first + 1, (changed,))
 
     def _remark(self, rng: Random, side: Side, spot: Spot, mark: str) -> LineEdit | None:
-        """A remark on an entry whose value stands beside it."""
+        """Add an inline comment to an entry whose value is on the same line."""
         line = self.lines[spot.first]
         if not isinstance(spot.value, yaml.ScalarNode) or spot.end != spot.first + 1:
             return None
@@ -275,7 +274,7 @@ class Manifest:
         return LineEdit(side, spot.first, spot.first + 1, (f"{line} # {mark}",))
 
     def _comment(self, rng: Random, side: Side, spot: Spot, mark: str) -> LineEdit | None:
-        """A comment above an entry."""
+        """Add a comment above an entry."""
         if spot.is_beside or spot.start != spot.first or not spot.first:
             return None
         if self._is_comment(spot.first - 1) or not self.lines[spot.first - 1].strip():
@@ -283,7 +282,7 @@ class Manifest:
         return LineEdit(side, spot.first, spot.first, (" " * spot.column + f"# ---- {mark} ----",))
 
     def _key(self, rng: Random, side: Side, spot: Spot, mark: str) -> LineEdit | None:
-        """A new key behind an entry of a map."""
+        """Add a key after a map entry."""
         if not spot.key or self._deep_comments[spot.end] > spot.column:
             return None
         if SOURCES.intersection(spot.siblings):
@@ -292,9 +291,9 @@ class Manifest:
         return LineEdit(side, spot.end, spot.end, (" " * spot.column + f"{mark}: {value}",))
 
     def _delete(self, rng: Random, side: Side, spot: Spot, mark: str) -> LineEdit | None:
-        """An entry goes with its block, its comments and the blank lines above.
+        """Delete an entry with its block, its comments and the blank lines above.
 
-        A list that loses half of its items may make the item around it another one.
+        If a list loses half of its items, the enclosing item may no longer match.
         """
         if spot.is_beside or spot.key in IDENTITY | {"metadata"}:
             return None
@@ -310,9 +309,9 @@ class Manifest:
         return LineEdit(side, start, spot.end, gap=spot.start - start)
 
     def _copy(self, rng: Random, side: Side, spot: Spot, mark: str) -> LineEdit | None:
-        """A list item once more, under another name.
+        """Copy a list item under a different name.
 
-        One that mounts a volume would keep upstream from deleting that (rule `delete-edit`).
+        A copy that mounts a volume would block upstream's deletion of it (rule `delete-edit`).
         """
         if spot.key or self._deep_comments[spot.end] > spot.column:
             return None
@@ -332,7 +331,7 @@ class Manifest:
         return LineEdit(side, spot.end, spot.end, tuple(lines))
 
     def _text(self, rng: Random, side: Side, spot: Spot, mark: str) -> LineEdit | None:
-        """A line of a text is changed, added or deleted."""
+        """Change, add or delete a line of a multi-line string."""
         node = spot.value
         if not isinstance(node, yaml.ScalarNode) or node.style != "|" or spot.end - spot.first < 4:
             return None
@@ -352,7 +351,7 @@ class Manifest:
 
 
 def line_case(rng: Random, choices: Sequence[Manifest]) -> LineCase:
-    """A case from one of these manifests. Raises ValueError if there is hardly room in any."""
+    """Build a case from one of the manifests. Raises ValueError if too few can be edited."""
     for _ in range(1000):
         if case := rng.choice(choices).case(rng):
             return case
@@ -360,7 +359,7 @@ def line_case(rng: Random, choices: Sequence[Manifest]) -> LineCase:
 
 
 def manifests(*folders: Path, most_lines: int = 400) -> list[Manifest]:
-    """The manifests below folders that can be edited by lines, in the order of their paths."""
+    """List the manifests below the folders that can be edited by line, sorted by path."""
     found: dict[str, Manifest] = {}
     for path in sorted(path for folder in folders for path in folder.rglob("*.y*ml")):
         try:

@@ -1,13 +1,12 @@
-"""Recipes: documents whose tree and text are made together, with the edits of two sides in them.
+"""Recipes: documents whose tree and text are generated together, including both sides' edits.
 
-Everything that can change has its versions: a leaf knows how each side spells it, an entry who adds
-and who deletes it. A recipe can be seen with the edits of any set of sides: none is the original,
-both are the merged text. So the right answer is known without a merge.
+Each leaf records its text on each side, and each entry the side that adds or deletes it. A recipe
+can be rendered with the edits of any set of sides: none gives the original, and both give the
+expected merge result.
 
-What both sides do is made so that docs/merge-rules.md leaves no collision: no leaf and no comment
-is edited twice, nothing is edited inside of what the other side deletes, and edits of a list whose
-items have no key are two untouched items apart. Where both add an entry at one place, local's comes
-first (rule `order`).
+Under docs/merge-rules.md, the edits never collide: no leaf or comment is edited twice, nothing is
+edited inside a value that the other side deletes, and edits of an unkeyed list are separated by two
+unedited items. Where both sides add an entry at one position, local's comes first (rule `order`).
 """
 
 from __future__ import annotations
@@ -36,7 +35,7 @@ VIEWS: Final = (ORIGINAL, UPSTREAM, LOCAL, MERGED)
 
 
 class Scalar(NamedTuple):
-    """One spelling of a value on one line."""
+    """A single-line value with its formatting."""
 
     text: str
     data: Any
@@ -46,9 +45,9 @@ class Scalar(NamedTuple):
 
 
 class Anchored(NamedTuple):
-    """What an alias means: the values of the entries that have the anchors.
+    """The value of an alias: the values of the anchored entries.
 
-    Several stand for a list of merge keys, of which the first one counts most.
+    Several values represent a list of merge keys, in which the first takes precedence.
     """
 
     entries: tuple[Entry, ...]
@@ -62,7 +61,7 @@ class Anchored(NamedTuple):
 
 @dataclass
 class Versions:
-    """A piece of a text that each side may have in its own version."""
+    """A text fragment that may differ on each side."""
 
     first: Any
     edits: dict[Side, Any] = field(default_factory=dict)
@@ -76,7 +75,7 @@ class Versions:
 
 @dataclass
 class Part:
-    """What a side can add and delete."""
+    """An element that a side can add or delete."""
 
     added: Side | None = None
     deleted: Side | None = None
@@ -87,7 +86,7 @@ class Part:
 
 @dataclass
 class TextLine(Part):
-    """A line of a literal text; of a folded one a paragraph, with line ends where it is folded."""
+    """A line of a literal scalar, or a paragraph of a folded scalar with its line breaks."""
 
     text: Versions = field(default_factory=lambda: Versions(""))
     is_fixed: bool = False
@@ -116,7 +115,7 @@ class Text:
         return out
 
     def _header(self, seen: Seen) -> str:
-        """With an indentation indicator on all sides if one of them needs it."""
+        """Return the scalar's header, with an indentation indicator if any side needs one."""
         firsts = (next(filter(None, self._texts(seen)), "") for seen in VIEWS)
         indicator = str(self.indent.seen(seen)) * any(x[:1].isspace() for x in firsts)
         return self.style + indicator + str(self.chomping.seen(seen))
@@ -191,9 +190,9 @@ class Block:
 
 @dataclass
 class Entry(Part):
-    """An entry of a map (with a key) or of a list.
+    """A map entry (with a key) or a list item.
 
-    blanks, above: blank lines and comments over it. remark: what follows the value on its line.
+    blanks, above: the blank lines and comments above it. remark: its inline comment.
     """
 
     key: str = ""
@@ -213,7 +212,7 @@ class Entry(Part):
 
 
 def block_lines(block: Block, column: int, seen: Seen) -> Iterator[Line]:
-    """The lines of a block collection whose entries begin at a column."""
+    """Render a block collection whose entries begin at a column."""
     between: list[Entry] = []
     for entry in block.entries:
         if entry.is_below_comment:
@@ -228,9 +227,9 @@ def block_lines(block: Block, column: int, seen: Seen) -> Iterator[Line]:
 def entry_lines(
     entry: Entry, block: Block, column: int, seen: Seen, between: Sequence[Entry] = ()
 ) -> Iterator[Line]:
-    """The lines of one entry, the first one with its indentation.
+    """Render one entry, including the indentation of its first line.
 
-    between: other entries that stand below the comments over it.
+    between: other entries that are inserted below its head comments.
     """
     pad = " " * column
     yield from [""] * entry.blanks
@@ -262,7 +261,7 @@ def entry_lines(
 
 
 def data_of(value: Any, seen: Seen) -> Any:
-    """What a value means."""
+    """Return a value as plain data."""
     if isinstance(value, Versions):
         value = value.seen(seen)
     if isinstance(value, Scalar):
@@ -280,9 +279,9 @@ def _entries_data(entries: list[Entry], seen: Seen, *, is_map: bool) -> Any:
 
 @dataclass
 class Document(Part):
-    """One document. markers: the lines that part it from the one before; header: its comments.
+    """One document. markers: its leading separator lines; header: its comments.
 
-    end: the blank lines below it.
+    end: the blank lines after it.
     """
 
     root: Block = field(default_factory=lambda: Block(0, []))
@@ -305,12 +304,12 @@ class Recipe:
     last_newline: Versions = field(default_factory=lambda: Versions(True))
 
     def view(self, seen: Seen) -> Wanted:
-        """The file as it is with the edits of some sides."""
+        """Render the file with the edits of some sides."""
         lines = [line for document in self._documents(seen) for line in document.lines(seen)]
         return Wanted(lines + [""] * self.last_newline.seen(seen), self.newline, self.bom)
 
     def data(self, seen: Seen) -> list[Any]:
-        """What the documents of the file mean."""
+        """Return the data of the file's documents."""
         return [document.root.data(seen) for document in self._documents(seen)]
 
     def _documents(self, seen: Seen) -> Iterator[Document]:
@@ -326,7 +325,7 @@ class Recipe:
         return readings(text) == [meaning(self.data(MERGED))] * 2
 
     def is_sound(self) -> bool:
-        """Does PyYAML read the tree from the text, whichever edits are seen?"""
+        """Return whether PyYAML parses each version of the text to the intended tree."""
         try:
             return all(
                 meaning(yaml.load_all(self.view(seen).text, yaml.CSafeLoader))
@@ -344,7 +343,7 @@ class Recipe:
 
 
 def _reductions(node: Any) -> Iterator[Callable[[], None]]:  # noqa: C901
-    """For everything in a recipe that can go: what takes it away."""
+    """Yield one removal for each removable element of a recipe."""
     plain: dict[str, Any] = {}
     match node:
         case Recipe():

@@ -1,4 +1,4 @@
-"""Recipes at random: odd but legal layouts, and edits of both sides that do not collide."""
+"""Random recipes: unusual but valid layouts, with non-colliding edits on both sides."""
 
 from __future__ import annotations
 
@@ -121,9 +121,9 @@ class Habits(NamedTuple):
 
 
 def random_recipe(rng: Random, name: str = "shop") -> Recipe:
-    """A file of one to three documents with one to three edits by each side.
+    """Generate a file of one to three documents with one to three edits on each side.
 
-    name: what the names of its resources begin with.
+    name: the prefix of its resource names.
     """
     makers = [Maker(rng, name) for _ in range(rng.choice((1, 1, 1, 1, 2, 3)))]
     if len(makers) == 1 and rng.random() < 0.2:
@@ -164,7 +164,7 @@ def _fixed(key: str, text: str) -> Entry:
 
 
 class Maker:
-    """Makes a document, and more for it in its layout."""
+    """Generates a document, and additions in the same layout."""
 
     def __init__(self, rng: Random, name: str) -> None:
         self.rng = rng
@@ -191,7 +191,7 @@ class Maker:
         """How many values may still be made that take several lines."""
 
     def document(self, number: int) -> Document:
-        """A resource, its anchors first."""
+        """Generate a resource, with its anchors first."""
         rng = self.rng
         metadata = Block(self.habits.in_map, [_fixed("name", f"{self.name}-{number}")])
         entries = [
@@ -215,13 +215,13 @@ class Maker:
         return Document(root=Block(0, entries), markers=rng.choice(markers), header=header)
 
     def values(self) -> Document:
-        """Data that is no resource, so that anything may come first in it, or go."""
+        """Generate non-KRM YAML, in which any entry may be first or be deleted."""
         root = self.list(0) if self.rng.random() < 0.2 else self.map(0)
         root.indent = 0
         return Document(root=root, header=Versions(self.rng.choice(HEADERS)))
 
     def another(self) -> Maker:
-        """One for a document that is added to the file, in a layout of its own."""
+        """Return a generator for an added document, with a different layout."""
         return Maker(self.rng, self.name)
 
     def anchored(self, key: str, name: str, value: Any) -> Entry:
@@ -234,7 +234,7 @@ class Maker:
         return [self.entry(key, depth) for key in keys]
 
     def entry(self, key: str, depth: int) -> Entry:
-        """An entry of a map (with a key) or list, with comments and blank lines over it."""
+        """Generate a map entry or list item, with comments and blank lines above it."""
         entry = Entry(key=key, value=Versions(self.value(depth, in_list=not key)))
         self.decorate(entry)
         return entry
@@ -274,7 +274,7 @@ class Maker:
         return Block(self.habits.in_map, entries)
 
     def list(self, depth: int) -> Block:
-        """A list of maps with or without names, or of scalars."""
+        """Generate a list of named maps, unnamed maps or scalars."""
         rng = self.rng
         count = rng.randint(1, 3)
         match rng.choice(("named", "named", "maps", "scalars")):
@@ -299,7 +299,7 @@ class Maker:
         return entry
 
     def like(self, collection: Block | Flow | Text, depth: int) -> Any:
-        """A new item for a collection."""
+        """Generate a new item for a collection."""
         if isinstance(collection, Text):
             return TextLine(text=Versions(self.text_line(collection)))
         first = collection.entries[0]
@@ -353,7 +353,7 @@ class Maker:
         return self.rng.choice(("", "", "-", "-" if self.habits.blanks else "+"))
 
     def flow_entry(self, value: Scalar, key: str, flow: Flow) -> Entry:
-        """One for a flow collection, with comments if it has a line of its own."""
+        """Generate a flow collection's entry, with comments if it is on its own line."""
         entry = Entry(key=key, value=Versions(value))
         if flow.indent and self.rng.random() < self.habits.remarks:
             entry.remark.first = self.remark()
@@ -362,7 +362,7 @@ class Maker:
         return entry
 
     def flow(self, *, in_list: bool = False) -> Flow:
-        """A flow collection on one line or several."""
+        """Generate a single-line or multi-line flow collection."""
         rng = self.rng
         scalars = rng.sample(self.flow_scalars, rng.randint(0, 3))
         pad = rng.choice(("", "", " "))

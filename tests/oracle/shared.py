@@ -1,9 +1,8 @@
-"""Values that several places share by anchors, which one side joins, parts or moves, while the
-other one edits them.
+"""Anchored values that one side shares, unshares or moves while the other side edits them.
 
-Only what the merged text means is known in advance: each field has the value that a merge of the
-fields alone gives, as if every alias was written out. One thing is left to aliases: a new one to a
-value that was shared before stands for what becomes of that value.
+Only the merged data is known in advance: each field has the value that it would get if every alias
+were expanded. The exception is a new alias of an already shared value, which refers to that value
+after the merge.
 """
 
 from __future__ import annotations
@@ -26,7 +25,7 @@ HEAD_LINES: Final = tuple(yaml.safe_dump(HEAD, sort_keys=False).splitlines())
 
 @dataclass(frozen=True)
 class Own:
-    """A map of its own; `bases`: whose fields it takes over by a merge key, the first one first."""
+    """A literal map. bases: the keys that it inherits from with `<<`, in order of precedence."""
 
     fields: dict[str, int]
     bases: tuple[str, ...] = ()
@@ -47,7 +46,7 @@ KINDS: Final = (
 
 @dataclass(frozen=True)
 class Version:
-    """A document: its values by key, and how it is written."""
+    """A document: its values by key, and its layout."""
 
     values: dict[str, Value]
     uses: tuple[str, ...] = ()
@@ -59,7 +58,7 @@ class Version:
     """The keys at which anchors were first that stand at others now."""
 
     def users(self, key: str) -> Iterator[str]:
-        """The keys whose values refer to that of a key."""
+        """Return the keys whose values reference the value of a key."""
         for user, value in self.values.items():
             if value == key or (isinstance(value, Own) and key in value.bases):
                 yield user
@@ -67,21 +66,21 @@ class Version:
             yield "uses"
 
     def shares(self, key: str) -> bool:
-        """Does the value stand at another key, too?"""
+        """Return whether the value also appears under a different key."""
         return isinstance(self.values.get(key), str) or any(self.users(key))
 
     def owner(self, key: str) -> str:
-        """The key at which a value is written."""
+        """Return the key that holds the literal value."""
         value = self.values.get(key)
         return self.owner(value) if isinstance(value, str) else key
 
     def meant(self, key: str) -> Meant | None:
-        """What a key means."""
+        """Return the resolved value of a key."""
         value = self.values.get(self.owner(key))
         return value if value is None or isinstance(value, int) else self.fields(key)
 
     def fields(self, key: str) -> Fields:
-        """What a key means, if that is a map."""
+        """Return the resolved value of a key, if it is a map."""
         value = self.values.get(self.owner(key))
         if not isinstance(value, Own):
             return {}
@@ -91,11 +90,11 @@ class Version:
         return found | value.fields
 
     def needs(self, key: str, other: str) -> bool:
-        """Is a value another one, or does it refer to it, perhaps by way of others?"""
+        """Return whether a value is, or transitively references, a given value."""
         return key == other or any(self.needs(key, user) for user in self.users(other))
 
     def _written(self) -> Iterator[str]:
-        """The keys in their order, each one behind those that it refers to, if that can be."""
+        """Order the keys so that each follows the keys that it references, if possible."""
         pending = sorted(self.values)
         while pending:
             free = (k for k in pending if not any(k in self.users(other) for other in pending))
@@ -105,7 +104,7 @@ class Version:
 
     @property
     def text(self) -> str:
-        """The file."""
+        """Render the file."""
         lines = list(HEAD_LINES)
         for key in self._written():
             value = self.values[key]
@@ -136,20 +135,20 @@ class Version:
 
     @property
     def data(self) -> dict[str, Any]:
-        """What the file means."""
+        """Return the file's data."""
         uses = {"uses": [self.meant(key) for key in self.uses]} if self.uses else {}
         return HEAD | {key: self.meant(key) for key in self.values} | uses
 
 
 @dataclass(frozen=True)
 class Meaning:
-    """The right answer: any text that means this."""
+    """The expected result: any text with this data."""
 
     values: dict[str, Any]
     text: str = field(default="", init=False)
 
     def allows(self, text: str) -> bool:
-        """Is this text right?"""
+        """Return whether the text is a correct result."""
         right = meaning([HEAD | self.values])
         by_pyyaml, by_ruamel = readings(text)
         # PyYAML takes the order of several maps to merge wrong, if one of them merges others.
@@ -176,7 +175,7 @@ class Shared:
         return self.wanted().allows(text)
 
     def is_sound(self) -> bool:
-        """Are all versions legal, and do the rules leave no doubt?"""
+        """Return whether all versions are valid and the rules define the result."""
         try:
             for version in (self.original, self.upstream, self.local):
                 data = version.data
@@ -187,7 +186,7 @@ class Shared:
         return self._has_one_order() and not self._collides
 
     def _has_one_order(self) -> bool:
-        """Is it clear which items of the list are the same one, and how they follow each other?"""
+        """Return whether the matching and the order of the list's items are unambiguous."""
         versions = (self.upstream, self.local)
         if any(side.moved for side in versions):
             return not self.original.uses
@@ -247,7 +246,7 @@ class Shared:
         return {name: value for name, value in found.items() if value is not None}
 
     def _is_replaced(self, key: str, side: Version) -> bool:
-        """Has a side a map of its own for an alias, one that has nothing in common with it?"""
+        """Return whether a side replaced an alias with an unrelated literal map."""
         alias, own = self.original.values.get(key), side.values.get(key)
         if not isinstance(alias, str) or not isinstance(own, Own) or own.bases:
             return False
@@ -257,7 +256,7 @@ class Shared:
         return own.fields.keys().isdisjoint(self.original.fields(key))
 
     def _target(self, key: str) -> str | None:
-        """What a key refers to that was an alias and is one, if one side at most changed it."""
+        """Return the target of a key that remains an alias, if at most one side changed it."""
         before, upstream, local = (
             version.values.get(key) for version in (self.original, self.upstream, self.local)
         )
@@ -268,7 +267,7 @@ class Shared:
         return None if is_same else now
 
     def _meant(self, key: str, side: Version, other: Version, becomes: Becomes) -> Meant | None:  # noqa: C901
-        """What a key means to a side, if new aliases stand for what becomes of their anchors."""
+        """Return a key's value on a side, resolving new aliases to their merged anchors."""
 
         def stands_for(target: str, is_new: bool) -> Meant:
             brought = side.meant(target)
@@ -337,7 +336,7 @@ class _CollisionError(Exception):
 
 
 def _whole(original: T | None, upstream: T | None, local: T | None) -> T | None:
-    """A value that is merged as one."""
+    """Merge three versions of an atomic value."""
     if original == upstream or upstream == local:
         return local
     if original != local:
@@ -346,7 +345,7 @@ def _whole(original: T | None, upstream: T | None, local: T | None) -> T | None:
 
 
 def _was_joined(before: Meant, brought: Meant, found: Meant) -> bool:
-    """Did a value become an alias because it was much the same as the anchored one?"""
+    """Return whether a value became an alias because it resembled the anchored value."""
     if not (isinstance(before, dict) and isinstance(brought, dict) and isinstance(found, dict)):
         return before == brought
     has_news = found.items() - brought.items() - before.items()
@@ -376,7 +375,7 @@ def _without_field(version: Version, name: str) -> Version:
 
 
 def random_shared(rng: Random) -> Shared:
-    """A document with one to three edits by each side that do not collide."""
+    """Generate a document with one to three non-colliding edits on each side."""
     while True:
         original = Version({}, block=frozenset(rng.sample(KEYS, rng.randint(0, 5))))
         for key in KEYS[: rng.randint(2, 4)]:
@@ -451,7 +450,7 @@ def _edited(rng: Random, original: Version, number: int) -> Version:
 
 
 def _move(version: Version, old: str, new: str) -> None:
-    """Write a value, with its anchor, where an alias was, and an alias where the value was."""
+    """Swap an anchored value with one of its aliases."""
     values = version.values
     values[old], values[new] = new, values[old]
     version.moved[new] = version.moved.get(old, old)
@@ -463,7 +462,7 @@ def _move(version: Version, old: str, new: str) -> None:
 
 
 def _delete(version: Version, key: str) -> None:
-    """Take a key away; the first one that shared its value has it then."""
+    """Delete a key. The first key that shared its value takes the anchor."""
     values, users = version.values, sorted(version.users(key))
     value = values.pop(key)
     if isinstance(value, str) or not users:
@@ -475,7 +474,7 @@ def _delete(version: Version, key: str) -> None:
 
 
 def _with(version: Version, user: str, key: str, value: Own | int) -> Own | int:
-    """What a user of a deleted value is without it."""
+    """Rewrite a value that referenced a deleted key."""
     if isinstance(value, int):
         return value
     return Own(replace(version, values=version.values | {key: value}).fields(user))

@@ -1,4 +1,4 @@
-"""Files held in strings: a recipe as the text of a block scalar in another document."""
+"""Embedded files: a recipe as the content of a block scalar in another document."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ AFTER: Final = ("  other: text", "")
 
 @dataclass
 class Held:
-    """A file in a string. header: of the block scalar; indent: of its lines."""
+    """An embedded file. header: the block scalar's header; indent: its indentation."""
 
     file: Recipe
     header: str
     indent: int
 
     def view(self, seen: Seen) -> Wanted:
-        """The outer document with the edits of some sides."""
+        """Render the outer document with the edits of some sides."""
         pad = " " * self.indent
         lines: list[Line] = [*BEFORE, f"  shop.yaml: {self.header}"]
         for line in self.file.view(seen).lines[:-1]:
@@ -43,9 +43,9 @@ class Held:
         return self.file.is_read_from(_held(text))
 
     def is_sound(self) -> bool:
-        """Is the file sound, and does PyYAML read its text out of the string?
+        """Return whether the file is valid and PyYAML reads its text from the string.
 
-        Without its last line end (``|-``), a text that the file ends with may lose its own.
+        With ``|-``, a string at the end of the file may lose its final newline.
         """
         return (
             self.file.is_sound()
@@ -61,13 +61,13 @@ class Held:
 
 
 def _held(text: str) -> str:
-    """The text of the string in an outer document."""
+    """Return the embedded string of an outer document."""
     held: str = yaml.load(text, yaml.CSafeLoader)["data"]["shop.yaml"]
     return held
 
 
 def random_held(rng: Random) -> Held:
-    """A file with edits of both sides that do not collide, in a string."""
+    """Generate an embedded file with non-colliding edits on both sides."""
     file = random_recipe(rng)
     file.newline, file.bom, file.last_newline = "\n", "", Versions(True)
     for document in reversed(file.documents):

@@ -33,7 +33,7 @@ Package = dict[str, Recipe]
 
 @pytest.fixture(scope="module")
 def package() -> Package:
-    """A package of many files, in which every resource has a name of its own."""
+    """Generate a package of many files with unique resource names."""
     return {
         f"file-{seed}.yaml": random_recipe(Random(seed), f"shop-{seed}") for seed in range(COUNT)
     }
@@ -87,7 +87,7 @@ def test_update_gives_the_oracle_result(package: Package, tmp_path: Path) -> Non
 
 
 def difference(old: Any, new: Any) -> Any:
-    """The JSON merge patch (RFC 7396) that makes `new` of `old`; both are maps."""
+    """Return the JSON merge patch (RFC 7396) from the map `old` to the map `new`."""
     patch: dict[str, Any] = dict.fromkeys(old.keys() - new.keys())
     for key, value in new.items():
         before = old.get(key)
@@ -109,7 +109,7 @@ def patched(old: Any, patch: Any) -> Any:
 
 
 def test_patch_apply_gives_the_oracle_result(package: Package, tmp_path: Path) -> None:
-    """The values are those of RFC 7396; a patch has no spelling, so that bytes are not compared."""
+    """Compare values as RFC 7396 defines them, not bytes: a patch has no formatting."""
     folder = tmp_path / "shop"
     write(folder, seen(package, LOCAL))
     found, wanted = [], {}

@@ -11,12 +11,12 @@ from ruamel.yaml import YAML
 
 
 def meaning(documents: Iterable[Any]) -> str:
-    """Data as a text: `1`, `1.0`, `true` and `"1"` differ, the order of keys does not matter."""
+    """Serialize data so that `1`, `1.0`, `true` and `"1"` differ and key order is ignored."""
     return json.dumps(list(documents), sort_keys=True, ensure_ascii=False, default=repr)
 
 
 def readings(text: str) -> list[str]:
-    """What a text means to PyYAML, and to ruamel.yaml; errors count as a meaning."""
+    """Parse a text with PyYAML and with ruamel.yaml; an error counts as a result."""
 
     def read(load: Callable[[str], Any]) -> str:
         try:

@@ -10,10 +10,10 @@ from typing import NamedTuple, Protocol, TypeAlias
 
 @dataclass(frozen=True)
 class Gap:
-    """Upstream deleted something here that had `blanks` blank lines above it.
+    """The position of an entry that upstream deleted, which had `blanks` blank lines above it.
 
-    The blank lines above and below it now part the same two neighbours, and the merge rules do not
-    say which of the two gaps stays. Any number from the smaller to the larger one is right.
+    The blank lines above and below it now separate the same two entries, and the merge rules do not
+    say which remain. Any count between the two is correct.
     """
 
     blanks: int
@@ -23,7 +23,7 @@ Line: TypeAlias = str | Gap
 
 
 class Wanted(NamedTuple):
-    """The merged text: its lines (the last one is what follows the last line end)."""
+    """The expected lines; the last one is the text after the final newline."""
 
     lines: Sequence[Line]
     newline: str = "\n"
@@ -31,11 +31,11 @@ class Wanted(NamedTuple):
 
     @property
     def text(self) -> str:
-        """The text with all edits, and the gaps as upstream has them."""
+        """Render the text with all edits, using upstream's blank lines."""
         return self.bom + self.newline.join(line for line in self.lines if isinstance(line, str))
 
     def allows(self, text: str) -> bool:
-        """Is this text right?"""
+        """Return whether the text is a correct result."""
         if text == self.text:
             return True
         if not text.startswith(self.bom):
@@ -65,24 +65,24 @@ class Wanted(NamedTuple):
 
 
 def _blanks(lines: Sequence[Line]) -> int:
-    """How many lines without text they begin with."""
+    """Count the leading blank lines."""
     return sum(1 for _ in takewhile(lambda line: isinstance(line, str) and not line.strip(), lines))
 
 
 class Case(Protocol):
-    """Three versions of a file, and what has to come out of their merge."""
+    """Three versions of a file and their expected merge result."""
 
     def sides(self) -> tuple[str, str, str]:
-        """Original, upstream and local."""
+        """Return the original, upstream and local texts."""
 
     def wanted(self) -> Wanted:
-        """The merged text."""
+        """Return the expected text."""
 
     def is_read_from(self, text: str) -> bool:
-        """Do PyYAML and ruamel.yaml read the right values from this text?"""
+        """Return whether PyYAML and ruamel.yaml read the expected values from the text."""
 
     def is_sound(self) -> bool:
-        """Are all versions legal, and do they mean what they are to mean?"""
+        """Return whether all versions are valid and have their intended data."""
 
     def smaller(self, start: int = 0) -> Iterator[Case]:
         """Yield copies of the case with one part removed, beginning at part `start`."""

@@ -43,7 +43,7 @@ def verifies_against_edits(document: Document, edits: Iterable[Edit], text: str)
 
 
 def _apply_body_edits(document: Document, edits: list[Edit]) -> str:
-    """Return the text with all edits but those of the document's own comments."""
+    """Apply all edits except those to the document's own comments."""
     if not edits:
         return document.text
     edits = list(convert_edits_to_json(document, edits))

@@ -159,14 +159,12 @@ def _drop_overridden_edits(changes: Changes) -> None:
 
 
 def source_document(content: Content) -> Document | None:
-    """Return the document that new content is taken from, None for bare data."""
+    """Return the source document of new content; None for plain data."""
     return None if isinstance(content, FromData) else content.document
 
 
 def source_node(content: Content) -> Node | None:
-    """Return the node that new content stands for, None for bare data and a document without a
-    root.
-    """
+    """Return the source node of new content; None for plain data or an empty document."""
     match content:
         case FromEntry():
             return content.collection.entries[content.index].value

@@ -26,7 +26,7 @@ _COMMENT_LINES = regex(r"^[ \t]*#.*(?:\n(?:[ \t]*\r?\n)*+[ \t]*#.*)*+\n?", re.M)
 
 
 def document_comment(document: Document, place: DocumentCommentPlace) -> tuple[str, ...]:
-    """Return the lines of one of the comments; those between its first and last may be empty."""
+    """Return a document comment's lines, including any blank lines between them."""
     if place in ("opening", "closing"):
         span = _bracket_comment_span(document, place)
         return tuple(line.strip() for line in document.geometry.lines(*span)) if span else ()
@@ -150,7 +150,7 @@ def _header_area(geometry: Geometry, root: Node) -> tuple[int, int]:
 
 
 def _comment_lines_range(geometry: Geometry, start: int, end: int) -> tuple[int, int]:
-    """From the first to the last comment line of a range; an empty range if there is none."""
+    """Return the range from the first to the last comment line; empty if there is none."""
     match = _COMMENT_LINES.search(geometry.text, start, end)
     if match:
         return match.span()

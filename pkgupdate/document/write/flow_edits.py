@@ -123,9 +123,7 @@ class FlowEditor:
         return new.flow_key + self._key_separator + value
 
     def _render_value(self, new: Fragment, line_indent: str) -> str:
-        """Return a new value. It takes several lines if it did in its source, or its
-        neighbours do.
-        """
+        """Render a new value, on several lines if its source or its neighbours use several."""
         geometry, lines = self.geometry, new.spread or [new.flow]
         is_collection = isinstance(new.data, dict | list)
         if self._key_separator == ":":  # it is minified
@@ -250,7 +248,7 @@ class FlowEditor:
             self._add_splice(start, end, text)
 
     def _replace_entries_by_line(self, inserts: list[InsertEntry]) -> None:
-        """Put new entries in the place of all that are there, with a line for each."""
+        """Replace all entries with new ones, one per line."""
         geometry, indent = self.geometry, self._entry_indent()
         separator = self._entry_separator()
         gap = separator if "\n" in separator else "," + geometry.newline + indent
@@ -300,7 +298,7 @@ class FlowEditor:
         self._add_splice(start, start, text)
 
     def _head_comments(self, insert: InsertEntry, gap: str) -> str:
-        """Return the comment lines that a new entry on a line of its own brings."""
+        """Return the head comments of a new entry that is on its own line."""
         content = insert.content
         if "\n" not in gap or not isinstance(content, FromEntry) or not content.collection.flow:
             return ""
@@ -312,7 +310,7 @@ class FlowEditor:
         return "".join(line.lstrip() + gap[gap.index("\n") - gap.count("\r") :] for line in lines)
 
     def _line_comment(self, insert: InsertEntry, gap: str) -> str:
-        """Return the comment beside a new entry on a line of its own, with the spaces before it."""
+        """Return a new entry's inline comment, with the spaces before it."""
         content = insert.content
         if "\n" not in gap or not isinstance(content, FromEntry):
             return ""
@@ -437,7 +435,7 @@ class FlowEditor:
         self._add_splice(self._entry_start(0), self._entry_end(count - 1), *pieces)
 
     def _reorder_entry_lines(self) -> None:
-        """Put the entries, which have a line each, in their new order, with their comments."""
+        """Reorder entries that are on separate lines, together with their comments."""
         geometry, text, indent = self.geometry, self.geometry.text, self._entry_indent()
         ends_bare = _COMMA.match(text, self._entry_end(-1)) is None
         slots = list(self.changes.final_entries())

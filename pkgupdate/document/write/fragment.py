@@ -338,7 +338,7 @@ class FragmentBuilder:
         return Relocation(source, None if other == Style() else other, self.intent, position)
 
     def _assemble_entry(self, fragment: Fragment, key: Value | None, style: Style) -> list[str]:
-        """Return an entry put together from its key and the forms of the value."""
+        """Assemble an entry from its key and the rendered value."""
         lead = "-" if key is None else (fragment.flow_key or scalar_text(key)) + ":"
         props = f" {fragment.properties}" if fragment.properties else ""
         if not fragment.lines:
@@ -355,7 +355,7 @@ class FragmentBuilder:
 
 
 def _require_rendered_text(fragment: Fragment) -> Fragment:
-    """Return the fragment, if it has a text at all."""
+    """Return the fragment, which must have been rendered."""
     if not fragment.inline and not fragment.lines:
         raise SpliceError("content without a form in text")
     return fragment
@@ -370,7 +370,7 @@ def _has_key(content: FromEntry, key: Value | None) -> bool:
 
 
 def _content_node(content: Content) -> Node:
-    """Return the node that new content stands for."""
+    """Return the source node of new content."""
     node = source_node(content)
     if node is None:
         raise SpliceError("the source has no root")

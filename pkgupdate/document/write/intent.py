@@ -123,9 +123,7 @@ class Intent:
         )
 
     def _new_key(self, insert: InsertEntry) -> Value:
-        """Return the key of a new entry; one that is an alias has the value that its anchor has
-        here.
-        """
+        """Return a new entry's key, resolving an alias in this document."""
         content, key = insert.content, insert.key
         assert key is not None
         if isinstance(content, FromEntry):

@@ -202,7 +202,7 @@ def _leading_comments(document: str) -> str:
 
 
 def _comments_end(text: str, start: int = 0) -> int:
-    """Return where the first line from `start` on begins that is neither blank nor a comment."""
+    """Return the offset of the first content line at or after `start`."""
     while start < len(text):
         end = text.find("\n", start) + 1 or len(text)
         if text[start:end].strip() and not text[start:end].lstrip().startswith("#"):
@@ -212,7 +212,7 @@ def _comments_end(text: str, start: int = 0) -> int:
 
 
 def write_check_error(path: str, why: str) -> WriteCheckError:
-    """Return the error for a file whose new content is not what was decided."""
+    """Return the error for a file whose new content does not match the decisions."""
     return WriteCheckError(
         "write-check",
         "the new content of a file is not what the merge decided, so nothing was written",

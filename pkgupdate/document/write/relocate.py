@@ -280,7 +280,7 @@ class Relocation:
         )
 
     def _comment_lines(self, lines: list[str], column: int) -> list[str]:
-        """Comment and blank lines, relative to `column`."""
+        """Return comment and blank lines, indented relative to `column`."""
         texts = ((line.lstrip(), len(line) - len(line.lstrip()) - column) for line in lines)
         return [
             Loose(width, text) if text and width < 0 else " " * width + text if text else ""

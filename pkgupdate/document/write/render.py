@@ -187,7 +187,7 @@ class Loose(str):
 
 
 def indented(lines: list[str], width: int) -> list[str]:
-    """Return the lines moved right; empty ones stay empty."""
+    """Indent the lines, except empty ones."""
     pad = " " * width
     return [
         line.indented_by(width) if isinstance(line, Loose) else pad + line if line else line
@@ -196,7 +196,7 @@ def indented(lines: list[str], width: int) -> list[str]:
 
 
 def dedented(lines: list[str], width: int) -> list[str]:
-    """Return the lines moved left by up to `width` blanks."""
+    """Remove up to `width` spaces from the start of each line."""
     return [_dedent_line(line, width) for line in lines]
 
 
@@ -209,9 +209,7 @@ def _dedent_line(line: str, width: int) -> str:
 
 
 def indent_by_level(lines: list[str], width: str) -> list[str]:
-    """Return the lines of a flow collection, each level indented by these blanks (if there are
-    any).
-    """
+    """Indent each nesting level of a flow collection by `width`, if given."""
     old = lines[1][: len(lines[1]) - len(lines[1].lstrip())]
     if not (old and width) or old == width:
         return lines

@@ -146,7 +146,7 @@ class _Rebuild:
         return _Span(before(old.start), before(old.end), after(new.start), after(new.end))
 
     def _record_entry_position(self, old: Node, new: Node, span: _Span) -> None:
-        """Record where an entry and everything in it went."""
+        """Record the new position of an entry and its descendants."""
         self._spans.append(span)
         if not is_block(old) or not is_block(new):
             self._match_leaf(old, new)

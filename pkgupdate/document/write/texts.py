@@ -113,9 +113,7 @@ def double_quoted(text: str) -> str:
 
 
 def literal_block_lines(text: str) -> list[str] | None:
-    """Return the lines of a text as a literal block scalar at column 0; None where quotes serve
-    better.
-    """
+    """Format a string as a literal block scalar at column 0; None if quotes are better."""
     if re.search(r"[ \t]$", text, re.MULTILINE):
         return None  # blanks at the end of a line are seen in quotes only, and easily lost
     return format_in_old_style(text, Written("|", "", ["|"], 0))
@@ -155,7 +153,7 @@ class _Parts(NamedTuple):
 
     @classmethod
     def from_text(cls, text: str, is_block: bool) -> _Parts:
-        """Take a text apart."""
+        """Split a string into its lines or paragraphs."""
         before = after = 0
         if is_block:
             body = text.lstrip("\n")
@@ -312,7 +310,7 @@ def _empty_lines(
 
 
 def _block_scalar_header(old: Written, parts: _Parts, width: int) -> str:
-    """Return the header of a block scalar, as it was if that fits; '' where no header does."""
+    """Return a block scalar's header, preferably the old one; empty if none is valid."""
     match = _HEADER.match(old.lines[0])
     assert match
     before, breaks = match[0], parts.breaks[-1]
@@ -333,7 +331,7 @@ def _lacks_final_newline(written: Written) -> bool:
 
 
 def _double_quoted_lines(text: str, old: Written, other: Written | None) -> list[str]:
-    """Return the lines of a text in double quotes, where a line of the text may end anywhere."""
+    """Format a double-quoted string, in which a source line may break anywhere."""
     before, after = lines_of(old.text), lines_of(text)
     chunks = _split_quoted_source(old)
     formatted = (

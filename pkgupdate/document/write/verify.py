@@ -33,7 +33,7 @@ class Expectation:
 
     @cached_property
     def expected_comments(self) -> Counter[str]:
-        """The comments that have to be there: all that no edit removes, and the new ones."""
+        """The expected comments: the new ones, and those that no edit removes."""
         kept: Counter[str] = Counter()
         comments = self.document.all_comments
         if comments:

@@ -143,7 +143,7 @@ class TextAdditions:
         return entry.key if " " in entry.key else entry.key.lower().replace("-", "_")
 
     def _normalized_statement(self, lines: list[str], entry: Entry) -> list[str]:
-        """Return what a statement says, without comments, spacing and the spelling of its key."""
+        """Return a statement without comments or spacing, and with a normalized key."""
         if self._is_flat:  # a `#` may be part of the value
             return _SEPARATOR.split("".join(lines[entry.start : entry.end]).strip(), maxsplit=1)
         rest = " ".join(map(strip_comment, lines[entry.start + 1 : entry.end]))
