@@ -293,7 +293,7 @@ def test_build_that_leaves_the_repository_never_starts(site, monkeypatch, text, 
     assert note.startswith("builds were skipped: prod (") and reason in note
 
 
-def test_helm_stays_disabled(site):
+def test_build_check_does_not_enable_helm_in_kustomize(site):
     site.prepare(BASE, NEW_TAG, overlay("helmCharts: [{name: local}]\n"))
     assert site.report()["notes"] == ["builds were skipped: prod (needs Helm or a plugin)"]
 
@@ -402,7 +402,7 @@ def test_without_a_builder_one_note_says_so(site, programs):
     assert report["notes"] == ["builds were skipped: neither kustomize nor kubectl is on PATH"]
 
 
-def test_kubectl_is_the_fallback(site, programs):
+def test_build_check_uses_kubectl_if_kustomize_is_missing(site, programs):
     site.prepare(BASE, RENAMED, overlay(SCALED))
     (programs / "kustomize").unlink()
     (programs / "kubectl").symlink_to(program("kubectl"))

@@ -22,7 +22,7 @@ def test_short_help_fits_on_a_screen(run, monkeypatch):
 
 @pytest.mark.parametrize("library", ["jinja2", "starlette", "uvicorn"])
 @pytest.mark.parametrize("command", ["review", "git mergetool"])
-def test_missing_extra_is_named(run, monkeypatch, command, library):
+def test_error_names_the_missing_optional_dependency(run, monkeypatch, command, library):
     monkeypatch.setitem(sys.modules, library, None)
     assert "error[review-unavailable]" in run(*command.split()).err
 

@@ -153,7 +153,7 @@ def test_paths_with_shell_metacharacters_are_merged(repository: Repository) -> N
     assert not (repository.path / "pwned").exists()
 
 
-def test_modes_are_kept(branches: Repository) -> None:
+def test_merge_driver_keeps_file_modes(branches: Repository) -> None:
     branches.git("update-index", "--chmod=+x", "x.yaml")
     branches.git("commit", "-q", "-m", "mode")
     branches.git("checkout", "-q", "--", "x.yaml")

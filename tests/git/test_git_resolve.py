@@ -73,7 +73,7 @@ def test_resolve_handles_conflict_blocks_and_whole_files(conflicted: Repository)
     assert any("a: 3" in line for line in person.shown)
 
 
-def test_deletions_can_be_chosen(conflicted: Repository) -> None:
+def test_resolve_can_choose_a_deletion(conflicted: Repository) -> None:
     assert resolve_with(conflicted, Person("l", "u", "l", "l", "l")) == []
     assert not (conflicted.path / "gone.yaml").exists()
     assert not (conflicted.path / "kept.yaml").exists()
@@ -114,7 +114,7 @@ def test_only_the_values_of_a_secret_are_hidden(repository: Repository) -> None:
     assert repository.read("web.yaml") == text.format(BASE.replace("1", "3"), 2)
 
 
-def test_stopping_changes_nothing(conflicted: Repository) -> None:
+def test_quitting_resolve_changes_no_files(conflicted: Repository) -> None:
     before = conflicted.git("status", "--porcelain")
     with pytest.raises(PkgUpdateError):
         resolve_with(conflicted, Person("u", "l", "q"))

@@ -150,7 +150,7 @@ def test_allowed_image_takes_effect_exactly_once(fork, monkeypatch):
     assert all(fork.read(name).endswith("k: oldx\n") for name in ("cm.yaml", "mine.yaml"))
 
 
-def test_package_cannot_allow_images(fork):
+def test_package_policy_cannot_allow_function_images(fork):
     fork.edit({"pkgupdate.yaml": POLICY + "replayImages: ['*']\n"})
     assert "replayImages" in fork.run("update", "p@main", "--walk", "--render").err
 

@@ -34,7 +34,7 @@ def test_policy_rules_do_not_apply_but_filters_do(overwritten):
     assert overwritten.read("cm.yaml").endswith("a: new\n  b: mine\n  c: new\n")
 
 
-def test_range_skips_updates(overwritten):
+def test_replaying_a_commit_range_skips_update_commits(overwritten):
     kptfile = overwritten.read("Kptfile")
     assert "skipped" in overwritten.ok("replay", "HEAD~3..HEAD", "--onto", "p")
     assert overwritten.read("cm.yaml").endswith("a: mine\n  b: mine\n  c: new\n")

@@ -93,7 +93,7 @@ def test_new_section_follows_the_field_order_of_kpt() -> None:
     )
 
 
-def test_name_is_set() -> None:
+def test_set_name_changes_the_kptfile_name() -> None:
     text = "kind: Kptfile\nmetadata:\n  name: web # here\n  labels: {a: b}\n"
     assert set_name(read_kptfile(text.encode()), "shop").decode() == text.replace("web", "shop")
 

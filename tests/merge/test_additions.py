@@ -225,7 +225,7 @@ def test_key_collides_in_properties_that_repeat_a_different_key() -> None:
 
 
 @both_ways
-def test_equal_option_stays_once(embedded: bool) -> None:
+def test_option_added_on_both_sides_is_kept_once(embedded: bool) -> None:
     merged = added("my.cnf", APART, "# theirs\nx=1\ny=2\n", "x = 1\n", embedded=embedded)
     assert merged.text == APART.replace("<L>", "x = 1\n").replace("<U>", "y=2\n")
     assert not merged.collisions + merged.warnings
@@ -244,7 +244,9 @@ def test_equal_option_stays_once(embedded: bool) -> None:
     ],
 )
 @both_ways
-def test_options_that_repeat_stay(name, form, upstream, local, warns, embedded) -> None:
+def test_repeatable_options_from_both_sides_are_kept(
+    name, form, upstream, local, warns, embedded
+) -> None:
     merged = added(name, form, upstream, local, embedded=embedded)
     assert merged.text == form.replace("<L>", local).replace("<U>", upstream)
     assert not merged.collisions

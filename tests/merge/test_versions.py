@@ -60,7 +60,7 @@ def test_the_higher_version_wins_on_either_side(form: str, values: str) -> None:
         ("kind: Secret\nstringData:\n  a: {}", "1.0.0 3.0.0 2.0.0"),
     ],
 )
-def test_other_values_still_collide(form: str, values: str) -> None:
+def test_prefer_newer_leaves_non_version_collisions(form: str, values: str) -> None:
     sides = texts(form, values)
     merged = merge_yaml(*sides, policy=NEWER)
     assert merged.text == merge_yaml(*sides).text

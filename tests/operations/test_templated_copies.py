@@ -23,7 +23,7 @@ def shop(fork):
     return fork
 
 
-def test_protect_and_choose(shop):
+def test_protect_and_choose_work_on_a_templated_copy(shop):
     shop.ok("protect", "--package", "p", "ConfigMap/cm", "data.b")
     shop.edit({})
     report = json.loads(shop.ok("update", "p@v2", "--format", "json"))

@@ -314,7 +314,7 @@ def test_every_worker_is_used_and_every_item_is_processed_once() -> None:
     assert len({pid for _, pid in done.values()}) == 3
 
 
-def test_killed_worker_delivers_nothing() -> None:
+def test_killed_worker_returns_no_results() -> None:
     meet = rendezvous(2)
 
     def work(item: int) -> int:
@@ -396,7 +396,7 @@ def test_first_failing_item_determines_the_error(monkeypatch: pytest.MonkeyPatch
         merge(*edited(60))
 
 
-def test_unpicklable_results_are_missing() -> None:
+def test_unpicklable_worker_results_are_omitted() -> None:
     meet = rendezvous(2)
     done = map_in_workers(lambda item: meet() or (lambda: item), range(100), 2)
     assert 0 < len(done) < 100  # those of this process

@@ -97,7 +97,7 @@ def test_empty_values_are_ignored(make: Any) -> None:
 
 
 @pytest.mark.parametrize("value", [0, False, {}, []])
-def test_zeros_are_kept(value: Any) -> None:
+def test_patch_keeps_zero_values(value: Any) -> None:
     assert patch(deployment(), deployment(a=value)) == {"spec": {"a": value}}
 
 
@@ -138,7 +138,7 @@ OPTIONS = {
 
 
 @pytest.mark.parametrize("name", OPTIONS)
-def test_options_ignore_their_fields(name: str) -> None:
+def test_ignore_options_exclude_their_fields_from_the_patch(name: str) -> None:
     option, change = OPTIONS[name]
     live = {
         **deployment(replicas=1),
@@ -173,7 +173,7 @@ def test_change_paths_identify_list_items() -> None:
         ("nope.x", {"a": 1, "b": [{"c": 1, "d": 2}, {"c": 3}]}),
     ],
 )
-def test_without_removes_matching_paths(pattern: str, left: Any) -> None:
+def test_without_paths_removes_matching_fields(pattern: str, left: Any) -> None:
     data = {"a": 1, "b": [{"c": 1, "d": 2}, {"c": 3}]}
     assert without_paths(data, parse_pattern(pattern)) == left
 

@@ -59,5 +59,5 @@ def test_recorded_results_are_those_of_kpt(name: str, world: World) -> None:
     assert run_kpt(world, name) == load(name)["kpt"]
 
 
-def test_page_lists_the_differences() -> None:
+def test_docs_list_the_differences_from_kpt() -> None:
     assert PAGE.read_text().split(MARK)[1].strip() == table(), "run tests/planning/package_cases.py"

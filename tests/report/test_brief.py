@@ -238,7 +238,9 @@ def test_long_values_are_cut_around_their_first_difference(room: int) -> None:
         ("as long as a value can be: {}", ("10.12.8-rc", "10.12.9-rc")),
     ],
 )
-def test_no_version_is_cut(text: str, versions: tuple[str, str], room: int) -> None:
+def test_version_numbers_are_never_truncated(
+    text: str, versions: tuple[str, str], room: int
+) -> None:
     texts = [text.format(version) for version in versions]
     for told, version, whole in zip(
         cut_around_difference(*texts, room), versions, texts, strict=True

@@ -239,7 +239,7 @@ def test_every_type_of_the_table_can_be_read() -> None:
             assert field.shape != "list" or field.items().is_known
 
 
-def test_table_is_small() -> None:
+def test_builtin_schema_table_stays_small() -> None:
     folder = Path(pkgupdate.schema.__file__).parent
     assert folder.joinpath("kubernetes.json").stat().st_size < 100_000
 

@@ -125,7 +125,7 @@ def test_policy_entries_select_field_paths(pattern: str, place: str, applies: bo
     assert schema.list_rule == (BY_ID if applies else None)
 
 
-def test_first_entry_wins() -> None:
+def test_first_schema_entry_for_a_list_wins() -> None:
     entries = [entry("*/Widget", "spec.list", SET), entry("*/*", "**.list", BY_ID)]
     spec = SchemaSet(entries).for_resource("v1", "Widget").field("spec")
     assert spec.field("list").list_rule == SET

@@ -433,7 +433,7 @@ def test_a_random_password_replaced_everywhere_stays(fork, pipe, tmp_path):
     assert documents(fork) == list(yaml.safe_load_all(with_copies("hunter2-mine", "two")))
 
 
-def test_all_includes_nested_sources(fork, web):
+def test_all_flag_includes_nested_non_git_packages(fork, web):
     for version in ("v1", "v2"):
         fork.release({"a.yaml": config_map("a", step=version)}, version)
         (web.folder / version).write_text(manifests(version))

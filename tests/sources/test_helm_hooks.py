@@ -28,7 +28,7 @@ def test_install_and_upgrade_hooks_are_written(events):
 
 
 @pytest.mark.parametrize("events", ["test", "test-success"])
-def test_tests_are_omitted_silently(events):
+def test_helm_test_hooks_are_omitted_without_a_warning(events):
     assert split_render(JOB.format(events=events).encode()) == ({}, [])
 
 

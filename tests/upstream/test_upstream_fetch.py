@@ -344,7 +344,7 @@ def test_inherited_git_variables_do_not_matter(
     assert os.environ["GIT_NAMESPACE"] == "x"
 
 
-def test_nothing_from_upstream_runs(two: tuple[Repo, str, str], tmp_path: Path) -> None:
+def test_fetch_runs_no_code_from_upstream(two: tuple[Repo, str, str], tmp_path: Path) -> None:
     up, _, _ = two
     trace = tmp_path / "ran"
     head = up.commit(

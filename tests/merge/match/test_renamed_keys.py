@@ -165,7 +165,7 @@ def test_any_value_may_reference_an_item_of_an_unknown_kind(
 
 
 @pytest.mark.parametrize("pattern", ["jobs.build", "jobs.build.retry"])
-def test_a_protected_key_stays(pattern: str) -> None:
+def test_protected_key_is_not_renamed(pattern: str) -> None:
     policy = Policy(protected=(Target("*", parse_pattern(pattern)),))
     merged = merge(OLD, NAMED, EDITED, policy)
     assert merged.text == EDITED

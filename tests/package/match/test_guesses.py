@@ -71,7 +71,7 @@ def test_edit_applied_through_a_heuristic_match_is_reported(name: str, side: str
 
 @pytest.mark.parametrize("side", ["upstream", "local"])
 @pytest.mark.parametrize("name", GUESSES)
-def test_exact_matching_collides_instead(name: str, side: str) -> None:
+def test_exact_matching_collides_instead_of_guessing(name: str, side: str) -> None:
     sides = versions(GUESSES[name], side)
     result = merge(*sides, EXACT)
     assert collisions(result) and not warnings(result)
