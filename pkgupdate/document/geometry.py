@@ -72,10 +72,6 @@ class Geometry:
         header = self.text[self.offset_after_properties(node) : self.line_end(node.start)]
         return "+" in header.partition("#")[0]
 
-    def node_lines(self, node: Node) -> list[str]:
-        """Return the lines of a node's own text; blank lines at its end (with ``|+``) count."""
-        return self.text[node.start : node.end].replace("\r\n", "\n").split("\n")
-
     def blank_lines_end(self, position: int) -> int:
         """Return the end of the blank lines that begin at `position` (the start of a line)."""
         match = _BLANK_LINES.match(self.text, position)

@@ -19,7 +19,6 @@ if TYPE_CHECKING:
     from pkgupdate.document import nodes
     from pkgupdate.kptfile.kptfile import UpstreamSection
 
-INVENTORY: Final = "fleet.yaml"
 API_VERSION: Final = "pkgupdate.dev/v1alpha1"
 KIND: Final = "Fleet"
 _MAX_WAIT: Final = 900
