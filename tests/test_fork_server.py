@@ -16,7 +16,7 @@ COMMANDS = {
     "output": f"{PROGRAM} --version",
     "error": f"{PROGRAM} status nowhere",
     "stdin": f"echo 'a: 1' | {PROGRAM} merge --original=/dev/null --upstream=- --local=/dev/null",
-    "another file": f"{PROGRAM} merge --original=/dev/null --upstream=/dev/fd/7 --local=x 7<x",
+    "different file": f"{PROGRAM} merge --original=/dev/null --upstream=/dev/fd/7 --local=x 7<x",
     "environment and folder": f"mkdir d; cd d; HOME=$PWD {PROGRAM} config show",
     "no streams": f"{PROGRAM} status nowhere <&- >&- 2>&-",
     "umask": f"umask 077; {PROGRAM} merge --original=x --upstream=x --local=x -o y; stat -c %a y",

@@ -410,7 +410,7 @@ def test_protection_wider_than_the_collision_is_announced(
 LINES = "one {0}\ntwo\nthree {0}\nfour\nfive {1}\n"
 IN_TEXTS = {
     "a text file": ("a.txt", LINES),
-    "a text in a resource": (
+    "a string in a resource": (
         "a.yaml",
         CONFIG.format("a", 1, 1) + "  c: |\n" + textwrap.indent(LINES, "    "),
     ),
@@ -434,7 +434,7 @@ def test_new_protection_applies_to_the_current_update(name: str) -> None:
 
 
 def test_protecting_a_string_after_the_update_keeps_its_other_changes() -> None:
-    file, text = IN_TEXTS["a text in a resource"]
+    file, text = IN_TEXTS["a string in a resource"]
     versions = (text.format(1, 1), text.format(2, 2), text.format(3, 1))
     found = collisions({file: versions})
     answers = ask.prompt_for_decisions(found[:1], Talk("p").dialog, [], is_done=True)
@@ -442,7 +442,7 @@ def test_protecting_a_string_after_the_update_keeps_its_other_changes() -> None:
 
 
 def test_protecting_a_string_reverts_its_answers_with_a_notice() -> None:
-    file, text = IN_TEXTS["a text in a resource"]
+    file, text = IN_TEXTS["a string in a resource"]
     versions = (text.format(1, 1), text.format(2, 2), text.format(3, 1))
     talk = Talk("u", "p")
     answers = ask.prompt_for_decisions(collisions({file: versions}), talk.dialog, [])

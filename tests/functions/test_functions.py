@@ -75,7 +75,7 @@ CASES = {
         + "   template:\n     metadata:\n       labels:\n         tier: web\n"
         + labels(8),
     ),
-    "a job selects what it did": case(
+    "a job keeps its selection": case(
         "set-labels",
         NEW,
         head("batch/v1", "Job")
@@ -178,7 +178,7 @@ CASES = {
         head("example.com/v1", "Mine")
         + " environments: # kpt-set: ${env}\n+  - prod\n   - dev\n-  - stage\n",
     ),
-    "a text of which a part has no setter": case(
+    "a string with a part that has no setter": case(
         "apply-setters",
         SETTERS,
         head("example.com/v1", "Mine")

@@ -16,10 +16,16 @@ HEAD = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n"
         pytest.param("  a: 1 # one\n", "  a: 1 # two\n", "  a: 1 # mine\n", id="comment"),
         pytest.param("  # one\n  a: 1\n", "  # two\n  a: 1\n", "  # l\n  a: 1\n", id="head"),
         pytest.param("  a: 1\n", "  a: 2\n", "  a: 3\n", id="value"),
-        pytest.param("  a: 1\n", "  a: 2 # busy\n", "  a: 3\n", id="value, remark there"),
-        pytest.param("  a: 1\n", "  a: 2\n", "  a: 3 # busy\n", id="value, remark here"),
-        pytest.param("  a: 1 # x\n", "  a: 2 # y\n", "  a: 3 # x\n", id="value, new remark there"),
-        pytest.param("  a: 1 # x\n", "  a: 2 # x\n", "  a: 3\n", id="value, no remark here"),
+        pytest.param(
+            "  a: 1\n", "  a: 2 # busy\n", "  a: 3\n", id="value, inline comment upstream"
+        ),
+        pytest.param("  a: 1\n", "  a: 2\n", "  a: 3 # busy\n", id="value, inline comment locally"),
+        pytest.param(
+            "  a: 1 # x\n", "  a: 2 # y\n", "  a: 3 # x\n", id="value, new inline comment upstream"
+        ),
+        pytest.param(
+            "  a: 1 # x\n", "  a: 2 # x\n", "  a: 3\n", id="value, no inline comment locally"
+        ),
         pytest.param("  a: 1\n  b: 1\n", "  a: 2\n  b: 1\n", "  b: 1\n", id="deletion"),
         pytest.param(
             "  l: [{name: p}, {name: q}, {name: r}]\n",

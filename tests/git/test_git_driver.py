@@ -172,7 +172,7 @@ def test_merge_driver_keeps_file_modes(branches: Repository) -> None:
         (b"a: 1\na: 2\nb: 1\n", b"a: 1\na: 3\nb: 2\n"),
         (OURS.encode(), b"a: 1\nb: &x [*x]\n"),
     ],
-    ids=["not UTF-8", "binary", "no YAML", "markers", "a key twice", "an alias of itself"],
+    ids=["not UTF-8", "binary", "invalid YAML", "markers", "a key twice", "an alias of itself"],
 )
 def test_unmergeable_files_fall_back_to_git(
     repository: Repository, ours: bytes, theirs: bytes

@@ -68,7 +68,7 @@ SPOILED = {
         {"shop/cm.yaml": "<<<<<<< a\nk: 1\n=======\nk: 2\n>>>>>>> b\n"},
         ("conflict-markers", "shop/cm.yaml"),
     ),
-    "no YAML": ({"shop/cm.yaml": "a: [\n"}, ("yaml-syntax", "shop/cm.yaml")),
+    "invalid YAML": ({"shop/cm.yaml": "a: [\n"}, ("yaml-syntax", "shop/cm.yaml")),
     "key twice": ({"shop/cm.yaml": CM + "  k: w\n"}, ("yaml-syntax", "shop/cm.yaml")),
     "resource twice": ({"shop/other.yaml": CM}, ("duplicate-resource", "shop/other.yaml")),
     "merge comments": (
@@ -92,7 +92,7 @@ SPOILED = {
         },
         ("config-clash", "shop/Kptfile"),
     ),
-    "lock of another ref": (
+    "lock of a different ref": (
         {"shop/Kptfile": HEAD + lock("v2", lock_ref="v1") + functions("a", "b", "theirs")},
         ("lock-mismatch", "shop/Kptfile"),
     ),

@@ -58,7 +58,7 @@ BROKEN = {
     "uninstalled": None,
     "its environment moved": "#!/no/such/python\n",
     "not executable": "",
-    "its modules are gone": "#!/usr/bin/env python3\nimport no_such_module\n",
+    "its modules are missing": "#!/usr/bin/env python3\nimport no_such_module\n",
     "a crash": "#!/bin/sh\nkill -SEGV $$\n",
     "killed": "#!/bin/sh\nkill -KILL $$\n",
 }

@@ -81,7 +81,7 @@ CONFIGS = {
     "no last line end": "[a]\n\tb = 1",
     "settings of the same names": OWN,
     "includes": "[include]\n\tpath = other\n",
-    "hooks in a folder to come": "[core]\n\thooksPath = ci/git/hooks\n",
+    "hooks folder does not exist yet": "[core]\n\thooksPath = ci/git/hooks\n",
 }
 
 

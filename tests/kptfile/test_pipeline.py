@@ -73,7 +73,7 @@ CASES = {
         ["image: f:1, selectors: [{kind: A}, {kind: B}]"],
         1,
     ),
-    "moved to another registry": (
+    "moved to a different registry": (
         ["image: a/f:1, c: 1"],
         ["image: b/f:2, c: 1"],
         ["image: a/f:1, c: 2"],
@@ -115,7 +115,7 @@ CASES = {
         ["image: b/f:2, c: 1", "image: b/f:2, c: 3", "image: h:1", "image: b/g:2"],
         0,
     ),
-    "no key, only registries changed here": (
+    "no key, only registries changed locally": (
         ["image: a/f:1, c: 1", "image: a/f:1, c: 2", "image: a/g:1"],
         ["image: a/f:2, c: 1", "image: a/h:1", "image: a/f:2, c: 3", "image: a/g:2"],
         ["image: b/f:1, c: 1", "image: b/f:1, c: 2", "image: b/g:1"],

@@ -51,7 +51,7 @@ CASES = {
         pod("env: [{name: a, value: x}, {name: b}]"),
         pod("env: [{name: a, value: x}, {name: b}]"),
     ),
-    "an item with another key is another one": (
+    "an item with a different key is a different item": (
         pod("ports: [{containerPort: 1, name: p}]"),
         pod("ports: [{containerPort: 2, name: p}]"),
         pod("ports: [{containerPort: 1, name: p}]"),

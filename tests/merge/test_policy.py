@@ -66,11 +66,11 @@ spec:
       targetPort: {}
 """
 NAMED_OTHERWISE = {
-    "key changed here": (SERVICE, (80, 1), (80, 2), (443, 1), "spec.ports[port=443].targetPort"),
+    "key changed locally": (SERVICE, (80, 1), (80, 2), (443, 1), "spec.ports[port=443].targetPort"),
     "by its old key": (SERVICE, (80, 1), (80, 2), (443, 1), "spec.ports[port=80]"),
     "key changed on both sides": (SERVICE, (80, 1), (81, 2), (443, 1), "spec.ports[port=443]"),
     "key changed upstream": (SERVICE, (80, 1), (443, 2), (80, 1), "spec.ports[port=80].targetPort"),
-    "container renamed here": (
+    "container renamed locally": (
         "apiVersion: v1\nkind: Pod\nspec: {{containers: [{{name: {}, image: 'a.io/web:{}'}}]}}\n",
         ("web", 1),
         ("web", 2),

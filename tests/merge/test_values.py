@@ -43,7 +43,7 @@ CASES = {
         "a: {}\nb: 1\n",
         ["collision"],
     ),
-    "last field goes": ("a: {k: 1}\n", "a: {}\n", "a: {k: 1}\n", "a: {}\n", ["applied"]),
+    "last field is deleted": ("a: {k: 1}\n", "a: {}\n", "a: {k: 1}\n", "a: {}\n", ["applied"]),
     "lines collide": (
         "a: |\n  1\n  2\n  3\n",
         "a: |\n  u\n  2\n  3\n",
@@ -74,7 +74,10 @@ CASES = {
         ["applied"],
     ),
     "JSON that collides": ("a: '[1]'\n", "a: '[2]'\n", "a: '[3]'\n", "a: '[2]'\n", ["collision"]),
-    "one union member for another": (*(POD + m for m in (*UNIONS, UNIONS[1])), ["collision"]),
+    "one union member replaces a different one": (
+        *(POD + m for m in (*UNIONS, UNIONS[1])),
+        ["collision"],
+    ),
     "union changed on one side": (
         *(POD + UNIONS[i] for i in (0, 1, 0, 1)),
         ["applied", "applied"],
@@ -86,28 +89,28 @@ CASES = {
         "a: &x 2\nb: *x\nc: *x\n",
         ["applied", "kept"],
     ),
-    "alias replaced by what it stood for": (
+    "alias replaced by its value": (
         "a: &x {k: 1}\nb: *x\n",
         "a: &x {k: 2}\nb: {k: 1}\n",
         "a: &x {k: 1}\nb: *x\n",
         "a: &x {k: 2}\nb: {k: 1}\n",
         ["applied", "applied"],
     ),
-    "alias for what is written out on both other sides": (
+    "alias for a value that is literal on both other sides": (
         "a: 1\nb: 1\n",
         "a: &x 1\nb: *x\n",
         "a: 1\nb: 1\nc: 1\n",
         "a: &x 1\nb: *x\nc: 1\n",
         ["applied", "kept"],
     ),
-    "alias written out locally": (
+    "alias expanded locally": (
         "a: &x 1\nb: *x\n",
         "a: &x 2\nb: *x\n",
         "a: 1\nb: 1\n",
         "a: &x 2\nb: *x\n",
         ["applied", "applied"],
     ),
-    "anchor in another place": (
+    "anchor in a different place": (
         "a: &x 1\nb: *x\n",
         "c: &x 2\nb: *x\n",
         "a: &x 1\nb: *x\n",
@@ -128,28 +131,28 @@ CASES = {
         "a: &a {k: 2}\nb: &b {l: 2}\nc:\n  <<: [*a, *b]\n",
         ["kept", "kept", "applied"],
     ),
-    "anchor moved to another key": (
+    "anchor moved to a different key": (
         "a: &x {k: 1}\nb: *x\n",
         "b: &x {k: 1}\na: *x\n",
         "a: &x {k: 2}\nb: *x\n",
         "a: &x {k: 2}\nb: *x\n",
         ["kept"],
     ),
-    "alias written out upstream": (
+    "alias expanded upstream": (
         "a: &x 1\nb: *x\n",
         "a: &x 1\nb: 1\n",
         "a: &x 1\nb: *x\nc: 1\n",
         "a: &x 1\nb: 1\nc: 1\n",
         ["applied", "kept"],
     ),
-    "another alias of equal value": (
+    "different alias of equal value": (
         "a: &x 1\nb: &y 1\nc: *x\n",
         "a: &x 1\nb: &y 1\nc: *y\n",
         "a: &x 1\nb: &y 2\nc: *x\n",
         "a: &x 1\nb: &y 2\nc: *y\n",
         ["kept", "applied"],
     ),
-    "another alias, the first one's value changed locally": (
+    "different alias, the first one's value changed locally": (
         "a: &x 1\nb: &y 1\nc: *x\n",
         "a: &x 1\nb: &y 1\nc: *y\n",
         "a: &x 2\nb: &y 1\nc: *x\n",
@@ -329,25 +332,25 @@ def test_deeply_nested_documents_merge() -> None:
 
 
 TYPES = {  # original, upstream, local, merged, decision
-    "quotes added there": ("3", "'3'", "5", "'5'", "applied type"),
-    "quotes added here": ("3", "5", "'3'", "'5'", "applied type"),
-    "quotes added here, all there": ("3", '"5"', "'3'", "'5'", "applied type"),
-    "quotes added there, all here": ("3", '"3"', "'5'", "'5'", "kept type"),
-    "quotes removed there": ('"3"', "3", '"5"', "5", "applied type"),
+    "quotes added upstream": ("3", "'3'", "5", "'5'", "applied type"),
+    "quotes added locally": ("3", "5", "'3'", "'5'", "applied type"),
+    "quotes added locally, all upstream": ("3", '"5"', "'3'", "'5'", "applied type"),
+    "quotes added upstream, all locally": ("3", '"3"', "'5'", "'5'", "kept type"),
+    "quotes removed upstream": ('"3"', "3", '"5"', "5", "applied type"),
     "a fraction is a number, too": ('"1.5"', "1.5", '"2"', "2", "applied type"),
-    "a word is no number": ('"80"', "80", "http", "80", "collision edit-edit"),
-    "spelling of a number": ("1.10", '"1.10"', "1.20", '"1.20"', "applied type"),
+    "a word is not a number": ('"80"', "80", "http", "80", "collision edit-edit"),
+    "number formatting": ("1.10", '"1.10"', "1.20", '"1.20"', "applied type"),
     "boolean": ("true", '"true"', "no", '"no"', "applied type"),
     "nothing": ("", '""', "shop", "shop", "kept type"),
     "tag": ("3", '"3"', "!Ref 5", '"3"', "collision edit-edit"),
     "number of YAML 1.1": ("22:22", '"22:22"', "23:30", '"23:30"', "applied type"),
-    "nothing, and off here": ("", '""', "false", "false", "kept type"),
-    "nothing in a word": ("null", '""', "5", "5", "kept type"),
-    "nothing, spelled here": ("null", "5", '""', "5", "collision edit-edit"),
-    "null here": ("1.10", '"1.10"', "~", "~", "kept type"),
-    "null there": ("1.10", "~", '"1.10"', "~", "collision edit-edit"),
-    "off here": ("10", '"10"', "false", "false", "kept type"),
-    "off there": ("10", "false", '"10"', "false", "collision edit-edit"),
+    "empty, and off locally": ("", '""', "false", "false", "kept type"),
+    "null as a word": ("null", '""', "5", "5", "kept type"),
+    "null, reformatted locally": ("null", "5", '""', "5", "collision edit-edit"),
+    "null locally": ("1.10", '"1.10"', "~", "~", "kept type"),
+    "null upstream": ("1.10", "~", '"1.10"', "~", "collision edit-edit"),
+    "off locally": ("10", '"10"', "false", "false", "kept type"),
+    "off upstream": ("10", "false", '"10"', "false", "collision edit-edit"),
     "boolean of YAML 1.1": ("yes", "true", "no", "no", "kept type"),
 }
 

@@ -124,7 +124,7 @@ CHANGES: dict[str, tuple[Files, Files]] = {
     "mode of a Kptfile": ({"Kptfile": KPTFILE}, {"Kptfile": executable(KPTFILE)}),
     "comments only": ({"a.yaml": "# one\n"}, {"a.yaml": "# two\n"}),
     "comments only, new": ({}, {"a.yaml": "# two\n"}),
-    "comments only, gone": ({"a.yaml": "# two\n"}, {}),
+    "comments only, deleted": ({"a.yaml": "# two\n"}, {}),
     "file": ({"a": "1\n"}, {"a": "2\n"}),
     "new file": ({}, {"a": "2\n"}),
     "resource": ({"a.yaml": A}, {"a.yaml": A.replace("one", "two")}),

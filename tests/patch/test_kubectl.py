@@ -51,8 +51,8 @@ DELETE = "$deleteFromPrimitiveList/finalizers"
 SPECS: dict[str, Any] = {
     "delete a map": {"dnsConfig": {"$patch": "delete"}},
     "replace a map": {"nodeSelector": {"$patch": "replace", "q": None, "r": "s"}},
-    "merge is no directive of a map": {"nodeSelector": {"$patch": "merge", "q": "r"}},
-    "a marked map meets nothing": {"affinity": {"$patch": "replace", "q": "r"}},
+    "merge is not a map directive": {"nodeSelector": {"$patch": "merge", "q": "r"}},
+    "a map with a directive has no target": {"affinity": {"$patch": "replace", "q": "r"}},
     "nulls and marked maps in a new map": {"affinity": {"a": None, "b": {"$patch": "delete"}}},
     "other directives in a new map stay": {"affinity": {"$retainKeys": ["a"], "a": {"b": 1}}},
     "nulls in a new item stay": {"containers": [{"name": "n", "image": None}]},
@@ -60,10 +60,10 @@ SPECS: dict[str, Any] = {
     "marked items in a new list go": {"containers": [{"name": "b", "env": [GONE]}]},
     "delete an item": {"containers": [GONE]},
     "delete and add the same item": {"containers": [GONE, {"name": "a", "image": "new"}]},
-    "delete an item that is not there": {"containers": [{"name": "q", "$patch": "delete"}]},
+    "delete a missing item": {"containers": [{"name": "q", "$patch": "delete"}]},
     "replace a list": {"containers": [{"name": "z"}, {"$patch": "replace"}, {"name": "b"}]},
     "empty a list": {"containers": [{"$patch": "replace"}]},
-    "merge is no directive of a list": {"containers": [{"$patch": "merge", "name": "a"}]},
+    "merge is not a list directive": {"containers": [{"$patch": "merge", "name": "a"}]},
     "an unknown directive": {"containers": [{"$patch": "add", "name": "a"}]},
     "delete without key": {"containers": [{"$patch": "delete"}]},
     "an item without key": {"containers": [{"image": "q"}]},
@@ -97,7 +97,7 @@ SPECS: dict[str, Any] = {
         "$setElementOrder/volumes": [],
         "volumes": names("z", "y"),
     },
-    "the directive of a list that is not there": {"$setElementOrder/volumes": names("a")},
+    "the directive of a missing list": {"$setElementOrder/volumes": names("a")},
     "the directive of an empty list": {"$setElementOrder/hostAliases": [{"ip": "a"}]},
     "a new list with a directive": {
         "$setElementOrder/volumes": names("b", "a"),
@@ -106,7 +106,7 @@ SPECS: dict[str, Any] = {
     "the directive of an unknown field": {"$setElementOrder/nope": names("a")},
     "the directive without field": {"$setElementOrder": names("a")},
     "the directive misspelt": {"$setElementOrders/containers": names("a")},
-    "the directive is no list": {ORDER: {"name": "a"}},
+    "the directive is not a list": {ORDER: {"name": "a"}},
     "the directive item without key": {ORDER: [{"image": "a"}]},
     "null beside its directive": {ORDER: names("a"), "containers": None},
     "an atomic list": {"tolerations": [{"key": "b", "x": None, "$patch": "delete"}]},
@@ -115,7 +115,7 @@ SPECS: dict[str, Any] = {
     "a key that is not retained": {"$retainKeys": ["containers"], "dnsPolicy": "None"},
     "retained keys are no list": {"$retainKeys": "containers"},
     "an unknown field": {"nope": {"a": {"b": None}, "c": [None]}},
-    "another type": {"nodeSelector": "x", "dnsConfig": [1], "tolerations": {"a": None}},
+    "different type": {"nodeSelector": "x", "dnsConfig": [1], "tolerations": {"a": None}},
 }
 METADATA: dict[str, Any] = {
     "scalars are a set": {"finalizers": ["k/n", "k/x"]},
@@ -127,7 +127,7 @@ METADATA: dict[str, Any] = {
     },
     "scalars of two types": {"finalizers": [1]},
     "deletions without field": {"$deleteFromPrimitiveList": ["k/w"]},
-    "deletions from nothing": {"$deleteFromPrimitiveList/nope": ["k/w"]},
+    "deletions from a missing list": {"$deleteFromPrimitiveList/nope": ["k/w"]},
     "deletions are null": {DELETE: None},
     "a map in place of a scalar": {"labels": {"a": {"b": 1}}},
 }
@@ -136,7 +136,7 @@ ARGS: dict[str, Any] = {
     "none": {"$deleteFromPrimitiveList/args": []},
     "others": {"$deleteFromPrimitiveList/args": ["x", "c", "y"]},
     "all": {"$deleteFromPrimitiveList/args": ["c", "b", "a"]},
-    "of another type": {"$deleteFromPrimitiveList/args": [1]},
+    "of a different type": {"$deleteFromPrimitiveList/args": [1]},
     "maps": {"$deleteFromPrimitiveList/args": [{"a": "b"}]},
     "ordered": {"$deleteFromPrimitiveList/args": ["b"], "$setElementOrder/args": ["c", "a"]},
     "ordered only": {"$setElementOrder/args": ["c", "a"]},
@@ -148,7 +148,7 @@ ARGS: dict[str, Any] = {
         "args": ["z", "q"],
     },
     "repeated": {"$deleteFromPrimitiveList/command": ["a"]},
-    "not there": {"$deleteFromPrimitiveList/envFrom": ["a"]},
+    "missing": {"$deleteFromPrimitiveList/envFrom": ["a"]},
 }
 """What a container's lists of scalars, which no patch merges, lose all the same."""
 HAND_WRITTEN = (

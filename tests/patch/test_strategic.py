@@ -59,12 +59,12 @@ CREATED = {
         pod(containers=named("b", "a")),
         {"spec": {"$setElementOrder/containers": named("b", "a")}},
     ),
-    "a list from nothing": (
+    "a list is added": (
         pod(containers=[]),
         pod(containers=named("a")),
         pod(containers=named("a")),
     ),
-    "a list to nothing": (
+    "a list is removed": (
         pod(containers=named("a")),
         pod(containers=[]),
         pod(containers=[{"name": "a", "$patch": "delete"}]),

@@ -106,7 +106,7 @@ WRAPPED = {
         "hint: do it: git commit --message 'a message'",
         ["hint: do it:", "  git commit --message 'a message'"],
     ),
-    "another one": (
+    "a different one": (
         "or run `pkgupdate update --all @latest` soon",
         ["or run", "  `pkgupdate update --all @latest`", "  soon"],
     ),
@@ -594,7 +594,7 @@ def service(name: str, port: int) -> bytes:
             {"a.yaml": service("a", 1)},
             {"a.yaml": service("a", 1) + b"---\n" + service("b", 1)},
             ["+ Service b"],
-            id="beside-another-one",
+            id="beside-a-different-one",
         ),
     ],
 )

@@ -69,7 +69,7 @@ def definition(**versions: str) -> str:
     [
         pytest.param({"v1": PROXY}, {"v1": IN_CHAT}, ["chat.proxy"], id="a name known elsewhere"),
         pytest.param({"v1": "a: {}"}, {"v1": "a: {}\n" + PROXY}, ["chat", "mail"], id="outermost"),
-        pytest.param({"v1": IN_CHAT}, {"v1": PROXY}, [], id="none came"),
+        pytest.param({"v1": IN_CHAT}, {"v1": PROXY}, [], id="none added"),
         pytest.param({"v1": PROXY}, {"v1": PROXY, "v2": PROXY}, [], id="a new version"),
         pytest.param(
             {"v1": PROXY, "v2": IN_CHAT}, {"v1": IN_CHAT, "v2": IN_CHAT}, ["chat.proxy"], id="in v1"

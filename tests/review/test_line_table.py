@@ -8,13 +8,13 @@ from pkgupdate.review.line_table import line_table
 
 CASES = {
     "equal lines share a row": (("a", "b"), ("a", "b"), [("a", "a"), ("b", "b")]),
-    "a new value stands beside the old one": (("x: 1",), ("x: 2",), [("x: 1", "x: 2")]),
+    "a new value appears beside the old one": (("x: 1",), ("x: 2",), [("x: 1", "x: 2")]),
     "a new field has a row of its own": (
         ("x: 1", "z: 1"),
         ("x: 1", "y: 1", "z: 2"),
         [("x: 1", "x: 1"), (None, "y: 1"), ("z: 1", "z: 2")],
     ),
-    "a field that went": (("x: 1", "y: 1"), ("y: 1",), [("x: 1", None), ("y: 1", "y: 1")]),
+    "a removed field": (("x: 1", "y: 1"), ("y: 1",), [("x: 1", None), ("y: 1", "y: 1")]),
 }
 
 

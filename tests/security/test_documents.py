@@ -172,7 +172,7 @@ def sides(make: Callable[[str], str]) -> Texts:
 LARGE: dict[str, Callable[[], Texts]] = {
     "different lines": lambda: (lines(20_000, 1), lines(20_000, 2), lines(20_000, 3)),
     "few kinds of lines": lambda: (lines(20_000, 1, 3), lines(20_000, 2, 3), lines(20_000, 3, 3)),
-    "list of texts": lambda: sides(items),
+    "list of strings": lambda: sides(items),
     "list grown by both": lambda: ("- x\n", "- x\n" + items("b"), "- x\n" + items("b") + "- y\n"),
     "list of maps": lambda: sides(
         lambda x: "".join(f"- v: {x}{i}\n  w: {i}\n" for i in range(2_000))

@@ -49,25 +49,25 @@ CASES = {
         "a: 1\n# off\n\nb: 2\n",
         "a: 1\n# off\n\nn: 1\n\nb: 2\n",
     ),
-    "new key, and the next one is gone": (
+    "new key, and the next one is deleted": (
         OFF,
         OFF.replace("off: 1\n", "off: 1\n  n: 1\n"),
         OFF.replace("  b: 1\n", ""),
         OFF.replace("  b: 1\n", "  n: 1\n"),
     ),
-    "another comment, and the next key is gone": (
+    "different comment, and the next key is deleted": (
         OFF,
         OFF.replace("off: 1", "off: 2"),
         OFF.replace("  b: 1\n", ""),
         OFF.replace("  b: 1\n", "").replace("off: 1", "off: 2"),
     ),
-    "first keys in another order": (
+    "first keys in a different order": (
         ABOUT,
         SWAPPED,
         ABOUT.replace("k4: 1", "k4: 2"),
         SWAPPED.replace("k4: 1", "k4: 2"),
     ),
-    "another first document, and the next one is gone": (
+    "different first document, and the next one is deleted": (
         files(ALPHA, BETA),
         BETA,
         files("# new\n" + config_map("n"), ALPHA, BETA),
@@ -132,7 +132,7 @@ def test_unchanged_documents_keep_their_bytes() -> None:
 
 
 ENDS = {
-    "an item behind a blank line below a comment": (
+    "an item after a blank line below a comment": (
         "l:\n- a\n# - off\n- b: 1\nz: 1\n",
         "l:\n- a\n# - off\n\n- n: 1\n- b: 2\nz: 1\n",
         "l:\n- a\n# - off\n- b: 1\nz: 2\n",
@@ -144,13 +144,13 @@ ENDS = {
         "spec:\n\n  k2: 1\n  k5: 27\n",
         "spec:\n  # u\n\n  k2: 1\n  k5: 27\n",
     ),
-    "first documents in another order": (
+    "first documents in a different order": (
         files(ALPHA, BETA, config_map("c")),
         files(BETA, ALPHA, config_map("c")),
         files(ALPHA, BETA, config_map("c", 2)),
         files(ALPHA, BETA, config_map("c", 2)),
     ),
-    "another first document on each side": (
+    "different first document on each side": (
         files(ALPHA, BETA),
         files("# theirs\n" + config_map("u"), ALPHA, BETA),
         files("# ours\n" + config_map("l"), ALPHA, BETA),
@@ -162,19 +162,19 @@ ENDS = {
         "# a: 1\nb: 1\n# off: 1\n\nc: 1\nz: 1\nl: 1\n",
         "# a: 1\n# b: 1\n# off: 1\n\nc: 1\nz: 1\nl: 1\nu: 1\n",
     ),
-    "the first document is gone, and edited here": (
+    "the first document is deleted, and edited locally": (
         files(ALPHA, BETA),
         BETA,
         files(ALPHA.replace("'1'", "'2'"), BETA),
         files(ALPHA.replace("'1'", "'2'"), BETA),
     ),
-    "the first document is gone, and its comment edited here": (
+    "the first document is deleted, and its comment edited locally": (
         files(ALPHA, BETA),
         BETA,
         files(ALPHA.replace("about a", "about our a"), BETA),
         BETA,
     ),
-    "an entry below a comment is gone, and edited here": (
+    "an entry below a comment is deleted, and edited locally": (
         "a: 1\n# off: 1\nr: 1\n",
         "a: 1\n# off: 1\n",
         "a: 1\n# off: 1\nr: 2\n",
@@ -196,13 +196,13 @@ def test_edits_of_both_sides_near_a_comment_are_merged(name: str) -> None:
 
 
 OPEN = {
-    "a new comment above an entry below one that is gone": (
+    "a new comment above an entry below one that is deleted": (
         "a: 1\nb: 2\nc: 3\n",
         "a: 1\nc: 3\n",
         "a: 1\nb: 2 # about b\n# about c\nc: 3\n",
         "a: 1\n# about c\nc: 3\n",
     ),
-    "a new comment above an entry that another one took the place of": (
+    "a new comment above a replaced entry": (
         "env:\n- name: a\n  value: x\n- name: b\n",
         "env:\n- name: c\n  value: z\n- name: b\n",
         "env:\n# the old proxy\n- name: a\n  value: x\n- name: b\n",
@@ -230,7 +230,7 @@ OPEN = {
         "m:\n  on: true\n\n  # oidc:\n  #   id: web\n  #   key: k\n\n  # new\n  n: 1\n\n"
         "labels:\n  team: blue\nend: 1\n",
     ),
-    "an entry that goes with its example, and the next one stays with its own": (
+    "an entry is deleted with its example, and the next one keeps its own": (
         "s:\n  t: 1\n\n  a:\n    x: 1\n  #  x: 2\n\n  ## about b\n  b:\n    x: 1\n"
         "    y: 1\n\nr: 1\n",
         "s:\n  t: 2\n\n  n: 1\n\nr: 1\n",
@@ -238,7 +238,7 @@ OPEN = {
         "    y: 1\n\nr: 1\n",
         "s:\n  t: 2\n\n  n: 1\n\n  ## about b\n  b:\n    x: 3\n    y: 1\n\nr: 1\n",
     ),
-    "a comment on an entry that stands twice, as both sides changed it": (
+    "a comment on an entry that appears twice, as both sides changed it": (
         "s:\n  hook:\n    # -- type\n    type: p\n    hosts: []\n",
         "s:\n  ingress:\n    # -- type\n    type: p\n    host: h\n",
         "s:\n  hook:\n    # -- type\n    type: p\n    hosts: [a]\n",
@@ -251,13 +251,13 @@ OPEN = {
         "a: {}\n# x:\n#   y: 1\nc: 1\n",
         "a: {}\n# x:\n#   y: 2\nc: 1\nb: 1\n",
     ),
-    "an example with a new line, above an entry that was added here": (
+    "an example with a new line, above an entry that was added locally": (
         "a: {}\n# h:\n#   - a\n# t: []\n\ns: 80\n",
         "a: {}\n# h:\n#   - a\n#     p: 1\n# t: []\n\ns: 80\n",
         "a: {}\n# h:\n#   - a\n# t: []\n\nown: 1\n\ns: 80\n",
         "a: {}\n# h:\n#   - a\n#     p: 1\n# t: []\n\nown: 1\n\ns: 80\n",
     ),
-    "an entry that moved with its edited example, away from one edited here": (
+    "an entry that moved with its edited example, away from one edited locally": (
         "w:\n  l: 1\n\n  n: {}\n\n  # i\n  i: []\n  # - x: 1\n  #   y: 1\nj: 1\n",
         "w:\n  # i\n  i: []\n  # - x: 1\n  #   y: 2\n\n  l: 1\n\n  n: {}\nj: 1\n",
         "w:\n  l: 2\n\n  n: {}\n\n  # i\n  i: []\n  # - x: 1\n  #   y: 1\nj: 1\n",
@@ -275,7 +275,7 @@ OPEN = {
         "p: 1\n# one\n# two (ours)\nr: 1\n",
         "p: 1\n# one\n# two (ours)\nr: 1\n",
     ),
-    "sections with examples, behind one that both sides add to": (
+    "sections with examples, after one that both sides add to": (
         "a: []\n# - n: x\n#   s:\n#     p: 1\n",
         "a: []\n# - n: x\n#   s:\n#     p: 1\n\n"
         "b: []\n# - n: x\n#   s:\n#     q: 1\n\nc: []\n  # - n: y\n",
@@ -283,61 +283,61 @@ OPEN = {
         "a: []\n# - n: x\n#   s:\n#     p: 1\n\n# ours\nt: 1\n\n"
         "b: []\n# - n: x\n#   s:\n#     q: 1\n\nc: []\n  # - n: y\n",
     ),
-    "an example deleted here, of which there is another one like it": (
+    "an example deleted locally that has a similar one": (
         "a: []\n#   n: {}\n#   s: 1\n\ne: []\n  #   n: {}\n",
         "a: []\n#   n: {}\n#   r: 1\n#   s: 1\n\ne: []\n  #   n: {}\n",
         "a: []\n\ne: []\n  #   n: {}\nt: 1\n",
         "a: []\n\ne: []\n  #   n: {}\nt: 1\n",
     ),
-    "an example for the entry above one that was deleted here": (
+    "an example for the entry above one that was deleted locally": (
         "s:\n  # a\n  a: []\n\n  # m\n  m: []\n\n  # v\n  v: []\n",
         "s:\n  # a\n  a: []\n  # - x\n\n  # m\n  m: []\n\n  # v\n  v: []\n",
         "s:\n  # a\n  a: []\n\n  # v\n  v: []\n",
         "s:\n  # a\n  a: []\n  # - x\n\n  # v\n  v: []\n",
     ),
-    "an example below a new list, which has the indentation of those here": (
+    "an example below a new list, with the local indentation": (
         "a:\n- b: 1\nr: []\nz: 1\n",
         "a:\n  - b: 1\nr:\n  - m: 1\n    # f: []\n    #   g: 1\nz: 1\n",
         "a:\n- b: 1\nr: []\nz: 2\n",
         "a:\n- b: 1\nr:\n- m: 1\n  # f: []\n  #   g: 1\nz: 2\n",
     ),
-    "an example edited here, above which upstream put an entry": (
+    "an example edited locally, above which upstream put an entry": (
         "r: 1\n# - n: a\n#   v: b\n\np: 80\n",
         "r: 1\nq: 1\n# - n: a\n#   v: b\n\np: 80\n",
         "r: 1\n# - n: a\n#   v: ours\n\np: 80\n",
         "r: 1\nq: 1\n# - n: a\n#   v: ours\n\np: 80\n",
     ),
-    "a comment edited here, above which upstream put an entry with an example": (
+    "a comment edited locally, above which upstream put an entry with an example": (
         "a: []\n# of the pods\nr: {}\n",
         "a: []\ne: []\n  # - n: x\n# of the pods\nr: {}\n",
         "a: []\n# of the pods (ours)\nr: {}\n",
         "a: []\ne: []\n  # - n: x\n# of the pods (ours)\nr: {}\n",
     ),
-    "an example edited here, above which upstream deleted an entry": (
+    "an example edited locally, above which upstream deleted an entry": (
         "x: 1\nt: {}\n# - n: a\n\nb: 1\n",
         "x: 1\n# - n: a\n\nb: 1\n",
         "x: 1\nt: {}\n# - n: ours\n\nb: 1\n",
         "x: 1\n# - n: ours\n\nb: 1\n",
     ),
-    "a comment made here, and upstream comments out the last entry": (
+    "a comment added locally, and upstream comments out the last entry": (
         "i: 1\nr: {}\n\n# e\ne: []\n",
         "i: 1\nr: {}\n\n# e\n# e:\n#   - k: 1\n",
         "i: 1\nr: {}\n# ours\n\n# e\ne: []\n",
         "i: 1\nr: {}\n# ours\n\n# e\n# e:\n#   - k: 1\n",
     ),
-    "a line made here in an example, and upstream deletes the last entry": (
+    "a line added locally in an example, and upstream deletes the last entry": (
         "v: []\n# - n: a\n\n# p\np: x\n",
         "v: []\n# - n: a\n",
         "v: []\n# ours\n# - n: a\n\n# p\np: x\n",
         "v: []\n# ours\n# - n: a\n",
     ),
-    "an example deleted here, below which upstream put a blank line": (
+    "an example deleted locally, below which upstream put a blank line": (
         "a: 1\n# - n: x\n#   v: y\nb: 1\n",
         "a: 1\n# - n: x\n#   v: y\n\nb: 1\n",
         "a: 1\nb: 1\n",
         "a: 1\nb: 1\n",
     ),
-    "an example edited here, below which upstream put a blank line": (
+    "an example edited locally, below which upstream put a blank line": (
         "a: 1\n# - n: x\n#   v: y\nb: 1\n",
         "a: 1\n# - n: x\n#   v: y\n\nb: 1\n",
         "a: 1\n# - n: x\n#   v: ours\nb: 1\n",
@@ -373,13 +373,13 @@ OPEN = {
         "i:\n  tag: 3\n\ns:\n  c: 1\n  ## about n\n  # n:\n\n  a: 1\n",
         "i:\n  ## about tag\n  tag: 3\n\ns:\n  c: 1\n  ## about n\n  n: 2\n  a: 1\n",
     ),
-    "an item taken into use here, above a new one": (
+    "an item uncommented locally, above a new one": (
         "r:\n  - a\n  #- b\n",
         "r:\n  - a\n  #- b\n  - c\n",
         "r:\n  - a\n  - b\n",
         "r:\n  - a\n  - b\n  - c\n",
     ),
-    "a comment deleted here, above a new item": (
+    "a comment deleted locally, above a new item": (
         "r:\n  - a\n  #- b\n",
         "r:\n  - a\n  #- b\n  - c\n",
         "r:\n  - a\n",
@@ -397,7 +397,7 @@ OPEN = {
         "t: 3\n\na: []\n\nb: []\n# - x: 1\n",
         "t: 2\n\nb: []\n# - x: 2\n\na: []\n# - y: 1\n",
     ),
-    "an item taken into use here, and both sides add one below": (
+    "an item uncommented locally, and both sides add one below": (
         "r:\n- a\n# - b\n",
         "r:\n- a\n# - b\n- d\n",
         "r:\n- a\n- b\n- own\n",
@@ -449,13 +449,13 @@ KEPT = {
         "a: 1\nargs:\n- a\n# - --debug\nenv: 1\nzl: 1\n",
         "- a\n# - --debug\n",
     ),
-    "the next comment is wanted, and another one is new": (
+    "the next comment is kept, and a different one is new": (
         "a: 1\n# how long it may take\n# deadline: 6\npaused: 1\n",
         "a: 1\n# how long it may take\ndeadline: 6\npaused: 1\n",
         "a: 1\n# how long it may take\n# deadline: 6\n# ours\npaused: 1\n",
         "a: 1\n# how long it may take\ndeadline: 6\n# ours\n",
     ),
-    "it moves to where another one is here": (
+    "it moves to the position of a local comment": (
         "x: 1\nm:\n  # doc\n  a: 1\n",
         "x: 1\n# doc\nm:\n  a: 1\n",
         "x: 1\n# ours\nm:\n  # doc\n  a: 1\n",

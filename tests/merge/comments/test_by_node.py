@@ -8,7 +8,7 @@ from pkgupdate.paths import parse_pattern
 from tests.merge.helpers import merge
 
 CASES = {
-    "arrives on a changed value": ("a: 1\n", "a: 1 # u\n", "a: 2\n", "a: 2 # u\n", "applied"),
+    "applied to a changed value": ("a: 1\n", "a: 1 # u\n", "a: 2\n", "a: 2 # u\n", "applied"),
     "stays on a changed value": ("a: 1 # o\n", "a: 2 # o\n", "a: 1 # l\n", "a: 2 # l\n", "kept"),
     "removed by upstream": ("a: 1 # o\n", "a: 1\n", "a: 1 # o\n", "a: 1\n", "applied"),
     "removed by local": ("a: 1 # o\n", "a: 1 # o\nb: 1\n", "a: 1\n", "a: 1\nb: 1\n", "kept"),
@@ -237,7 +237,7 @@ def test_deletion_reports_the_local_comments_it_removes(local: str, note: str) -
         pytest.param("l:\n  - [x, y] # mine\n", id="flow-list"),
         pytest.param("l:\n  - x: 1 # mine\n", id="only-line"),
         pytest.param("m:\n  n:\n    o: 1 # mine\n", id="in-a-map"),
-        pytest.param("l:\n  - x # mine\n  - |\n    y\n", id="above-a-text"),
+        pytest.param("l:\n  - x # mine\n  - |\n    y\n", id="above-a-string"),
     ],
 )
 def test_a_deleted_list_names_the_comment_on_its_last_line(deleted: str) -> None:

@@ -34,7 +34,7 @@ def config(name: str, value: str) -> str:
 CASES = {
     "atomic by schema": (ATOMIC, "[1, 2]", "[1, 2, 3]", "[0, 1, 2]", "[1, 2, 3]", 1),
     "set": (SET, "[a, b]", "[b, c]", "[d, a, b]", "[d, b, c]", 0),
-    "set in another order": (SET, "[a, b]", "[b, a]", "[a, b, c]", "[b, a, c]", 0),
+    "set in a different order": (SET, "[a, b]", "[b, a]", "[a, b, c]", "[b, a, c]", 0),
     "keys with a default": (
         KEYED,
         "[{a: 1}]",
@@ -43,7 +43,7 @@ CASES = {
         "[{a: 1, l: 1, b: x, u: 1}, {a: 1, b: y}]",
         0,
     ),
-    "key of another type": (
+    "key of a different type": (
         KEYED,
         "[{a: 1}]",
         "[{a: '1'}]",
@@ -51,7 +51,7 @@ CASES = {
         "[{a: '1', l: 1}]",
         0,
     ),
-    "another key on one side, but the same name": (
+    "different key on one side, but the same name": (
         KEYED,
         "[{a: 1, name: p}, {a: 2, name: q}]",
         "[{a: 3, name: p}, {a: 2, name: q}]",
@@ -59,7 +59,7 @@ CASES = {
         "[{a: 3, name: p, l: 1}, {a: 4, name: q}]",
         0,
     ),
-    "another key and a name that repeats": (
+    "different key and a name that repeats": (
         KEYED,
         "[{a: 1, name: p}, {a: 2, name: p}]",
         "[{a: 3, name: p}, {a: 4, name: p}]",
@@ -67,7 +67,7 @@ CASES = {
         "[{a: 3, name: p}, {a: 4, name: p}, {a: 2, name: p, l: 1}]",
         1,
     ),
-    "by name where nothing is known": (
+    "by name without a schema": (
         None,
         "[{name: p, v: 1}, {name: q, v: 1}]",
         "[{name: q, v: 2}, {name: p, v: 1}]",
@@ -83,7 +83,7 @@ CASES = {
         "[x, a, b, z, y]",
         0,
     ),
-    "an option word may come again": (
+    "an option word may repeat": (
         None,
         "[a, b]",
         "[--set, x=1, a, b]",
@@ -91,7 +91,7 @@ CASES = {
         "[--set, x=1, a, b, --set, y=1]",
         0,
     ),
-    "a flag that both sides added, and another one": (
+    "a flag that both sides added, and a second flag": (
         None,
         "[serve, --b=1]",
         "[serve, --b=1, --tls]",
@@ -107,7 +107,7 @@ CASES = {
         "[serve, --b=1, --tls, --c=2]",
         0,
     ),
-    "quotes around all items there": (
+    "quotes around all items upstream": (
         None,
         "[3.9, 3.10]",
         "['3.9', '3.10', '3.11']",
@@ -163,7 +163,7 @@ CASES = {
         "[{h: c, p: 2}, {h: a, p: 1}, {h: b, p: 1}]",
         0,
     ),
-    "all edited and in another order": (
+    "all edited and in a different order": (
         None,
         "[{alert: A, for: 5m, to: x}, {alert: B, for: 5m, to: x}]",
         "[{alert: B, for: 9m, to: x}, {alert: A, for: 9m, to: x}]",
@@ -204,7 +204,7 @@ CASES = {
         "[{resources: [a], verbs: [get]}, {resources: [b], verbs: [get]}]",
         1,
     ),
-    "access to another object": (
+    "access to a different object": (
         None,
         "[{resources: [a], resourceNames: [x], verbs: [get]}, {resources: [b], verbs: [get]}]",
         "[{resources: [a], resourceNames: [y], verbs: [get]}, {resources: [b], verbs: [get]}]",
@@ -231,7 +231,7 @@ CASES = {
         " {alert: B, at: 2, of: low}]",
         1,
     ),
-    "told apart by a name in a map": (
+    "identified by a nested name": (
         None,
         "[{type: R, of: {id: cpu, at: 5}}, {type: R, of: {id: mem, at: 5}}]",
         "[{type: R, of: {id: mem, at: 6}}, {type: R, of: {id: net, at: 6}}]",
@@ -240,7 +240,7 @@ CASES = {
         " {type: R, of: {id: net, at: 6}}]",
         1,
     ),
-    "another host with all the rest": (
+    "different host with the same other fields": (
         None,
         "[{host: a, to: {svc: x, port: 1}}, {host: b, to: {svc: y, port: 1}}]",
         "[{host: a, to: {svc: x, port: 2}}, {host: b, to: {svc: y, port: 2}}]",
@@ -276,8 +276,8 @@ CASES = {
         "[{a: 1}]",
         0,
     ),
-    "added here more often": (None, "[x]", "[a, x]", "[x, a, a]", "[a, x, a, a]", 0),
-    "another name for the value that was edited here": (
+    "added locally more often": (None, "[x]", "[a, x]", "[x, a, a]", "[a, x, a, a]", 0),
+    "different name for the value that was edited locally": (
         None,
         "[{name: B, value: x}]",
         "[{name: C, value: x}]",
@@ -286,9 +286,9 @@ CASES = {
         1,
     ),
     "emptied and extended": (None, "[1, 2]", "[]", "[1, 2, 3]", "[1, 2, 3]", 1),
-    "emptied here and extended": (None, "[a, b]", "[a, b, --tls]", "[]", "[]", 1),
+    "emptied locally and extended": (None, "[a, b]", "[a, b, --tls]", "[]", "[]", 1),
     "emptied and shortened": (None, "[1, 2]", "[1]", "[]", "[]", 0),
-    "another value for an option and a new flag": (
+    "different value for an option and a new flag": (
         None,
         "[run, -n, default]",
         "[run, -n, default, --tls]",
@@ -304,7 +304,7 @@ CASES = {
         "[serve, --audit, 'true', --tls, 'true']",
         0,
     ),
-    "an option edited there and moved here": (
+    "an option edited upstream and moved locally": (
         None,
         "[--tls, 'true', --audit, 'true']",
         "[--tls, 'true', --audit, 'false']",
@@ -312,7 +312,7 @@ CASES = {
         "[--audit, 'false', --tls, 'true']",
         0,
     ),
-    "an option moved there and edited here": (
+    "an option moved upstream and edited locally": (
         None,
         "[app, -c, a.yaml, -p, '80']",
         "[app, -p, '80', -c, a.yaml]",
@@ -320,7 +320,7 @@ CASES = {
         "[app, -p, '80', -c, ours.yaml]",
         0,
     ),
-    "an option moved there and deleted here": (
+    "an option moved upstream and deleted locally": (
         None,
         "[--insecure=true, --log=info]",
         "[--log=info, --insecure=true]",
@@ -328,7 +328,7 @@ CASES = {
         "[--log=info]",
         0,
     ),
-    "an option deleted there and edited here": (
+    "an option deleted upstream and edited locally": (
         None,
         "[serve, --log, info, -v]",
         "[serve, -v]",
@@ -336,7 +336,7 @@ CASES = {
         "[serve, --log, debug, -v]",
         2,
     ),
-    "an option deleted here and edited there": (
+    "an option deleted locally and edited upstream": (
         None,
         "[serve, --log, info, -v]",
         "[serve, --log, debug, -v]",
@@ -352,7 +352,7 @@ CASES = {
         "[serve, --log, info]",
         1,
     ),
-    "text moved there and deleted here": (None, "[a, b]", "[b, a]", "[b]", "[b]", 0),
+    "text moved upstream and deleted locally": (None, "[a, b]", "[b, a]", "[b]", "[b]", 0),
     "lists in lists": (
         None,
         "[[1, 2], [3, 4]]",
@@ -382,9 +382,9 @@ def test_decision_keys_are_unique(name: str) -> None:
 
 
 FILES = {
-    "deleted here, replaced there": ("a b", "a x/y", "a", "a x/y"),
-    "all replaced there, added here": ("a b", "x", "a b o", "x o"),
-    "renamed there": ("deploy", "deployment", "deploy o", "deployment o"),
+    "deleted locally, replaced upstream": ("a b", "a x/y", "a", "a x/y"),
+    "all replaced upstream, added locally": ("a b", "x", "a b o", "x o"),
+    "renamed upstream": ("deploy", "deployment", "deploy o", "deployment o"),
 }
 
 
@@ -406,13 +406,13 @@ def test_items_missing_locally_are_marked_in_the_path() -> None:
 
 ORDERS = {
     "local alone reordered": ("abc", "abuc", "cab", "cabu", []),
-    "what upstream appended comes last": ("abc", "abcu", "cab", "cabu", []),
-    "the same beside what local appended": ("abc", "abcu", "cabl", "cablu", []),
-    "the same before what upstream put in front": ("abc", "ucab", "abcl", "ucabl", ["applied"]),
+    "upstream's appended item is last": ("abc", "abcu", "cab", "cabu", []),
+    "the same beside local's appended item": ("abc", "abcu", "cabl", "cablu", []),
+    "the same before upstream's prepended item": ("abc", "ucab", "abcl", "ucabl", ["applied"]),
     "upstream alone reordered": ("abc", "cab", "abxc", "cabx", ["applied"]),
-    "what local appended stays last": ("abc", "cba", "abcxy", "cbaxy", ["applied"]),
-    "what local appended stays last after additions": ("ab", "bac", "abxy", "bacxy", ["applied"]),
-    "what local put first stays first": ("abc", "bca", "xabc", "xbca", ["applied"]),
+    "local's appended item stays last": ("abc", "cba", "abcxy", "cbaxy", ["applied"]),
+    "local's appended item stays last after additions": ("ab", "bac", "abxy", "bacxy", ["applied"]),
+    "local's prepended item stays first": ("abc", "bca", "xabc", "xbca", ["applied"]),
     "above the neighbour that did not move": ("abcd", "bcda", "axbcd", "xbcda", ["applied"]),
     "below the neighbour that did not move": ("abcd", "dabc", "abcxd", "dabcx", ["applied"]),
     "between those that it was between": ("abc", "bac", "abxc", "baxc", ["applied"]),
@@ -501,10 +501,10 @@ def web(port: str = "http", probe: str = "", number: int = 80) -> str:
 PORTS = {
     "renamed": (web("web"), web("http", "http"), "edit-edit"),
     "renamed, a probe by its number": (web("web"), web("http", "80"), ""),
-    "renamed, a probe of another one": (web("web"), web("http", "admin"), ""),
+    "renamed, a probe uses a different port": (web("web"), web("http", "admin"), ""),
     "deleted": (web(""), web("http", "http"), "delete-edit"),
-    "another number": (web(number=81), web("http", "http"), ""),
-    "another number, which a probe names": (web(number=81), web("http", "80"), "edit-edit"),
+    "different number": (web(number=81), web("http", "http"), ""),
+    "different number, which a probe references": (web(number=81), web("http", "80"), "edit-edit"),
 }
 
 
@@ -635,8 +635,8 @@ def test_resources_in_a_list_match_by_identity() -> None:
 SPACES = {
     "the only one": ({"a": "b"}, True),
     "one of several": ({"a": "b", "kube-system": "kube-system"}, True),
-    "told by their words": ({"dev": "team-dev", "prod": "team-prod"}, True),
-    "told by nothing": ({"dev": "blue", "prod": "green"}, False),
+    "identified by their words": ({"dev": "team-dev", "prod": "team-prod"}, True),
+    "no identifying field": ({"dev": "blue", "prod": "green"}, False),
 }
 
 
@@ -812,7 +812,7 @@ RENAMED = {
         ("containers", "name: a, image: x, args: [l]", "name: s, image: y"),
         ("containers", "name: b, image: x, args: [l]", "name: s, image: y"),
     ),
-    "container with another tag": (
+    "container with a different tag": (
         ("containers", "name: a, image: 'x:1', args: [s]", "name: s, image: y"),
         ("containers", "name: b, image: 'x:2', args: [s]", "name: s, image: y"),
         ("containers", "name: a, image: 'm.io/x:1', args: [s], tty: true", "name: s, image: y"),
@@ -969,10 +969,12 @@ def test_identical_candidates_prevent_a_rename() -> None:
 @pytest.mark.parametrize(
     ("added", "follows"),
     [
-        pytest.param("{volumeMounts: [{name: logs}]}", True, id="names-another-one"),
+        pytest.param("{volumeMounts: [{name: logs}]}", True, id="references-a-different-item"),
         pytest.param("{volumeMounts: [{name: data}]}", False, id="names-it"),
         pytest.param("{name: data, url: 'https://data.corp'}", True, id="is-called-like-it"),
-        pytest.param("{args: [--from=$(volumes.data.path)]}", False, id="names-it-in-a-text"),
+        pytest.param(
+            "{args: [--from=$(volumes.data.path)]}", False, id="references-it-in-a-string"
+        ),
     ],
 )
 def test_a_new_reference_prevents_a_rename(added: str, *, follows: bool) -> None:

@@ -27,7 +27,7 @@ NAMED = OLD.replace("  build:", "  compile:")
     "theirs",
     [
         pytest.param(NAMED, id="renamed"),
-        pytest.param(NAMED.replace("corp/make:1", "corp/make:2", 1), id="with-another-tag"),
+        pytest.param(NAMED.replace("corp/make:1", "corp/make:2", 1), id="with-a-different-tag"),
         pytest.param(NAMED.replace("    retry", "    needs: lint\n    retry"), id="grown"),
         pytest.param(NAMED.replace("  compile:", "  'compile':"), id="in-quotes"),
     ],
@@ -75,7 +75,7 @@ def test_nested_keys_can_be_renamed_too() -> None:
     ("local", "expected"),
     [
         pytest.param(EDITED.replace("  build:", "  compile:"), "kept", id="the-same"),
-        pytest.param(OLD.replace("  build:", "  assemble:"), "collision", id="another-one"),
+        pytest.param(OLD.replace("  build:", "  assemble:"), "collision", id="a-different-one"),
     ],
 )
 def test_key_renamed_by_both_sides_appears_once(local: str, expected: str) -> None:
@@ -85,28 +85,31 @@ def test_key_renamed_by_both_sides_appears_once(local: str, expected: str) -> No
 
 
 OTHERS = {
-    "another value": ("web: {host: dev.io, run: make all}", "db: {host: stage.io, run: make all}"),
-    "another value of one field": (
+    "different value": (
+        "web: {host: dev.io, run: make all}",
+        "db: {host: stage.io, run: make all}",
+    ),
+    "different value of one field": (
         "web: {host: dev.io, run: make all, as: nobody}",
         "db: {host: stage.io, run: make all, as: nobody}",
     ),
-    "nothing but numbers": ("web: {port: 80, size: 3}", "db: {port: 80, size: 3}"),
+    "only numbers": ("web: {port: 80, size: 3}", "db: {port: 80, size: 3}"),
     "a single word": ("web: {log: info, size: 3}", "db: {log: info, size: 3}"),
     "a map around it": (
         "webImage: {repository: corp/web, pull: if not there}",
         "web: {image: {repository: corp/web, pull: if not there}}",
     ),
-    "another tag of an image alone": (
+    "different tag of an image alone": (
         "web: {image: k/x:1, size: 3}",
         "db: {image: k/x:2, size: 3}",
     ),
-    "mostly gone": ("web: {run: make all, a: 1, b: 2, c: 3}", "db: {run: make all}"),
+    "mostly deleted": ("web: {run: make all, a: 1, b: 2, c: 3}", "db: {run: make all}"),
     "fields of a type": (
         "livenessProbe: {path: /health, by: http}",
         "readinessProbe: {path: /health, by: http}",
     ),
-    "two that came": ("web: {run: make all}", "db: {run: make all}\nqueue: {run: make all}"),
-    "what others have": (
+    "two added keys": ("web: {run: make all}", "db: {run: make all}\nqueue: {run: make all}"),
+    "content that other keys share": (
         "web: {run: make all, size: 3}\nold: {run: make all}",
         "db: {run: make all, size: 3}\nold: {run: make all}",
     ),

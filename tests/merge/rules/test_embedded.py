@@ -29,7 +29,7 @@ BY_FIELDS = {
         "a: {x: 1, y: 2}\n",
         "a: {x: 2, y: 2}\n",
     ),
-    "layout and remarks stay": (
+    "layout and inline comments stay": (
         "a:\n  - x\nb: 1\n",
         "a:\n  - x\n  - y\nb: 1\n",
         "# ours\na:\n- x # first\n\nb:   2\n",

@@ -12,16 +12,16 @@ from tests.merge.helpers import merge, merge_kptfile
 A, B = (f"@sha256:{digit * 64}" for digit in "ab")
 
 CASES = {
-    "mirror here, tag there": ("shop:1", "shop:2", "m.io/shop:1", "m.io/shop:2", "applied"),
-    "tag here, registry there": ("k/shop:1", "r/shop:1", "k/shop:3", "r/shop:3", "applied"),
-    "the registry is only spelled out": (
+    "mirror locally, tag upstream": ("shop:1", "shop:2", "m.io/shop:1", "m.io/shop:2", "applied"),
+    "tag locally, registry upstream": ("k/shop:1", "r/shop:1", "k/shop:3", "r/shop:3", "applied"),
+    "the registry is only made explicit": (
         "k/shop:1",
         "docker.io/k/shop:2",
         "m.io/k/shop:1",
         "m.io/k/shop:2",
         "applied",
     ),
-    "registry and folder are spelled out": (
+    "registry and folder are made explicit": (
         "shop:1",
         "docker.io/library/shop:2",
         "m.io/shop:1",
@@ -30,7 +30,7 @@ CASES = {
     ),
     "port": ("a:80/x/shop", "a:80/x/shop:2", "b:80/x/shop", "b:80/x/shop:2", "applied"),
     "tag is given elsewhere": ("a/shop:1", "a/shop", "b/shop:1", "a/shop", "collision"),
-    "tag is given elsewhere here": ("a/shop:1", "b/shop:1", "a/shop", "b/shop:1", "collision"),
+    "tag is given elsewhere locally": ("a/shop:1", "b/shop:1", "a/shop", "b/shop:1", "collision"),
     "digests alone": (f"a/shop{A}", f"a/shop{B}", f"b/shop{A}", f"b/shop{B}", "applied"),
     "tag with digest": (
         f"a/shop:1{A}",
@@ -50,13 +50,13 @@ CASES = {
     "digest of the same new tag": ("shop:1", "shop:2", f"shop:2{A}", f"shop:2{A}", "kept"),
     "both tags": ("shop:1", "shop:2", "shop:3", "shop:2", "collision"),
     "both tags, with a mirror": ("shop:1", "shop:2", "m/shop:3", "m/shop:2", "collision"),
-    "both names, tag there": ("a/shop:1", "b/shop:2", "c/shop:1", "b/shop:2", "collision"),
+    "both names, tag upstream": ("a/shop:1", "b/shop:2", "c/shop:1", "b/shop:2", "collision"),
     "both names": ("a/shop:1", "b/shop:1", "c/shop:1", "b/shop:1", "collision"),
     "both registries": ("a.io/shop:1", "b.io/shop:1", "c.io/shop:1", "c.io/shop:1", "kept"),
-    "both, tag here": ("a.io/shop:1", "b.io/shop:1", "c.io/shop:3", "c.io/shop:3", "kept"),
-    "both, tag there": ("a.io/shop:1", "b.io/shop:2", "c.io/shop:1", "c.io/shop:2", "applied"),
+    "both, tag locally": ("a.io/shop:1", "b.io/shop:1", "c.io/shop:3", "c.io/shop:3", "kept"),
+    "both, tag upstream": ("a.io/shop:1", "b.io/shop:2", "c.io/shop:1", "c.io/shop:2", "applied"),
     "both, the same tag": ("a.io/shop:1", "b.io/shop:2", "c.io/shop:2", "c.io/shop:2", "kept"),
-    "another image": ("a/shop:1", "a/shop:2", "a/web:1", "a/shop:2", "collision"),
+    "different image": ("a/shop:1", "a/shop:2", "a/web:1", "a/shop:2", "collision"),
     "no reference": ("a/shop:1", "a/shop:2", "$(REG)/shop:1", "a/shop:2", "collision"),
 }
 
@@ -71,16 +71,16 @@ def test_image_parts_merge_independently(name: str) -> None:
 
 
 ELSEWHERE = {
-    "another owner": ("a/web", "b/web", "m.io/a/web", "m.io/b/web"),
-    "another owner, in a folder": ("a/web", "b/web", "m.io/all/a/web", "m.io/all/b/web"),
-    "another owner, no such folder": ("a/web", "b/web", "m.io/web", ""),
-    "another owner, where it went": ("a/web", "b/web", "m.io/b/web", "m.io/b/web"),
+    "different owner": ("a/web", "b/web", "m.io/a/web", "m.io/b/web"),
+    "different owner, in a folder": ("a/web", "b/web", "m.io/all/a/web", "m.io/all/b/web"),
+    "different owner, no such folder": ("a/web", "b/web", "m.io/web", ""),
+    "different owner at the new location": ("a/web", "b/web", "m.io/b/web", "m.io/b/web"),
     "no owner": ("k.io/a/web", "r.io/web", "m.io/a/web", "m.io/web"),
-    "no owner, and another one here": ("k.io/a/web", "r.io/web", "m.io/c/web", ""),
+    "no owner, and a different one locally": ("k.io/a/web", "r.io/web", "m.io/c/web", ""),
     "a first owner": ("web", "a/web", "m.io/web", "m.io/a/web"),
-    "a first owner, all spelled out": ("web", "a/web", "m.io/library/web", "m.io/a/web"),
-    "another registry": ("k.io/a/web", "r.io/a/web", "m.io/a/web", "m.io/a/web"),
-    "another registry, all in one folder": ("k.io/a/web", "r.io/a/web", "m.io/web", "m.io/web"),
+    "a first owner, fully qualified": ("web", "a/web", "m.io/library/web", "m.io/a/web"),
+    "different registry": ("k.io/a/web", "r.io/a/web", "m.io/a/web", "m.io/a/web"),
+    "different registry, all in one folder": ("k.io/a/web", "r.io/a/web", "m.io/web", "m.io/web"),
     "a folder for each": ("k.io/a/web", "r.io/b/web", "m.io/k.io/a/web", "m.io/r.io/b/web"),
     "a folder like a registry": ("quay.io/a/web", "r.io/a/web", "m.io/my-quay/a/web", ""),
 }
@@ -100,15 +100,15 @@ DELETED = {
     "from a mirror": ("a: {image: k.io/x:1, n: 1}", "a: {image: m.io/k/x:1, n: 1}", True),
     "in a list": ("a: [{image: k/x:1}, {image: w}]", "a: [{image: m/x:1}, {image: m/w}]", True),
     "the image alone": ("image: k/x:1", "image: m/x:1", True),
-    "in a text": ("a: 'image: k/x:1'", "a: 'image: m/x:1'", True),
+    "in a string": ("a: 'image: k/x:1'", "a: 'image: m/x:1'", True),
     "in a kustomization": ("a: {newName: k/x, newTag: v1}", "a: {newName: m/x, newTag: v1}", False),
     "in values": ("a: {repository: k/x, tag: v1}", "a: {repository: m/x, tag: v1}", True),
-    "another tag": ("a: {image: k.io/x:1, n: 1}", "a: {image: m.io/x:2, n: 1}", False),
-    "another image": ("a: {image: k.io/x:1, n: 1}", "a: {image: k.io/y:1, n: 1}", False),
+    "different tag": ("a: {image: k.io/x:1, n: 1}", "a: {image: m.io/x:2, n: 1}", False),
+    "different image": ("a: {image: k.io/x:1, n: 1}", "a: {image: k.io/y:1, n: 1}", False),
     "an edit beside it": ("a: {image: k.io/x:1, n: 1}", "a: {image: m.io/x:1, n: 2}", False),
     "no image": ("a: {from: k.io/x}", "a: {from: m.io/x}", False),
     "in an argument": ("a: [--x=k.io/x:1, --y=1]", "a: [--x=m.io/k/x:1, --y=1]", True),
-    "for another one": (
+    "for a different one": (
         "a: [k.io/x=k.io/x:1, y=k.io/y:1]",
         "a: [k.io/x=m.io/x:1, y=k.io/y:1]",
         False,
@@ -130,10 +130,10 @@ def test_mirroring_does_not_block_an_upstream_deletion(name: str) -> None:
 
 
 MOVED = {
-    "to another name": ("a: {image: k/x:1}\n", "b: {image: k/x:2}\n"),
+    "to a different name": ("a: {image: k/x:1}\n", "b: {image: k/x:2}\n"),
     "in a list": ("a:\n- name: p\n  image: k/x:1\n", "a:\n- name: q\n  image: k/x:2\n"),
     "in a kustomization": ("a: {newName: k/x, newTag: v1}\n", "b: {newName: r/x, newTag: v2}\n"),
-    "into a text": ("a: {image: k/x:1}\n", "b: |\n  image: k/x:1\n"),
+    "into a string": ("a: {image: k/x:1}\n", "b: |\n  image: k/x:1\n"),
 }
 
 
@@ -195,11 +195,11 @@ STATED = {
     "an option": ("--to={}", "k.io/a/x:v1", "k.io/a/x:v2", "m.io/x:v1", "m.io/x:v2"),
     "a digest": ("-image={}", f"k.io/x{A}", f"k.io/x{B}", f"m.io/x{A}", f"m.io/x{B}"),
     "a variable": ("{}", "k.io/x:v1", "k.io/x:v2", "m.io:80/x:v1", "m.io:80/x:v2"),
-    "for another one": ("k.io/x={}", "k.io/x:1", "k.io/x:2", "m.io:80/x:1", "m.io:80/x:2"),
+    "for a different one": ("k.io/x={}", "k.io/x:1", "k.io/x:2", "m.io:80/x:1", "m.io:80/x:2"),
     "no registry": ("--to={}", "a/x:v1", "a/x:v2", "m/x:v1", ""),
     "no version": ("--to={}", "k.io/a/x", "k.io/b/x", "m.io/a/x", ""),
     "an address": ("--to={}", "http://k.io:80/x", "http://k.io:81/x", "http://m.io:80/x", ""),
-    "another image": ("--to={}", "k.io/a/x:v1", "k.io/a/y:v2", "m.io/x:v1", ""),
+    "different image": ("--to={}", "k.io/a/x:v1", "k.io/a/y:v2", "m.io/x:v1", ""),
 }
 
 
@@ -227,15 +227,27 @@ def test_kptfile_function_images_merge_by_part() -> None:
 
 
 SPREAD = {
-    "mirror here, tag there": ("k/shop 1", "k/shop 2", "m/shop 1", "m/shop 2", ""),
-    "registry there, tag here": ("k/shop 1", "r/shop 1", "k/shop 3", "r/shop 3", ""),
-    "another image here, tag there": ("k/shop 1", "k/shop 2", "k/web 1", "k/shop 2", "exclusive"),
-    "another image there, tag here": ("k/shop 1", "k/web 1", "k/shop 2", "k/web 1", "exclusive"),
-    "both names, tag here": ("k/shop 1", "r/shop 1", "m/shop 3", "r/shop 1", "exclusive"),
+    "mirror locally, tag upstream": ("k/shop 1", "k/shop 2", "m/shop 1", "m/shop 2", ""),
+    "registry upstream, tag locally": ("k/shop 1", "r/shop 1", "k/shop 3", "r/shop 3", ""),
+    "different image locally, tag upstream": (
+        "k/shop 1",
+        "k/shop 2",
+        "k/web 1",
+        "k/shop 2",
+        "exclusive",
+    ),
+    "different image upstream, tag locally": (
+        "k/shop 1",
+        "k/web 1",
+        "k/shop 2",
+        "k/web 1",
+        "exclusive",
+    ),
+    "both names, tag locally": ("k/shop 1", "r/shop 1", "m/shop 3", "r/shop 1", "exclusive"),
     "both registries": ("k.io/shop 1", "r.io/shop 2", "m.io/shop 1", "m.io/shop 2", ""),
-    "owner there": ("k.io/a/shop 1", "k.io/b/shop 2", "m.io/a/shop 1", "m.io/b/shop 2", ""),
-    "both names, tag there": ("k/shop 1", "r/shop 2", "m/shop 1", "r/shop 2", "exclusive"),
-    "another image with its tag here": ("k/shop 1", "k/shop 2", "k/web 2", "k/web 2", ""),
+    "owner upstream": ("k.io/a/shop 1", "k.io/b/shop 2", "m.io/a/shop 1", "m.io/b/shop 2", ""),
+    "both names, tag upstream": ("k/shop 1", "r/shop 2", "m/shop 1", "r/shop 2", "exclusive"),
+    "different image with its tag locally": ("k/shop 1", "k/shop 2", "k/web 2", "k/web 2", ""),
 }
 
 
@@ -255,51 +267,57 @@ def test_image_split_over_several_fields_merges_as_one(name: str, fields: str) -
 
 
 WITH_REGISTRY = {
-    "registry there": ("k.io a/x 1", "q.io a/x 1", "m.io a/x 1", "m.io a/x 1", ""),
-    "folder there": ("k.io a/x 1", "q.io b/x 1", "m.io a/x 1", "m.io b/x 1", ""),
-    "folder there, none here": ("k.io a/x 1", "q.io b/x 1", "m.io x 1", "q.io b/x 1", "exclusive"),
-    "registry there, tag here": ("k.io a/x 1", "q.io a/x 1", "k.io a/x 2", "q.io a/x 2", ""),
-    "registry there, both here": ("k.io a/x 1", "q.io a/x 1", "m.io a/x 2", "m.io a/x 2", ""),
-    "tag there": ("k.io a/x 1", "k.io a/x 2", "m.io a/x 1", "m.io a/x 2", ""),
-    "both there": ("k.io a/x 1", "q.io a/x 2", "m.io a/x 1", "m.io a/x 2", ""),
-    "another image there": ("k.io a/x 1", "k.io a/y 2", "m.io a/x 1", "m.io a/y 2", ""),
-    "another image there, tag here": (
+    "registry upstream": ("k.io a/x 1", "q.io a/x 1", "m.io a/x 1", "m.io a/x 1", ""),
+    "folder upstream": ("k.io a/x 1", "q.io b/x 1", "m.io a/x 1", "m.io b/x 1", ""),
+    "folder upstream, none locally": (
+        "k.io a/x 1",
+        "q.io b/x 1",
+        "m.io x 1",
+        "q.io b/x 1",
+        "exclusive",
+    ),
+    "registry upstream, tag locally": ("k.io a/x 1", "q.io a/x 1", "k.io a/x 2", "q.io a/x 2", ""),
+    "registry upstream, both locally": ("k.io a/x 1", "q.io a/x 1", "m.io a/x 2", "m.io a/x 2", ""),
+    "tag upstream": ("k.io a/x 1", "k.io a/x 2", "m.io a/x 1", "m.io a/x 2", ""),
+    "both upstream": ("k.io a/x 1", "q.io a/x 2", "m.io a/x 1", "m.io a/x 2", ""),
+    "different image upstream": ("k.io a/x 1", "k.io a/y 2", "m.io a/x 1", "m.io a/y 2", ""),
+    "different image upstream, tag locally": (
         "k.io a/x 1",
         "k.io a/y 2",
         "m.io a/x 3",
         "m.io a/y 2",
         "exclusive",
     ),
-    "another image there, folder here": (
+    "different image upstream, folder locally": (
         "k.io a/x 1",
         "k.io a/y 2",
         "m.io b/x 1",
         "k.io a/y 2",
         "exclusive",
     ),
-    "a field of its own there": ("- k.io/a/x 1", "k.io a/x 1", "- m.io/x 1", "m.io x 1", ""),
-    "a field of its own and another folder there": (
+    "a field of its own upstream": ("- k.io/a/x 1", "k.io a/x 1", "- m.io/x 1", "m.io x 1", ""),
+    "a field of its own and a different folder upstream": (
         "- k.io/a/x 1",
         "k.io b/x 2",
         "- m.io/a/x 1",
         "m.io b/x 2",
         "",
     ),
-    "in the name and another folder there": (
+    "in the name and a different folder upstream": (
         "k.io a/x 1",
         "- k.io/b/x 2",
         "m.io a/x 1",
         "- m.io/b/x 2",
         "",
     ),
-    "a field of its own there, none here": (
+    "a field of its own upstream, none locally": (
         "- a/x 1",
         "docker.io a/x 1",
         "- b/x 1",
         "docker.io b/x 1",
         "",
     ),
-    "a field of its own here": ("- k.io/a/x 1", "- k.io/a/x 2", "k.io a/x 1", "k.io a/x 2", ""),
+    "a field of its own locally": ("- k.io/a/x 1", "- k.io/a/x 2", "k.io a/x 1", "k.io a/x 2", ""),
 }
 
 
@@ -331,13 +349,13 @@ def test_kustomize_image_name_is_used_without_new_name(new_name: str, collides: 
 
 
 IN_KUSTOMIZATION = {
-    "tag there": ("k/shop 1", "k/shop 2", "m/shop 1", "m/shop m/shop 2", []),
-    "registry there": ("k.io/x 1", "r.io/x 1", "m.io/x 1", "m.io/x m.io/x 1", []),
-    "both there": ("k.io/x 1", "r.io/x 2", "m.io/x 1", "m.io/x m.io/x 2", []),
-    "owner there": ("k/shop 1", "r/shop 1", "m.io/k/shop 1", "m.io/r/shop m.io/r/shop 1", []),
-    "no such owner here": ("k/x 1", "r/x 2", "m/x 1", "r/x r/x 2", ["exclusive", "edit-edit"]),
-    "tag here": ("k/shop 1", "r/shop 1", "k/shop 3", "r/shop r/shop 3", []),
-    "another image": ("k/shop 1", "k/shop 2", "m/web 1", "m/web m/web 1", ["edit-delete"]),
+    "tag upstream": ("k/shop 1", "k/shop 2", "m/shop 1", "m/shop m/shop 2", []),
+    "registry upstream": ("k.io/x 1", "r.io/x 1", "m.io/x 1", "m.io/x m.io/x 1", []),
+    "both upstream": ("k.io/x 1", "r.io/x 2", "m.io/x 1", "m.io/x m.io/x 2", []),
+    "owner upstream": ("k/shop 1", "r/shop 1", "m.io/k/shop 1", "m.io/r/shop m.io/r/shop 1", []),
+    "no such owner locally": ("k/x 1", "r/x 2", "m/x 1", "r/x r/x 2", ["exclusive", "edit-edit"]),
+    "tag locally": ("k/shop 1", "r/shop 1", "k/shop 3", "r/shop r/shop 3", []),
+    "different image": ("k/shop 1", "k/shop 2", "m/web 1", "m/web m/web 1", ["edit-delete"]),
 }
 
 
@@ -364,12 +382,24 @@ def test_mirrored_kustomize_image_name_gets_a_new_digest() -> None:
 
 
 NEW_NAMES = {
-    "both, a new tag there": ("", "r.io/web v2", "m.io/web v1", "k.io/web m.io/web v2", False),
+    "both, a new tag upstream": ("", "r.io/web v2", "m.io/web v1", "k.io/web m.io/web v2", False),
     "both": ("", "r.io/web v1", "m.io/web v1", "k.io/web m.io/web v1", False),
-    "there, our name is another": ("m.io/web", "r.io/web v1", "v1", "m.io/web v1", False),
-    "there, with a new tag": ("m.io/web", "r.io/web v2", "v1", "m.io/web v2", False),
-    "there, where it is here": ("m.io/web", "m.io/web v2", "v1", "m.io/web m.io/web v2", False),
-    "there, by no new name": ("k.io/web", "r.io/web v2", "v1", "k.io/web r.io/web v2", False),
+    "upstream, the local name differs": ("m.io/web", "r.io/web v1", "v1", "m.io/web v1", False),
+    "upstream, with a new tag": ("m.io/web", "r.io/web v2", "v1", "m.io/web v2", False),
+    "upstream, to the local location": (
+        "m.io/web",
+        "m.io/web v2",
+        "v1",
+        "m.io/web m.io/web v2",
+        False,
+    ),
+    "upstream, without a new name": (
+        "k.io/web",
+        "r.io/web v2",
+        "v1",
+        "k.io/web r.io/web v2",
+        False,
+    ),
 }
 
 
@@ -391,10 +421,10 @@ def test_kustomize_image_entry_can_gain_a_new_name(name: str) -> None:
 
 
 SEVERAL = {
-    "another registry": ("k.io/{}", "k.io/{}", "m.io/{}", "m.io/{}"),
-    "another registry on both sides": ("k.io/{}", "r.io/{}", "m.io/{}", "m.io/{}"),
+    "different registry": ("k.io/{}", "k.io/{}", "m.io/{}", "m.io/{}"),
+    "different registry on both sides": ("k.io/{}", "r.io/{}", "m.io/{}", "m.io/{}"),
     "a folder for each registry": ("k.io/{}", "k.io/{}", "m.io/k.io/{}", "m.io/k.io/{}"),
-    "a registry where there was none": ("{}", "{}", "m.io/{}", "m.io/{}"),
+    "a registry is added": ("{}", "{}", "m.io/{}", "m.io/{}"),
 }
 
 
@@ -449,15 +479,21 @@ def test_tag_and_digest_of_a_kustomization_come_from_one_side() -> None:
 
 
 PINNED = {
-    "tag there, digest here": ("1 a", "2 a", "1 b", "2 a", "collision exclusive images[name=shop]"),
-    "both here, digest there": (
+    "tag upstream, digest locally": (
+        "1 a",
+        "2 a",
+        "1 b",
+        "2 a",
+        "collision exclusive images[name=shop]",
+    ),
+    "both locally, digest upstream": (
         "1 a",
         "1 b",
         "3 c",
         "1 b",
         "collision exclusive images[name=shop]",
     ),
-    "both there": ("1 a", "2 b", "1 a", "2 b", "applied upstream-only images[name=shop].newTag"),
+    "both upstream": ("1 a", "2 b", "1 a", "2 b", "applied upstream-only images[name=shop].newTag"),
     "two digests": ("1 a", "1 b", "1 c", "1 b", "collision edit-edit images[name=shop].digest"),
 }
 
@@ -483,14 +519,38 @@ def test_a_digest_of_a_kustomization_stays_with_its_tag(name: str) -> None:
 
 
 UNPINNED = {
-    "new there, tag changed here": ("1", "1 ''", "2", "2 ''", "kept local-only image.tag"),
-    "null there, tag changed here": ("1", "1 null", "2", "2 null", "kept local-only image.tag"),
-    "gone there, tag changed here": ("1 ''", "1", "2 ''", "2", "kept local-only image.tag"),
+    "new upstream, tag changed locally": ("1", "1 ''", "2", "2 ''", "kept local-only image.tag"),
+    "null upstream, tag changed locally": (
+        "1",
+        "1 null",
+        "2",
+        "2 null",
+        "kept local-only image.tag",
+    ),
+    "deleted upstream, tag changed locally": (
+        "1 ''",
+        "1",
+        "2 ''",
+        "2",
+        "kept local-only image.tag",
+    ),
     "two tags": ("1", "3 ''", "2", "3 ''", "collision edit-edit image.tag"),
-    "pinned here": ("1", "1 ''", "1 sha256:a", "1 sha256:a", "kept image-parts image"),
-    "another one pinned here": ("1", "1 ''", "2 sha256:a", "2 sha256:a", "kept image-parts image"),
-    "pinned there": ("1", "2 sha256:a", "1 ''", "2 sha256:a", "applied image-parts image"),
-    "tag there, pinned here": ("1", "2 ''", "1 sha256:a", "2 ''", "collision exclusive image"),
+    "pinned locally": ("1", "1 ''", "1 sha256:a", "1 sha256:a", "kept image-parts image"),
+    "a different one pinned locally": (
+        "1",
+        "1 ''",
+        "2 sha256:a",
+        "2 sha256:a",
+        "kept image-parts image",
+    ),
+    "pinned upstream": ("1", "2 sha256:a", "1 ''", "2 sha256:a", "applied image-parts image"),
+    "tag upstream, pinned locally": (
+        "1",
+        "2 ''",
+        "1 sha256:a",
+        "2 ''",
+        "collision exclusive image",
+    ),
 }
 
 

@@ -14,11 +14,11 @@ ONE = NONE + "labels:\n  x: '1'\n"
 TWO = NONE + "labels:\n  x: '1'\n  y: '2'\n"
 
 CASES = {
-    "deleted upstream, added here": (ONE, NONE, TWO, NONE + "labels:\n  y: '2'\n"),
-    "cleared upstream, added here": (ONE, NONE + "labels:\n", TWO, NONE + "labels:\n  y: '2'\n"),
-    "deleted here, added upstream": (ONE, TWO, NONE, NONE + "labels:\n  y: '2'\n"),
-    "cleared here, added upstream": (ONE, TWO, NONE + "labels:\n", NONE + "labels:\n  y: '2'\n"),
-    "comments come along": (
+    "deleted upstream, added locally": (ONE, NONE, TWO, NONE + "labels:\n  y: '2'\n"),
+    "cleared upstream, added locally": (ONE, NONE + "labels:\n", TWO, NONE + "labels:\n  y: '2'\n"),
+    "deleted locally, added upstream": (ONE, TWO, NONE, NONE + "labels:\n  y: '2'\n"),
+    "cleared locally, added upstream": (ONE, TWO, NONE + "labels:\n", NONE + "labels:\n  y: '2'\n"),
+    "comments are kept": (
         ONE,
         NONE + "labels:\n  # first\n  x: '1'\n  # second\n  y: '2' # kpt-set: ${y}\n  z: \"3\"\n",
         NONE,
@@ -157,7 +157,7 @@ def test_other_deleted_maps_collide_as_a_whole(original: str, upstream: str, loc
 
 
 SELECTORS = {
-    "another label": ("podSelector", "matchLabels: {app: a}", "matchLabels: {app: a, v: b}"),
+    "different label": ("podSelector", "matchLabels: {app: a}", "matchLabels: {app: a, v: b}"),
     "an expression": (
         "namespaceSelector",
         "matchLabels: {app: a}",

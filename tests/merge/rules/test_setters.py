@@ -68,7 +68,7 @@ RECORDED = {
     "emptied part": ("${name}:${tag}", WEB, {"name": ""}, ":1.7.9"),
     "emptied": ("${name}", WEB, {"name": ""}, ""),
     "no setter of this one": ("${name}:${tag}", WEB, {"team": "a"}, None),
-    "parts that cannot be told": ("${name}${tag}", WEB, {"name": "shop"}, None),
+    "ambiguous parts": ("${name}${tag}", WEB, {"name": "shop"}, None),
 }
 
 
@@ -95,8 +95,8 @@ def test_setters_are_substituted_as_kpt_does(name: str) -> None:
 
 PARTS = {
     "edited by upstream": ("1-a", "2-b", "3-a", "5-b"),
-    "edited here": ("1-a", "2-a", "3-c", "5-c"),
-    "edited alike": ("1-a", "2-b", "3-b", "5-b"),
+    "edited locally": ("1-a", "2-a", "3-c", "5-c"),
+    "same edit on both sides": ("1-a", "2-b", "3-b", "5-b"),
     "edited on both sides": ("1-a", "2-b", "3-c", "5-b"),
     "not to be read upstream": ("1-a", "two", "3-a", "two"),
 }
@@ -117,7 +117,7 @@ UNSURE = {
     "no comment": "web",
     "not the comment of a setter": "web # see kpt-set: ${app}",
     "a list from a pattern": "[dev, stage] # kpt-set: ${envs}${no}",
-    "a list from a text": "[web] # kpt-set: ${app}",
+    "a list from a string": "[web] # kpt-set: ${app}",
 }
 
 
@@ -190,13 +190,13 @@ def test_new_pattern_applies_to_an_unchanged_value(mark: str) -> None:
 
 # A value that one side edited, while the other one made a setter for it, or both did.
 OWN_SETTERS = {
-    "here, deleted upstream": ("1", "", "7 # kpt-set: ${ours}", "delete-edit"),
-    "here, edited upstream": ("1", "2", "7 # kpt-set: ${ours}", "edit-edit"),
-    "here, with the old value": ("7", "2", "7 # kpt-set: ${ours}", "edit-edit"),
-    "upstream, edited here": ("1", "1 # kpt-set: ${theirs}", "5", "edit-edit"),
+    "locally, deleted upstream": ("1", "", "7 # kpt-set: ${ours}", "delete-edit"),
+    "locally, edited upstream": ("1", "2", "7 # kpt-set: ${ours}", "edit-edit"),
+    "locally, with the old value": ("7", "2", "7 # kpt-set: ${ours}", "edit-edit"),
+    "upstream, edited locally": ("1", "1 # kpt-set: ${theirs}", "5", "edit-edit"),
     "on both sides": ("1", "1 # kpt-set: ${theirs}", "7 # kpt-set: ${ours}", "edit-edit"),
-    "of a list, edited here": ("[a]", "[a] # kpt-set: ${all}", "[a, b]", "edit-edit"),
-    "around another part": (
+    "of a list, edited locally": ("[a]", "[a] # kpt-set: ${all}", "[a, b]", "edit-edit"),
+    "around a different part": (
         "s/w:1 # kpt-set: s/w:${theirs}",
         "docker.io/s/w:1 # kpt-set: ${reg}/w:${theirs}",
         "m/w:1 # kpt-set: m/w:${theirs}",
@@ -313,9 +313,13 @@ DELETED = {
     "value": ("a: o # kpt-set: ${app}\n", "a: web # kpt-set: ${app}\n", True),
     "map": ("a:\n  b: o # kpt-set: ${app}\n", "a:\n  b: web # kpt-set: ${app}\n", True),
     "part": ("a: o-x # kpt-set: ${app}-${b}\n", "a: web-x # kpt-set: ${app}-${b}\n", True),
-    "another part": ("a: o-x # kpt-set: ${app}-${b}\n", "a: web-y # kpt-set: ${app}-${b}\n", False),
+    "different part": (
+        "a: o-x # kpt-set: ${app}-${b}\n",
+        "a: web-y # kpt-set: ${app}-${b}\n",
+        False,
+    ),
     "item": ("a:\n  - x: o # kpt-set: ${app}\n", "a:\n  - x: web # kpt-set: ${app}\n", True),
-    "another value": (
+    "different value": (
         "a:\n  b: o # kpt-set: ${app}\n  c: 1\n",
         "a:\n  b: web # kpt-set: ${app}\n  c: 2\n",
         False,

@@ -31,19 +31,19 @@ CASES = {
     "neighbouring lines": ("abc", "xbc", "ayc", "xyc", 0),
     "the same change and one more": ("abc", "xbc", "xyc", "xyc", 0),
     "the same change and one more upstream": ("abc", "xyc", "xbc", "xyc", 0),
-    "the same change and a line behind it": ("abc", "xbc", "xybc", "xybc", 0),
+    "the same change and a line after it": ("abc", "xbc", "xybc", "xybc", 0),
     "the same line added and one more": ("ab", "abc", "abcd", "abcd", 0),
     "one line": ("abc", "axc", "ayc", "axc", 1),
     "insertions at one point": ("ab", "axb", "ayb", "axb", 1),
     "insertion beside an edit": ("ab", "axb", "yb", "axb", 1),
     "insertion just before an edit": ("ab", "xab", "yb", "xab", 1),
-    "edit just behind an insertion": ("ab", "yb", "xab", "yb", 1),
+    "edit just after an insertion": ("ab", "yb", "xab", "yb", 1),
     "deletion against edit": ("abc", "ac", "axc", "axc", 1),
     "insertion beside a deletion": ("abc", "ac", "abxc", "abxc", 1),
     "edit against deletion": ("abc", "axc", "ac", "ac", 1),
     "deletion by both": ("abc", "ac", "ac", "ac", 0),
     "both new": ("", "a", "b", "a", 1),
-    "everything gone": ("ab", "", "ab", "", 0),
+    "everything deleted": ("ab", "", "ab", "", 0),
 }
 
 

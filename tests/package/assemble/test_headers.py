@@ -89,7 +89,7 @@ MINE = A.replace("A: a", "A: mine")
             f"---\n{NEWER}{A}",
             f"{LICENCE}---\n{MINE}",
             f"{NEWER}---\n{MINE}",
-            id="goes-below-the-marker",
+            id="moves-below-the-marker",
         ),
         pytest.param(
             LICENCE + A, f"---\n{NEWER}{A}", LICENCE + MINE, NEWER + MINE, id="gets-a-marker"

@@ -33,14 +33,14 @@ list:
 """
 CASES = {
     "a number in a map": ("w:\n  a: 5\nz: 1\n", "z: 1\n", MAP, ("60", "30"), ("60", "30")),
-    "comments come and go": (
+    "comments are added and removed": (
         "w:\n  a: 5\nz: 1\n",
         "z: 1\n",
         MAP,
         ("# slow start\na: 60   # was 5", "a: 60 # now\n# new"),
         ("# slow start\n    a: 60   # was 5", "a: 60 # now\n    # new"),
     ),
-    "the last comment goes": (
+    "the last comment is removed": (
         "w:\n  a: 5\nz: 1\n",
         "z: 1\n",
         MAP,
@@ -76,7 +76,7 @@ CASES = {
         ("7", '"8"'),
         ("7", '"8"'),
     ),
-    "a value in a text": (
+    "a value in a string": (
         "w: |\n  a: 5\n  b: 1\n",
         "w: |\n  a: 6\n  b: 1\n",
         "w: |\n  a: 7 # why\n  b: 1\n",

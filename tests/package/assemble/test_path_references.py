@@ -65,11 +65,11 @@ def package(names: Names = FETCHED, *own: str) -> Files:
 
 MOVES = {
     "a file of data": Names(app="config.yaml"),
-    "a text into a folder": Names(env="env/app.env"),
+    "a text file into a folder": Names(env="env/app.env"),
     "a resource": Names(patch="scale.yaml"),
     "a folder": Names(base="common"),
-    "a folder into another one": Names(dev="envs/dev"),
-    "a folder and what is in it": Names(dev="envs/dev", patch="scale.yaml"),
+    "a folder into a different one": Names(dev="envs/dev"),
+    "a folder and its contents": Names(dev="envs/dev", patch="scale.yaml"),
     "all": Names("parts/base", "parts/dev", "config.yaml", "shop.env", "scale.yaml"),
 }
 OWN = ("generator", "patch", "overlay", "overlay below")

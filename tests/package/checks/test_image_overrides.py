@@ -68,27 +68,27 @@ OLD, NEW = "quay.io/x/web", "quay.io/y/web"
 PINNED = package(f"{OLD}:v1", "v0", name=OLD)
 OWN: dict[str, tuple[Files, Files, Files, bool]] = {
     "upstream renames the image": (package(f"{OLD}:v1"), package(f"{NEW}:v1"), PINNED, True),
-    "upstream has another tag for it": (
+    "upstream has a different tag for it": (
         package(f"{OLD}:v1", "v1", name=OLD),
         package(f"{NEW}:v1", "v1", name=OLD),
         PINNED,
         True,
     ),
     "upstream has the same entry": (PINNED, package(f"{NEW}:v1", "v0", name=OLD), PINNED, False),
-    "another container still has it": (
+    "a second container still has it": (
         package(f"{OLD}:v1"),
         package(f"{NEW}:v1"),
         PINNED | {"job.yaml": resource("job", f"image: {OLD}:v1\n", kind="Job")},
         False,
     ),
     "only the tag changes": (package(f"{OLD}:v1"), package(f"{OLD}:v2"), PINNED, False),
-    "upstream has another image": (
+    "upstream has a different image": (
         package(f"{OLD}:v1"),
         package("quay.io/x/app:v1"),
         PINNED,
         False,
     ),
-    "it reached nothing before": (
+    "it matched no image before": (
         package(f"{OLD}:v1"),
         package(f"{NEW}:v1"),
         package(f"{OLD}:v1", "v0", name="quay.io/z/web"),

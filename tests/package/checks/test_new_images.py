@@ -22,7 +22,7 @@ NEW = {
     "from Docker Hub": ("job:v1", OURS, "docker.io/library/job"),
     "any word": ("job", OURS, ""),
     "no registry is replaced": ("quay.io/job:v1", pod("quay.io/web:v3"), ""),
-    "one of ours is from there": (
+    "a local image uses that registry": (
         "quay.io/job:v1",
         OURS | pod("quay.io/own:v1", "own"),
         "",
@@ -73,7 +73,7 @@ DESCRIPTION = {
 }
 BASE: Files = {f"base/{KUSTOMIZATION}": kustomization(web="newName: quay.io/web")[KUSTOMIZATION]}
 KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
-    "another container has it": (
+    "a second container has it": (
         uses("web", "web=quay.io/web:v1"),
         uses("web", "web=quay.io/web:v2", "init=quay.io/web:v2"),
         uses("web", "web=mirror.corp/web:v1"),
@@ -130,7 +130,7 @@ KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
         pod("mirror.corp/web:v1") | kustomization("web.yaml", web="newName: quay.io/web"),
         "quay.io/web is upstream's image; the local package used mirror.corp/web",
     ),
-    "another override leaves it as it is": (
+    "different override leaves it as it is": (
         WEB | BASE,
         WEB | BASE | pod("quay.io/web:v1", "job"),
         WEB | BASE | kustomization("base", web="newName: mirror.corp/web"),

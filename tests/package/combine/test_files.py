@@ -37,7 +37,7 @@ CLASH = LINES.replace("b", "mine")
         pytest.param(LINES, None, LINES, None, {Rule.UPSTREAM_ONLY}, id="deleted"),
         pytest.param(LINES, None, MINE, MINE, {Rule.DELETE_EDIT}, id="delete-edit"),
         pytest.param(LINES, UP, None, None, {Rule.EDIT_DELETE}, id="edit-delete"),
-        pytest.param(LINES, LINES, None, None, set(), id="deleted-here"),
+        pytest.param(LINES, LINES, None, None, set(), id="deleted-locally"),
         pytest.param(LINES, None, None, None, set(), id="both-deleted"),
         pytest.param(None, UP, None, UP, {Rule.UPSTREAM_ONLY}, id="added"),
         pytest.param(None, UP, UP, UP, {Rule.SAME_CHANGE}, id="both-added"),
@@ -308,14 +308,14 @@ def test_ambiguous_file_move_is_not_followed() -> None:
         pytest.param(
             {"c/a": "1"}, {"c": "x", "d": "new"}, {"c/a": "2"}, {"c/a", "d"}, id="edited-directory"
         ),
-        pytest.param({}, {"c": "x"}, {"c/mine": "1"}, {"c/mine"}, id="directory-here"),
-        pytest.param({}, {"c/a.yaml": "a: 1\n"}, {"c": link("/")}, {"c"}, id="link-here"),
+        pytest.param({}, {"c": "x"}, {"c/mine": "1"}, {"c/mine"}, id="directory-locally"),
+        pytest.param({}, {"c/a.yaml": "a: 1\n"}, {"c": link("/")}, {"c"}, id="link-locally"),
         pytest.param(
             {},
             {"c/a": "1", "d/a": "1", "e": "x"},
             {"c": "", "d": "", "e/a": ""},
             {"c", "d", "e/a"},
-            id="several-here",
+            id="several-locally",
         ),
     ],
 )
@@ -343,7 +343,7 @@ SETTERS: Files = {"x/setters.yaml": resource("setters"), "y/setters.yaml": resou
     [
         pytest.param(TWO, folder("new", "a", "b"), True, id="renamed"),
         pytest.param(TWO, folder("new/deep", "a", "b", "c"), True, id="moved-down"),
-        pytest.param(TWO, folder("new", "a", "b") | folder("old", "c"), False, id="still-there"),
+        pytest.param(TWO, folder("new", "a", "b") | folder("old", "c"), False, id="still-present"),
         pytest.param(TWO, folder("new", "a") | folder("more", "b"), False, id="split"),
         pytest.param(TWO, folder("new", "a"), False, id="half-of-it"),
         pytest.param(TWO, folder("new", "c", "d"), False, id="other-resources"),
@@ -351,7 +351,7 @@ SETTERS: Files = {"x/setters.yaml": resource("setters"), "y/setters.yaml": resou
             SETTERS | {"old/setters.yaml": resource("setters")},
             SETTERS | {"new/setters.yaml": resource("setters")},
             False,
-            id="what-every-folder-has",
+            id="file-that-every-folder-has",
         ),
         pytest.param({"old/a.txt": "a\n"}, {"new/a.txt": "a\n"}, True, id="texts"),
         pytest.param(

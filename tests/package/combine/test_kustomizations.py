@@ -38,19 +38,19 @@ CASES: dict[str, tuple[Files, Files, Files, Files]] = {
         {"kustomization.yaml": generator("c.yaml"), "c.yaml": VALUES},
         {"kustomization.yaml": generator("c.yaml"), "c.yaml": VALUES.replace("v1", "v2")},
     ),
-    "both sides renamed a text": (
+    "both sides renamed a text file": (
         {"kustomization.yaml": generator("a.env"), "a.env": VALUES},
         {"kustomization.yaml": generator("b.env"), "b.env": VALUES.replace("v1", "v2")},
         {"kustomization.yaml": generator("c.env"), "c.env": VALUES},
         {"kustomization.yaml": generator("c.env"), "c.env": VALUES.replace("v1", "v2")},
     ),
-    "a file renamed here that upstream lists elsewhere": (
+    "a file renamed locally that upstream lists elsewhere": (
         {"kustomization.yaml": listing("a.yaml", "b"), "a.yaml": OLD},
         {"kustomization.yaml": listing("b", "a.yaml"), "a.yaml": NEW},
         {"kustomization.yaml": listing("here.yaml", "b"), "here.yaml": OLD},
         {"kustomization.yaml": listing("b", "here.yaml"), "here.yaml": NEW},
     ),
-    "a file renamed here that upstream's new generator takes by its old name": (
+    "a file renamed locally that upstream's new generator takes by its old name": (
         {"kustomization.yaml": "namePrefix: a-\n", "a.yaml": VALUES},
         {
             "kustomization.yaml": "namePrefix: a-\n" + generator("a.yaml"),
@@ -68,19 +68,19 @@ CASES: dict[str, tuple[Files, Files, Files, Files]] = {
         {"kustomization.yaml": listing("a.yaml", "b.yaml"), "a.yaml": NEW},
         {"kustomization.yaml": listing("a.yaml", "b.yaml"), "a.yaml": NEW},
     ),
-    "a resource renamed here that upstream deleted, and that goes": (
+    "a resource renamed locally that upstream deleted, and that is removed": (
         {"kustomization.yaml": listing("a.yaml", "b.yaml"), "a.yaml": OLD},
         {"kustomization.yaml": listing("b.yaml")},
         {"kustomization.yaml": listing("here.yaml", "b.yaml"), "here.yaml": OLD},
         {"kustomization.yaml": listing("b.yaml")},
     ),
-    "a text that upstream deleted and that stays": (
+    "a text file that upstream deleted and that stays": (
         {"kustomization.yaml": generator("a.env", "b.yaml"), "a.env": VALUES},
         {"kustomization.yaml": generator("b.yaml")},
         {"kustomization.yaml": generator("a.env", "b.yaml"), "a.env": VALUES + "own=1\n"},
         {"kustomization.yaml": generator("a.env", "b.yaml"), "a.env": VALUES + "own=1\n"},
     ),
-    "a folder renamed here that gets a new file": (
+    "a folder renamed locally that gets a new file": (
         {"kustomization.yaml": listing("dev/a.yaml"), "dev/a.yaml": OLD},
         {
             "kustomization.yaml": listing("dev/a.yaml", "dev/b.yaml", "https://x.io//dev"),
@@ -96,19 +96,19 @@ CASES: dict[str, tuple[Files, Files, Files, Files]] = {
             "envs/dev/b.yaml": resource("b"),
         },
     ),
-    "a file renamed here that upstream took apart": (
+    "a file renamed locally that upstream split": (
         {"kustomization.yaml": listing("all.yaml"), "all.yaml": f"{OLD}---\n{resource('x')}"},
         {"kustomization.yaml": listing("w.yaml", "x.yaml"), "w.yaml": NEW, "x.yaml": resource("x")},
         {"kustomization.yaml": listing("here.yaml"), "here.yaml": f"{OLD}---\n{resource('x')}"},
         {"kustomization.yaml": listing("here.yaml"), "here.yaml": f"{NEW}---\n{resource('x')}"},
     ),
-    "a file taken apart here that upstream renamed": (
+    "a file split locally that upstream renamed": (
         {"kustomization.yaml": listing("all.yaml"), "all.yaml": f"{OLD}---\n{resource('x')}"},
         {"kustomization.yaml": listing("new.yaml"), "new.yaml": f"{NEW}---\n{resource('x')}"},
         {"kustomization.yaml": listing("w.yaml", "x.yaml"), "w.yaml": OLD, "x.yaml": resource("x")},
         {"kustomization.yaml": listing("w.yaml", "x.yaml"), "w.yaml": NEW, "x.yaml": resource("x")},
     ),
-    "a file renamed here that upstream put together with another one": (
+    "a file renamed locally that upstream joined with a second file": (
         {
             "kustomization.yaml": listing("w.yaml", "x.yaml"),
             "w.yaml": OLD,
@@ -143,7 +143,7 @@ CASES: dict[str, tuple[Files, Files, Files, Files]] = {
             "envs/dev/a.yaml": NEW,
         },
     ),
-    "all of the root in a folder here, and edited": (
+    "all of the root in a folder locally, and edited": (
         {
             "kustomization.yaml": listing("a.yaml") + "images: [{name: web, newTag: '1'}]\n",
             "a.yaml": OLD,
@@ -170,7 +170,7 @@ CASES: dict[str, tuple[Files, Files, Files, Files]] = {
             "dev/kustomization.yaml": listing("../base"),
         },
     ),
-    "a kustomization in a folder renamed here that names others around it": (
+    "a kustomization in a locally renamed folder that references its neighbours": (
         {
             "dev/kustomization.yaml": listing("../base", "a.yaml"),
             "dev/a.yaml": OLD,

@@ -27,7 +27,7 @@ REST = resource("rest")
         pytest.param(A, None, MINE, MINE, [Kind.COLLISION], id="delete-edit"),
         pytest.param(A, None, A + "# mine\n", None, [Kind.APPLIED], id="delete-comment"),
         pytest.param(A, UP, None, None, [Kind.WITHHELD], id="edit-delete"),
-        pytest.param(A, A, None, None, [], id="deleted-here"),
+        pytest.param(A, A, None, None, [], id="deleted-locally"),
         pytest.param(A, None, None, None, [], id="gone"),
         pytest.param(A, UP, MINE, BOTH, [Kind.APPLIED], id="merged"),
     ],
@@ -187,11 +187,11 @@ def test_local_edits_follow_a_resource_that_upstream_moved() -> None:
             id="the-first",
         ),
         pytest.param({"values.yaml": "a: 1\n"}, {"b/values.yaml": "a: 1\n"}, id="data"),
-        pytest.param({"a.txt": "a\n"}, {"b.txt": "a\n"}, id="a-text"),
+        pytest.param({"a.txt": "a\n"}, {"b.txt": "a\n"}, id="a-string"),
         pytest.param(
             {"a/k.yaml": "apiVersion: x/v1\nkind: Kustomization\nresources: [a]\n"},
             {"b/k.yaml": "apiVersion: x/v1\nkind: Kustomization\nresources: [a]\n"},
-            id="what-has-no-name",
+            id="unnamed-document",
         ),
     ],
 )
@@ -280,11 +280,11 @@ def instance(name: str, project: str = "p1", size: str = "10") -> str:
 @pytest.mark.parametrize(
     "new",
     [
-        pytest.param(instance("billing", "p2"), id="another-one"),
+        pytest.param(instance("billing", "p2"), id="a-different-one"),
         pytest.param(instance("billing"), id="no-word-in-common"),
-        pytest.param(instance("billing-db"), id="not-the-whole-old-name"),
+        pytest.param(instance("billing-db"), id="only-part-of-the-old-name"),
         pytest.param(instance("orders-db2"), id="not-the-same-words"),
-        pytest.param(instance("orders-db-test", "p2"), id="another-text-differs"),
+        pytest.param(instance("orders-db-test", "p2"), id="different-text-differs"),
         pytest.param(
             instance("orders-db-one") + "---\n" + instance("orders-db-two"), id="two-candidates"
         ),
@@ -407,7 +407,9 @@ def stream(names: str) -> str:
     [
         pytest.param("a b", "a new b last", "a mine b", "a mine new b last", id="after-local-one"),
         pytest.param("a b", "a new b", "a mine too b", "a mine too new b", id="after-local-ones"),
-        pytest.param("a", "a new both", "a both", "a new both", id="before-what-both-added"),
+        pytest.param(
+            "a", "a new both", "a both", "a new both", id="before-the-additions-of-both-sides"
+        ),
         pytest.param("b", "new b", "mine b", "new mine b", id="at-the-top"),
     ],
 )
@@ -421,8 +423,8 @@ def test_new_documents_follow_their_neighbour(
 @pytest.mark.parametrize(
     ("original", "upstream", "local", "expected"),
     [
-        pytest.param({"x": "a"}, {}, {"x": "a #"}, {"x": "#"}, id="a-comment-made-here-stays"),
-        pytest.param({"x": "a #"}, {}, {"x": "a #"}, {}, id="upstreams-comment-goes"),
+        pytest.param({"x": "a"}, {}, {"x": "a #"}, {"x": "#"}, id="a-comment-added-locally-stays"),
+        pytest.param({"x": "a #"}, {}, {"x": "a #"}, {}, id="upstream-comment-is-removed"),
         pytest.param({"x": "a"}, {"x": "#"}, {"x": "a"}, {"x": "#"}, id="upstream-left-a-comment"),
         pytest.param({}, {"x": "#"}, {}, {"x": "#"}, id="a-new-file-of-comments"),
         pytest.param({"x": "a"}, {"y": "a #"}, {"z": "a"}, {"z": "a"}, id="no-file-for-a-comment"),

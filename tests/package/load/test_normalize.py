@@ -123,7 +123,11 @@ def _mark(name: str) -> str:
     ("original", "upstream", "local", "expected"),
     [
         pytest.param(
-            {"note": "x"}, {}, {"note": "x", "identifier": "K"}, {"identifier": "K"}, id="last-goes"
+            {"note": "x"},
+            {},
+            {"note": "x", "identifier": "K"},
+            {"identifier": "K"},
+            id="last-is-removed",
         ),
         pytest.param(
             {"blueprint": "a"},
@@ -161,7 +165,7 @@ def _mark(name: str) -> str:
             id="upstream-has-an-identifier-too",
         ),
         pytest.param(
-            {"identifier": "a"}, {}, {"identifier": "K"}, {"identifier": "K"}, id="it-goes-upstream"
+            {"identifier": "a"}, {}, {"identifier": "K"}, {"identifier": "K"}, id="removed-upstream"
         ),
     ],
 )

@@ -37,7 +37,7 @@ def package(*names: str, space: str = "example", labels: str = "", body: str = "
 
 
 EDITS = {
-    "another namespace": {"space": "shop"},
+    "different namespace": {"space": "shop"},
     "the mirror of its image, too": {"space": "shop", "body": "image: m.io/x:1\n"},
 }
 

@@ -116,7 +116,7 @@ FILLED = {
         "images:\n    - name: web-{0} # kpt-set: web-${{{1}}}\n      port: 80\n    - name: job",
         "{}",
     ),
-    "what tells items apart": (
+    "merge key": (
         "members:\n    - member: sa:web@{0}.io # kpt-set: sa:web@${{{1}}}.io\n"
         "    - member: sa:job@{0}.io # kpt-set: sa:job@${{{1}}}.io",
         "{}",
@@ -156,10 +156,14 @@ def test_renamed_setter_does_not_silently_revert_a_value(name: str, theirs: str,
 # What upstream has in place of a value from `${reg}-${tag}`, and what that becomes where the value
 # of `reg` is another one here.
 INSTEAD = {
-    "a text": ("k9s-v1", "", "ours-v1 # kpt-set: ${reg}-${tag}"),
-    "a text for one part": ("k8s-v1 # kpt-set: k8s-${tag}", "", "ours-v1 # kpt-set: ${reg}-${tag}"),
+    "a string": ("k9s-v1", "", "ours-v1 # kpt-set: ${reg}-${tag}"),
+    "a string for one part": (
+        "k8s-v1 # kpt-set: k8s-${tag}",
+        "",
+        "ours-v1 # kpt-set: ${reg}-${tag}",
+    ),
     "no comment": ("k8s-v1", "", "ours-v1"),
-    "a text, and the setter elsewhere": ("k9s-v1", "reg: k8s", "k9s-v1"),
+    "a string, and the setter elsewhere": ("k9s-v1", "reg: k8s", "k9s-v1"),
 }
 
 

@@ -86,18 +86,18 @@ def test_a_replaced_variant_is_not_matched(end: str) -> None:
 
 
 VARIANTS = {
-    "another environment": ("values-prod.yaml", "values-stage.yaml", False),
-    "a text for another one": ("notes_prod.md", "notes_stage.md", False),
+    "different environment": ("values-prod.yaml", "values-stage.yaml", False),
+    "one string replaces a different one": ("notes_prod.md", "notes_stage.md", False),
     "in a folder of its own": ("prod/values.yaml", "stage/values.yaml", False),
     "a longer word": ("values-prod.yaml", "values-production.yaml", True),
     "a longer word for the folder": ("dev/values.yaml", "development/values.yaml", True),
     "a typing error": ("values-notifcations.yaml", "values-notifications.yaml", True),
     "two letters in the wrong order": ("moniotring/values.yaml", "monitoring/values.yaml", True),
-    "another number": ("values-cluster1.yaml", "values-cluster12.yaml", True),
+    "different number": ("values-cluster1.yaml", "values-cluster12.yaml", True),
     "a number within": ("values-cluster12.yaml", "values-cluster2.yaml", False),
     "short words": ("values-east.yaml", "values-est.yaml", False),
-    "another version": ("values-v1.yaml", "values-v2.yaml", True),
-    "another name": ("values.yaml", "defaults.yaml", True),
+    "different version": ("values-v1.yaml", "values-v2.yaml", True),
+    "different name": ("values.yaml", "defaults.yaml", True),
     "a longer name": ("values.yaml", "values-prod.yaml", True),
 }
 
@@ -126,7 +126,7 @@ CHART = {
 BUILT = {"kustomization.yaml": "resources: [../base]\n"}
 FOLDERS: dict[str, tuple[dict[str, str], dict[str, str], dict[str, str], bool]] = {
     "a chart": (CHART, CHART | {"Chart.yaml": "name: gateway\nversion: 1\n"}, {}, True),
-    "most is another": (CHART, CHART | {"Chart.yaml": "a: 1\n", "NOTES.txt": "Ho\n"}, {}, False),
+    "mostly different": (CHART, CHART | {"Chart.yaml": "a: 1\n", "NOTES.txt": "Ho\n"}, {}, False),
     "a third one has the same": (CHART, CHART, CHART, False),
     "a kustomization": (BUILT, BUILT, {}, False),
     "resources": ({"web.yaml": WEB}, {"web.yaml": WEB}, {}, True),

@@ -174,7 +174,7 @@ def ingress(backend: str) -> str:
             [workload("web"), workload("web-worker"), scaler("web-worker")],
             ("maxReplicas: 5", "maxReplicas: 50"),
             False,
-            id="scaler-of-another-one",
+            id="autoscaler-of-a-different-workload",
         ),
         pytest.param(
             [workload("web"), scaler("web"), budget("web")],
@@ -188,14 +188,14 @@ def ingress(backend: str) -> str:
             [workload("web"), workload("web-v2"), scaler("web-v2"), ingress("web-v2")],
             ("maxReplicas: 5", "maxReplicas: 50"),
             False,
-            id="what-else-went-over-means-another-one",
+            id="other-switched-references-mean-a-different-resource",
         ),
         pytest.param(
             [scaler("web")],
             [scaler("web-worker")],
             ("maxReplicas: 5", "maxReplicas: 50"),
             False,
-            id="nothing-tells",
+            id="no-evidence",
         ),
         pytest.param(
             [claim("data")], [claim("data-logs")], ("size: 10", "size: 500"), False,
@@ -206,28 +206,28 @@ def ingress(backend: str) -> str:
             [claim("data-logs"), workload("web"), workload("log", volume="data-logs")],
             ("size: 10", "size: 500"),
             False,
-            id="volume-claimed-by-another-one-before",
+            id="volume-claimed-earlier-by-a-different-workload",
         ),
         pytest.param(
             [workload("web", image="a"), service("web"), scaler("web")],
             [workload("my-web", image="b"), service("my-web", "my-web"), scaler("my-web")],
             ("maxReplicas: 5", "maxReplicas: 50"),
             False,
-            id="another-workload-took-the-name",
+            id="different-workload-took-the-name",
         ),
         pytest.param(
             [workload("web"), service("web"), scaler("web")],
             [workload("api"), service("api", "api"), scaler("api")],
             ("maxReplicas: 5", "maxReplicas: 50"),
             False,
-            id="a-name-that-has-nothing-of-the-old-one",
+            id="unrelated-new-name",
         ),
         pytest.param(
             [workload("web"), scaler("web"), ingress("web")],
             [workload("web"), scaler("web-worker"), ingress("web-worker")],
             ("maxReplicas: 5", "maxReplicas: 50"),
             False,
-            id="scaler-of-what-is-elsewhere",
+            id="autoscaler-of-an-external-workload",
         ),
         pytest.param(
             [claim("web"), workload("web"), service("web-v2", "web-v2"), ingress("web")],
@@ -269,14 +269,14 @@ def ingress(backend: str) -> str:
             [workload("my-web"), service("my-web"), scaler("my-web", name="web"), ingress("web")],
             ("name: main", "name: main, mine: 1"),
             True,
-            id="all-that-named-it-goes-along",
+            id="all-references-follow",
         ),
         pytest.param(
             [workload("web"), service("web"), scaler("web")],
             [workload("my-web"), service("my-web", "my-web"), scaler("my-web")],
             ("maxReplicas: 5", "maxReplicas: 50"),
             True,
-            id="the-name-went-altogether",
+            id="the-name-is-no-longer-used",
         ),
         pytest.param(
             [workload("web"), scaler("web")],
@@ -290,7 +290,7 @@ def ingress(backend: str) -> str:
             [workload("web"), scaler("web", name="web-nights", most=2)],
             ("maxReplicas: 5", "maxReplicas: 50"),
             False,
-            id="for-the-same-one-but-another-thing",
+            id="same-target-with-a-different-purpose",
         ),
     ],
 )  # fmt: skip
@@ -622,9 +622,9 @@ def halves(first: int, second: int) -> Features:
 @pytest.mark.parametrize(
     ("others", "siblings", "expected"),
     [
-        pytest.param([ten(6)], [], ([0], []), id="alike-enough"),
-        pytest.param([ten(5)], [], ([], []), id="not-alike-enough"),
-        pytest.param([ten(10)], [ten(10)], ([], []), id="what-a-sibling-has-too"),
+        pytest.param([ten(6)], [], ([0], []), id="similar-enough"),
+        pytest.param([ten(5)], [], ([], []), id="not-similar-enough"),
+        pytest.param([ten(10)], [ten(10)], ([], []), id="content-shared-with-a-sibling"),
         pytest.param([ten(10)], [ten(0, "y")], ([0], []), id="sibling-with-nothing-in-common"),
         pytest.param([ten(9), ten(9, "y")], [], ([], [[0, 1]]), id="two-good-ones"),
         pytest.param([ten(10), ten(0, "y")], [], ([0], []), id="one-good-one"),
@@ -698,7 +698,9 @@ def test_an_ambiguous_move_is_not_followed() -> None:
         pytest.param({"d/b.yaml": config(5, "b")}, "d/b.yaml", id="half-of-it-elsewhere"),
         pytest.param({"d/b.yaml": config(4, "b")}, "", id="less-than-half-elsewhere"),
         pytest.param(
-            {"b.yaml": config(0, "b"), "d/b.yaml": config(7, "b")}, "b.yaml", id="near-comes-first"
+            {"b.yaml": config(0, "b"), "d/b.yaml": config(7, "b")},
+            "b.yaml",
+            id="nearest-is-preferred",
         ),
         pytest.param(
             {"b.yaml": marked(config(0, "b", "mine"), "/a")}, "b.yaml", id="by-merge-comment"
