@@ -10,7 +10,8 @@ from pkgupdate.credentials import is_credential, is_flag_credential
 from pkgupdate.secrets import looks_secret, secret_spans
 
 _SECRET_DATA: Final = ("data", "stringData", "encryptedData", "literals")
-_SECTION = re.compile(r"(?s).+?(?:\n[ \t>]*+(?:```|~~~)|\Z)")
+_SECTION = re.compile(r".*+(?:\n(?![ \t>]*+(?:```|~~~)).*+)*+")
+"""The lines up to the next fence of a Markdown code block."""
 _LINE = re.compile(
     r"""(?m)^(?P<indent>[ \t>]*+(?:- +)?)(?:['"]?(?P<key>[\w./-]++)['"]?:(?!\S)[ \t]*+)?"""
     r"""['"]?(?P<value>(?:.*[^\s'",])?)"""
@@ -43,6 +44,8 @@ def secret_lines(text: str, *, is_crd: bool = False) -> Iterator[tuple[int, int]
 
 def _is_secret_value(previous: str, key: str, value: str) -> bool:
     """Return whether a line has a credential. previous: the value of the line before it."""
+    if not value:
+        return False
     if value.startswith(("{", "[")) and not value.startswith("{{"):
         return secret_spans(value) != []
     if not key:
