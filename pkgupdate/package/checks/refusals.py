@@ -39,10 +39,10 @@ def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
     large = [
         p for p in paths if _may_exceed_annotation_limit(ctx.full_text(p)) and not ctx.is_ignored(p)
     ]
-    before = (
-        m for p in paths if large for m in oversized_in_file(p, ctx.sources.local.text(p) or "")
-    )
-    if not any(before):
+    before = [(path, ctx.sources.local.text(path) or "") for path in paths if large]
+    # The largest CRD is the likeliest to settle this without parsing.
+    before.sort(key=lambda file: ("openAPIV3Schema" not in file[1], -len(file[1])))
+    if not any(m for path, text in before for m in oversized_in_file(path, text)):
         for resource in (m for path in large for m in oversized_in_file(path, ctx.full_text(path))):
             message = f"exceeds the {MAX_ANNOTATIONS:,} bytes that client-side apply can record"
             yield Finding(place_of(resource), message)
