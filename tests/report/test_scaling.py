@@ -107,7 +107,7 @@ def test_new_separator_below_the_header_needs_no_line_merge(monkeypatch, old, ne
 
 def test_crd_that_no_resource_uses_is_not_parsed(monkeypatch):
     parsed = []
-    monkeypatch.setattr("pkgupdate.package.checks.crds._parse_crd", parsed.append)
+    monkeypatch.setattr("pkgupdate.package.checks.crds._parse_crd", lambda *a: parsed.append(a))
     gadget = {"a.yaml": "apiVersion: example.org/v1\nkind: Gadget\nmetadata:\n  name: a\n"}
     result = merge(*(side | gadget for side in with_crd_fields(3)))
     assert (len(result.changes), parsed) == (1, [])

@@ -11,7 +11,7 @@ from typing import Any, Final
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Part
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split_manifests
-from pkgupdate.package.checks.excerpts import abridge_manifest, without_descriptions
+from pkgupdate.package.checks.excerpts import abridge_manifest, without_unused_schemas
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.paths import Path
@@ -20,7 +20,7 @@ from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
 CRD: Final = "CustomResourceDefinition"
-_KIND: Final = regex(r"kind(?=\W+([\w-]+))")
+_WORD: Final = regex(r"[^\W_]+")
 _NOT_PYTHON: Final = regex(r"\[:\^?\w+:\]|\\[pPQz]")
 """RE2 syntax that Python's regular expressions lack or read differently."""
 _META: Final = ("apiVersion", "kind", "metadata")
@@ -45,17 +45,21 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
     groups = {name.partition(".")[2] for name in changed}
     candidates = ctx.result.manifests if changed else ()
     earlier = {after: before for before, after in ctx.changed_resources.edited}
-    for resource in sorted(
-        {*(m for m in candidates if m.group in groups), *written}, key=lambda m: (m.file, m.id)
-    ):
+    resources = {*(m for m in candidates if m.group in groups), *written}
+    texts = (m.text for resource in resources for m in (resource, earlier.get(resource)) if m)
+    words = frozenset(word for text in texts for word in _WORD.findall(text))
+    for resource in sorted(resources, key=lambda m: (m.file, m.id)):
         name = next((name for name, crd in new.items() if _defines_resource(crd, resource)), None)
         if name is None or not (name in changed or resource in written):
             continue
         if not is_deployed(resource) or ctx.is_ignored(resource.file):
             continue
-        if (found := _find_violations(resource, new[name])) and not is_patch(resource, ctx.result):
+        found = _find_violations(resource, _parse_crd(new[name], words))
+        if found and not is_patch(resource, ctx.result):
             before = earlier.get(resource, None if resource in written else resource)
-            known = _find_violations(before, old[name]) if before and name in old else {}
+            known: Violations = {}
+            if before and name in old:
+                known = _find_violations(before, _parse_crd(old[name], words))
             for key in (key for key in found if key not in known):
                 yield Finding(place_of(resource), found[key], key[0])
 
@@ -71,28 +75,26 @@ def _find_crds(path: str, text: str) -> list[Manifest]:
 
 
 @lru_cache(maxsize=128)
-def _parse_crd(crd: Manifest) -> Any:
-    """Return a CRD's data without descriptions, which are most of the text to parse."""
-    return Manifest(Part(without_descriptions(crd.text), crd.file, 1), crd.key).data
+def _parse_crd(crd: Manifest, words: frozenset[str]) -> Any:
+    """Return a CRD's data, with the schemas of only the fields that are among the words."""
+    return _parse_text(crd, without_unused_schemas(crd.text, words))
 
 
 @lru_cache(maxsize=1024)
-def _mentioned_kinds(crd: Manifest) -> set[str]:
-    """Return the kinds that a CRD may define, without parsing its schemas."""
-    return {*_KIND.findall(abridge_manifest(crd.text))}
+def _defined_kind(crd: Manifest) -> Any:
+    return value_at_path(_parse_text(crd, abridge_manifest(crd.text)), "spec.names.kind")
+
+
+def _parse_text(crd: Manifest, text: str) -> Any:
+    return Manifest(Part(text, crd.file, 1), crd.key).data
 
 
 def _defines_resource(crd: Manifest, resource: Manifest) -> bool:
-    return (
-        crd.name.partition(".")[2] == resource.group
-        and resource.kind in _mentioned_kinds(crd)
-        and value_at_path(_parse_crd(crd), "spec.names.kind") == resource.kind
-    )
+    return crd.name.partition(".")[2] == resource.group and _defined_kind(crd) == resource.kind
 
 
-def _find_violations(resource: Manifest, crd: Manifest) -> Violations:
+def _find_violations(resource: Manifest, definition: Any) -> Violations:
     data, version = kubernetes_data(resource.value), str(value_at_path(resource.data, "apiVersion"))
-    definition = _parse_crd(crd)
     served = [v for v in field_values(definition, "spec.versions.*") if value_at_path(v, "served")]
     entry = next((v for v in served if version.endswith(f"/{value_at_path(v, 'name')}")), None)
     if (

@@ -6,7 +6,7 @@ Each function errs towards "may differ" for any other style.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Set
 from functools import lru_cache
 from typing import Final
 
@@ -20,7 +20,9 @@ _ALIAS: Final = regex(r"[-:,\[] *+\*\w")
 _ANCHOR: Final = regex(r"&(?<![^\s,:\[{]&)\w")
 _SIGNIFICANT_METADATA: Final = regex(r"&|/ingress\.class")
 """An anchor, or an annotation that a cross-field rule reads."""
-_DESCRIPTION: Final = regex(r"\n( ++)description: [^\s{&].*(?:\n+\1 .*)*")
+_FIRST_ENTRY: Final = regex(r"\r?\n( ++)[^\s#-]")
+_NESTED_SCHEMAS: Final = ("properties", "items", "additionalProperties")
+_ANY_VALUE: Final = " {x-kubernetes-preserve-unknown-fields: true}"
 _INERT: Final = regex(r"(image|replicas): .*")
 
 
@@ -80,9 +82,32 @@ def abridge_manifest(text: str) -> str:
     return _replace_blocks(text, ".json:", _hash_long_json)
 
 
-def without_descriptions(crd: str) -> str:
-    """Empty the descriptions in a CRD, which are most of its text."""
-    return _DESCRIPTION.sub(r"\n\1description: ''", crd)
+def without_unused_schemas(crd: str, names: Set[str]) -> str:
+    """Reduce a CRD to what validates resources that have only fields with these names.
+
+    Resources use few of a CRD's fields, and descriptions are most of its text.
+    """
+    if _has_alias(crd):
+        return crd
+    return _replace_blocks(crd, "openAPIV3Schema:", lambda block: _reduce_schema(block, names))
+
+
+def _reduce_schema(block: str, names: Set[str], *, has_fields: bool = False) -> str:
+    """Reduce a schema, or with `has_fields` the block below `properties`. Defaults are kept."""
+    if not (first := _FIRST_ENTRY.match(block)):
+        return block
+    kept = []
+    for entry in re.split(rf"(?=\n{first[1]}[^\s#-])", block):
+        key, colon, value = entry.partition(":")
+        name = key.strip()
+        if has_fields and name.isalnum() and name not in names and "default" not in value:
+            value = _ANY_VALUE
+        elif has_fields or name in _NESTED_SCHEMAS:
+            value = _reduce_schema(value, names, has_fields=not has_fields and name == "properties")
+        elif name == "description":
+            value = " ''"
+        kept += (key, colon, value)
+    return "".join(kept)
 
 
 def _hash_long_json(block: str) -> str:

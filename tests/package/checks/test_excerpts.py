@@ -1,8 +1,11 @@
 """Text inspection finds a block without a parser, or returns more text than was asked for."""
 
-import pytest
+import json
 
-from pkgupdate.package.checks.excerpts import excerpt_at_path, list_items
+import pytest
+import yaml
+
+from pkgupdate.package.checks.excerpts import excerpt_at_path, list_items, without_unused_schemas
 
 DASHBOARD = """\
 data:
@@ -34,3 +37,34 @@ def test_excerpt_of_a_document_with_an_alias_is_the_whole_text(anchored):
 
 def test_excerpt_of_a_missing_key_is_empty():
     assert excerpt_at_path("kind: Service\nspec:\n  type: NodePort\n", "spec.selector") == ""
+
+
+def object_schema(**fields):
+    return {"type": "object", "properties": fields}
+
+
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+def test_reduced_crd_keeps_used_fields_defaults_and_constraints(newline):
+    text = {"type": "string", "maxLength": 3}
+    anything = {"x-kubernetes-preserve-unknown-fields": True}
+    constraints = {"required": ["unused"], "not": {"properties": {"unused": text}}}
+
+    def crd(unused, description):
+        schema = object_schema(
+            description={"description": description, **text},
+            properties={"type": "array", "items": object_schema(used=text, unused=unused)},
+            port={"type": "integer", "default": 80},
+            unused=unused,
+        )
+        return {"schema": {"openAPIV3Schema": schema | constraints}, "served": True}
+
+    source = yaml.safe_dump(json.loads(json.dumps(crd(text, "Long:\nunused:\n  text. " * 9))))
+    reduced = without_unused_schemas(
+        source.replace("\n", newline), {"description", "properties", "used"}
+    )
+    assert yaml.safe_load(reduced) == crd(anything, "")
+
+
+def test_crd_with_an_alias_is_not_reduced():
+    crd = "schema:\n  openAPIV3Schema:\n    properties:\n      a: &a {type: string}\n      b: *a\n"
+    assert without_unused_schemas(crd, {"b"}) == crd
