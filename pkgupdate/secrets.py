@@ -326,13 +326,13 @@ class _Redactor:
         root, text = document.root, document.text
         if root is None or (isinstance(root, Scalar) and root.text == text.strip()):
             return self._redact_unparsed(text, text)  # comments or prose
-        spans = _Spans(text, self._label, self.redact_text, self._without_credentials)
+        spans = _SecretSpans(text, self._label, self.redact_text, self._without_credentials)
         spans.visit(root, _Context.ORDINARY, len(text))
         shown = spans.text_with_labels(document.all_comments)
         return BOM + shown if document.bom else shown
 
 
-class _Spans:
+class _SecretSpans:
     """The ranges to hide in a document, and their labels."""
 
     def __init__(

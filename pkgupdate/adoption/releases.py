@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Final
 
 from pkgupdate.adoption.revisions import Revision
-from pkgupdate.adoption.scoring import Contrast, Documents, Scorer
+from pkgupdate.adoption.scoring import Documents, LineDifferences, Scorer
 from pkgupdate.upstream.refs import package_versions
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import Version, compare_versions
@@ -142,7 +142,9 @@ def _matches_better_than_release(scorer: Scorer, version: Documents, release: Do
     return found.extra_distance < 0 and not (found.stale or found.added)
 
 
-def _compare_on_shared_resources(scorer: Scorer, release: Documents, other: Documents) -> Contrast:
+def _compare_on_shared_resources(
+    scorer: Scorer, release: Documents, other: Documents
+) -> LineDifferences:
     """Ignore the resources that the release lacks: the copy's Namespace may be the user's own."""
     keys = {document.key for documents in release.values() for document in documents}
     shared = {name: [d for d in documents if d.key in keys] for name, documents in other.items()}

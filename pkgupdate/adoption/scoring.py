@@ -22,7 +22,7 @@ MIN_SAME_NAMES: Final = 0.8
 MIN_SAME_LINES: Final = 0.7
 
 
-class Contrast(NamedTuple):
+class LineDifferences(NamedTuple):
     """The lines in which a version differs from a base, ignoring images and version numbers.
 
     found, missed: the copy's lines that only the version has, and that only the base has.
@@ -109,14 +109,14 @@ class Scorer:
             ours.masked.total() or 1
         )
 
-    def compare_with_base(self, version: Documents, base: Documents) -> Contrast:
+    def compare_with_base(self, version: Documents, base: Documents) -> LineDifferences:
         """Count the lines in which a version differs from a base."""
         ours, one, other = self._pooled, _combined_features(version), _combined_features(base)
         gained, lost = one.masked - other.masked, other.masked - one.masked
         shared, before = ours.masked & one.masked, ours.masked & other.masked
         found, missed = (shared - before).total(), (before - shared).total()
         stale = ((ours.lines & other.lines) - one.lines).total()
-        return Contrast(
+        return LineDifferences(
             found,
             missed,
             gained.total() - found,

@@ -57,12 +57,12 @@ class BuildInputs:
 
 def find_build_inputs(folder: str, read: Reader) -> BuildInputs:
     """Follow the references of the kustomization in a folder."""
-    collector = _Collector(BuildInputs(folder), read)
+    collector = _InputCollector(BuildInputs(folder), read)
     collector.add_folder(folder, None)
     return collector.inputs
 
 
-class _Collector:
+class _InputCollector:
     """Walks kustomizations. `user` is the folder for which a plugin's configuration is loaded."""
 
     def __init__(self, inputs: BuildInputs, read: Reader) -> None:

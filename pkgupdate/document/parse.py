@@ -70,13 +70,13 @@ def parse_tree(text: str) -> ParseTree:
     enabled = gc.isenabled()
     gc.disable()  # the trees have no cycles; collections cost up to 4 times the parse on 1 MB
     try:
-        return _Builder(text).build()
+        return _TreeBuilder(text).build()
     finally:
         if enabled:
             gc.enable()
 
 
-class _Builder:
+class _TreeBuilder:
     """Builds the trees of one text; `_consume_events` is one loop because it is the hot path."""
 
     def __init__(self, text: str) -> None:

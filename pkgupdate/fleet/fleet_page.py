@@ -14,7 +14,7 @@ from pkgupdate.report.markdown import escape, escape_html, table_lines
 if TYPE_CHECKING:
     from pkgupdate.errors import PkgUpdateError
     from pkgupdate.fleet.outcome import PackageOutcome
-    from pkgupdate.fleet.status import Standing
+    from pkgupdate.fleet.status import FleetVersions
     from pkgupdate.review.page import PackagePage
 
 
@@ -37,7 +37,7 @@ class FleetPage(NamedTuple):
 
 
 def fleet_page(
-    standing: Standing,
+    standing: FleetVersions,
     outcomes: Sequence[PackageOutcome],
     failed: Iterable[tuple[str, PkgUpdateError | None]],
     short: Mapping[str, str],

@@ -46,7 +46,7 @@ class ForkVersion(NamedTuple):
         return self.behind == 0 and not self.pending_files
 
 
-class Standing(NamedTuple):
+class FleetVersions(NamedTuple):
     """The versions in a fleet. `errors` pairs each error with its package."""
 
     versions: tuple[ForkVersion, ...]
@@ -61,7 +61,7 @@ class Standing(NamedTuple):
 
 def fleet_status(
     surveys: Sequence[Survey], packages: Iterable[Package], repositories: Repositories
-) -> Standing:
+) -> FleetVersions:
     """Group forks by upstream and locked version, the most outdated last."""
     short = short_names(survey.member.name for survey in surveys)
     groups: dict[tuple[Any, ...], list[Package]] = {}
@@ -80,7 +80,7 @@ def fleet_status(
     fetch_histories((first for first, *_ in groups.values()), repositories)
     versions = [_fork_version(members, short, repositories) for members in groups.values()]
     versions.sort(key=lambda v: (v.upstream, v.behind is None, v.behind, v.ref))
-    return Standing(tuple(versions), tuple(without), tuple(errors))
+    return FleetVersions(tuple(versions), tuple(without), tuple(errors))
 
 
 def _package_label(package: Package, short: Mapping[str, str]) -> str:
@@ -122,7 +122,7 @@ def _count_commits_behind(package: Package, repositories: Repositories) -> int |
         return None
 
 
-def status_rows(standing: Standing, *, all_names: bool = False) -> list[tuple[str, ...]]:
+def status_rows(standing: FleetVersions, *, all_names: bool = False) -> list[tuple[str, ...]]:
     """Return the status table with its header row. Packages without an upstream come last."""
     rows: list[tuple[str, ...]] = [_HEAD]
     for number, version in enumerate(standing.versions):
@@ -153,25 +153,25 @@ def format_commits_behind(commits: int) -> str:
     return count(commits, "commit") if commits else "-"
 
 
-def render_fleet_status(standing: Standing, width: int | None, *, verbose: bool) -> str:
+def render_fleet_status(standing: FleetVersions, width: int | None, *, verbose: bool) -> str:
     """Render the status as text. `verbose` lists every package."""
     return "\n\n".join(_text_blocks(standing, width, verbose=verbose)) + "\n"
 
 
-def _text_blocks(standing: Standing, width: int | None, *, verbose: bool) -> Iterator[str]:
+def _text_blocks(standing: FleetVersions, width: int | None, *, verbose: bool) -> Iterator[str]:
     if standing.versions or standing.without_upstream:
         yield render_name_table(width, status_rows(standing, all_names=verbose))
     yield status_summary(standing)
 
 
-def status_summary(standing: Standing) -> str:
+def status_summary(standing: FleetVersions) -> str:
     """Return a line such as `3 forks, 1 behind.`"""
     behind = sum(len(v.forks) for v in standing.versions if v.newest and not v.is_current)
     failed = f", {count(len(standing.errors), 'error')}" if standing.errors else ""
     return f"{count(standing.package_count, 'fork')}, {behind} behind{failed}."
 
 
-def status_json(standing: Standing) -> dict[str, Any]:
+def status_json(standing: FleetVersions) -> dict[str, Any]:
     """Return the status as JSON data."""
     return {
         "apiVersion": API_VERSION,

@@ -57,7 +57,7 @@ class Bisection:
 
 
 @dataclass(slots=True)
-class _Search:
+class _Bisector:
     """A binary search over a route."""
 
     root: Path
@@ -125,7 +125,7 @@ def bisect_package(
     kptfile = read_package_kptfile(root)
     good = good or kptfile.require_lock().commit
     history = find_upstream_steps(kptfile, good, bad, Pace.CHANGES, repositories, options)
-    return _Search(root, history, options, repositories, command, on_trial).bisect_commits(
+    return _Bisector(root, history, options, repositories, command, on_trial).bisect_commits(
         good, bad
     )
 

@@ -35,7 +35,7 @@ from pkgupdate.settings.table import did_you_mean
 KIND: Final = "PackageBlame"
 
 
-class Blamed(NamedTuple):
+class BlamedValue(NamedTuple):
     """One value with secrets masked. upstream: the upstream commit that set it, with `--deep`."""
 
     line: Line
@@ -58,7 +58,7 @@ class Blame:
     """
 
     package: LocalPackage
-    values: list[Blamed]
+    values: list[BlamedValue]
     oldest: str = ""
     unknown: tuple[str, ...] = ()
 
@@ -100,12 +100,12 @@ def blame_package(
         )
 
 
-def _blame_value(line: Line, origins: PackageOrigins, *, deep: bool) -> Blamed:
+def _blame_value(line: Line, origins: PackageOrigins, *, deep: bool) -> BlamedValue:
     upstream = origins.upstream_origin(line) if deep else None
-    return Blamed(_mask_secret(line), upstream, origins.writing_functions(line, upstream))
+    return BlamedValue(_mask_secret(line), upstream, origins.writing_functions(line, upstream))
 
 
-def _format_source(value: Blamed) -> str:
+def _format_source(value: BlamedValue) -> str:
     return f"{source_text(value.local_origin)} {printable(value.function)}".rstrip()
 
 
@@ -166,7 +166,7 @@ def render_blame_json(blame: Blame) -> str:
     return json.dumps(data, indent=2) + "\n"
 
 
-def _value_json(value: Blamed) -> dict[str, Any]:
+def _value_json(value: BlamedValue) -> dict[str, Any]:
     origin, upstream = value.local_origin, value.upstream
     return {
         "file": value.line.file,
@@ -206,7 +206,7 @@ def _mask_secret(line: Line) -> Line:
     return line if value is line.value else line._replace(value=value)
 
 
-def _commit_ids(value: Blamed) -> tuple[str, str]:
+def _commit_ids(value: BlamedValue) -> tuple[str, str]:
     return _short_commit_id(value.local_origin), _short_commit_id(
         value.upstream
     ) if value.upstream else ""
@@ -222,10 +222,10 @@ def _distinct_commits(origins: Iterable[Origin]) -> Iterator[Committed]:
             yield Committed(_short_commit_id(origin), origin.time, origin.author, origin.subject)
 
 
-def _format_value(value: Blamed) -> str:
+def _format_value(value: BlamedValue) -> str:
     return one_line(value.line.value, VALUE_WIDTH) if value.line.path else "(whole file)"
 
 
-def _format_path_and_value(value: Blamed) -> str:
+def _format_path_and_value(value: BlamedValue) -> str:
     path = path_text(value.line.path)
     return f"{printable(path)}: {_format_value(value)}" if path else _format_value(value)

@@ -152,16 +152,16 @@ def package_statuses(
                 status.error = e
     with ExitStack() as stack:
         surveys = [
-            _Survey(group, stack.enter_context(Repositories(options)), options, local)
+            _StatusCollector(group, stack.enter_context(Repositories(options)), options, local)
             for group in groups.values()
         ]
-        run_concurrently(_Survey.fetch_upstream_history, surveys)
+        run_concurrently(_StatusCollector.fetch_upstream_history, surveys)
         for survey in surveys:
             survey.find_local_changes()
     return statuses
 
 
-class _Survey:
+class _StatusCollector:
     """The packages of one upstream repository."""
 
     def __init__(

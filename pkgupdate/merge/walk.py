@@ -29,12 +29,12 @@ from pkgupdate.merge.comments.by_node import (
 )
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import ASKED, Allowed, Verdict
-from pkgupdate.merge.match.guesses import Guesses
+from pkgupdate.merge.match.guesses import HeuristicMatches
 from pkgupdate.merge.match.item_names import KeyOf, item_policy_selectors, keys_of_all_items
 from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.match.order import common_orders, insertion_points
 from pkgupdate.merge.match.rows import ListMatching, Row, list_items, row_order_by_side, row_slots
-from pkgupdate.merge.match.split_join import Regrouped
+from pkgupdate.merge.match.split_join import MovedEntries
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import EditFilter, Record
 from pkgupdate.merge.rules import maps, partial_policy
@@ -143,8 +143,8 @@ class DocumentMerge:
         self._commented = entries_with_changed_comments(documents)
         substitution = Substitution(self._options.setters, documents.local)
         self._context = Context(record, self._options, substitution, self._commented, set(), {})
-        self._guesses = Guesses(self.policy.guesses, {}, set())
-        self._regrouped = Regrouped()
+        self._guesses = HeuristicMatches(self.policy.guesses, {}, set())
+        self._regrouped = MovedEntries()
         anchors = documents.map(_anchor_names)
         self._upstream_anchors = anchors.upstream
         self._new_anchors = anchors.upstream - anchors.original

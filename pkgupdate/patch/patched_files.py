@@ -109,7 +109,7 @@ def apply_patches(
     """
     streams = {path: Stream(text, name=path) for path, text in files.items()}
     places = [place for path, stream in streams.items() for place in _file_resources(path, stream)]
-    find = _Finder(places)
+    find = _TargetFinder(places)
     added: list[tuple[str, Map]] = []
     for patch in patches:
         place = find(patch)
@@ -131,7 +131,7 @@ def _file_resources(path: str, stream: Stream) -> Iterator[_Resource]:
             yield _Resource(path, i, resource_data(part.document.data, path))
 
 
-class _Finder:
+class _TargetFinder:
     """Finds the target of a patch."""
 
     def __init__(self, places: list[_Resource]) -> None:

@@ -69,7 +69,7 @@ class Checkout:
         """The package's files, even outside a sparse checkout. Raises as `git_status_codes`."""
         disk = DiskTree(self._root)
         return (
-            Overlay(disk, _Blobs(self._sparse_checkout_files, self._run_git))
+            Overlay(disk, _GitOnlyTree(self._sparse_checkout_files, self._run_git))
             if self._sparse_checkout_files
             else disk
         )
@@ -435,7 +435,7 @@ class Checkout:
             ) from e
 
 
-class _Blobs:
+class _GitOnlyTree:
     """A tree of files that exist in Git but not on disk."""
 
     def __init__(self, entries: Mapping[str, FileEntry], run: Callable[..., bytes]) -> None:

@@ -42,7 +42,7 @@ _Sections: TypeAlias = "tuple[UpstreamSection | None, LockSection | None]"
 """A Kptfile's `upstream` and `upstreamLock`."""
 
 
-class _Parent(NamedTuple):
+class _ParentPackage(NamedTuple):
     """An enclosing package that has already been planned."""
 
     follows: UpstreamSection
@@ -69,7 +69,7 @@ def retargets_subpackage(
 
     versions: the parent's original and new upstream trees.
     """
-    if sub[0] and _Parent(around, new_ref).subpackage_gets_new_ref(sub[0]):
+    if sub[0] and _ParentPackage(around, new_ref).subpackage_gets_new_ref(sub[0]):
         return True
     original, upstream = (_upstream_and_lock(tree, place) for tree in versions)
     return original is not None and original != upstream and _has_original_source(original, sub)
@@ -91,10 +91,14 @@ class NestedPackages:
     def fetch_subpackages(self) -> None:
         """Fetch the subpackages that a newly fetched root holds as bare Kptfiles."""
         follows = self._planner.kptfile("").require_upstream()
-        self._plan_subpackages("", (_Parent(follows, follows.ref),))
+        self._plan_subpackages("", (_ParentPackage(follows, follows.ref),))
 
     def _plan_package(
-        self, directory: str, ref: str | None, strategy: str | None, around: tuple[_Parent, ...]
+        self,
+        directory: str,
+        ref: str | None,
+        strategy: str | None,
+        around: tuple[_ParentPackage, ...],
     ) -> None:
         if len(self.plans) >= MAX_PACKAGES:
             raise PackageError("too-many-packages", f"there are more than {MAX_PACKAGES} packages")
@@ -105,9 +109,9 @@ class NestedPackages:
         # An adopted file does not own the folders beside it.
         if self._recurse and "files" not in self._planner.kptfile(directory).tracking:
             new_ref = self._planner.kptfile(directory).require_upstream().ref
-            self._plan_subpackages(directory, (*around, _Parent(follows, new_ref)))
+            self._plan_subpackages(directory, (*around, _ParentPackage(follows, new_ref)))
 
-    def _plan_subpackages(self, directory: str, around: tuple[_Parent, ...]) -> None:
+    def _plan_subpackages(self, directory: str, around: tuple[_ParentPackage, ...]) -> None:
         """Plan the independent subpackages directly inside a planned package."""
         inside = [d for d, independent in self._find_subpackages(directory).items() if independent]
         for sub in inside:
@@ -121,7 +125,7 @@ class NestedPackages:
                     e.where = Location(file=path_in(place, KPTFILE))
                 raise
 
-    def _plan_subpackage(self, directory: str, around: tuple[_Parent, ...]) -> None:
+    def _plan_subpackage(self, directory: str, around: tuple[_ParentPackage, ...]) -> None:
         on_disk = self._planner.workspace.read_from_disk(path_in(directory, KPTFILE))
         try:
             kptfile = self._planner.kptfile(directory)
@@ -140,7 +144,7 @@ class NestedPackages:
         elif _introduces_local_path(follows, around[-1].follows, on_disk):
             self._note_skipped(directory, "its Kptfile came from a remote, but names a local path")
         elif kptfile.lock is not None and on_disk is None:
-            self._plan_subpackages(directory, (*around, _Parent(follows, follows.ref)))
+            self._plan_subpackages(directory, (*around, _ParentPackage(follows, follows.ref)))
         else:
             leader = next(
                 (outer for outer in reversed(around) if outer.subpackage_gets_new_ref(follows)),

@@ -51,7 +51,7 @@ class Selection(NamedTuple):
 
 def select_resources(tree: Tree, where: str) -> Selection:
     """Filter a tree by a CEL expression. Raises PolicyError `bad-condition`."""
-    selector = _Selector(where)
+    selector = _ResourceFilter(where)
     selected = _edit_documents(tree, list(_files_to_filter(tree)), selector.filter_document)
     dropped = tree.entries.keys() - selected.entries.keys()
     kustomizations = list(filter(is_kustomization, selected.entries))
@@ -90,7 +90,7 @@ def _has_unparsable_resources(text: str) -> bool:
     return False
 
 
-class _Selector:
+class _ResourceFilter:
     def __init__(self, where: str) -> None:
         self._condition = resource_condition(where)
         self.matches = 0

@@ -77,11 +77,11 @@ def apply_line_changes(
     return (
         marks
         if document.root is None
-        else _Lines(document, origins).updated_origins(document.root, marks, schema)
+        else _ChangedLines(document, origins).updated_origins(document.root, marks, schema)
     )
 
 
-class _Lines:
+class _ChangedLines:
     def __init__(self, document: Document, origins: Mapping[int, int]) -> None:
         self._document = document
         self._origins = origins

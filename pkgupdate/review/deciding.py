@@ -344,7 +344,7 @@ class Review:
     def _merge_affected_files(self, files: frozenset[str]) -> ReviewOutcome:
         assert self._merge_alone
         original, upstream, local = (
-            _Narrow(self._local, self._versions.get(name, self._local), files)
+            _NarrowedTree(self._local, self._versions.get(name, self._local), files)
             for name in ("original", "upstream", "local")
         )
         return self._merge_alone(Sides(original, upstream, local), self._answers.choices)
@@ -422,7 +422,7 @@ class FirstFiles:
             return sides
         first = frozenset(light[:_FIRST_FILES] or stay[:1])
         self.left_out += (path_in(directory, path) for path in sorted(changed) if path not in first)
-        return sides.map(lambda tree: _Narrow(sides.local, tree, first))
+        return sides.map(lambda tree: _NarrowedTree(sides.local, tree, first))
 
 
 def _is_edited(path: str, sides: Sides[Tree]) -> bool:
@@ -434,7 +434,7 @@ def _is_edited(path: str, sides: Sides[Tree]) -> bool:
     return text is None or blob_id(strip_merge_comment(text).encode()) != fetched
 
 
-class _Narrow:
+class _NarrowedTree:
     """The local tree, with a few files taken from another version.
 
     The remaining files are equal in every version, so their paths serve as hashes.

@@ -96,7 +96,7 @@ class PackageTexts:
     """
 
     def __init__(self, versions: Mapping[str, Tree], *, shows_secrets: bool = False) -> None:
-        self._sides = {name: _Side(tree) for name, tree in versions.items()}
+        self._sides = {name: _VersionTexts(tree) for name, tree in versions.items()}
         self._shows_secrets = shows_secrets
 
     def texts_by_version(self, resource: str, paths: Sequence[str]) -> dict[str, str]:
@@ -139,7 +139,7 @@ def _add_fetch_metadata(text: str, here: str, path: str) -> str:
         return text
 
 
-class _Side:
+class _VersionTexts:
     def __init__(self, tree: Tree) -> None:
         self._tree = tree
         self._texts: dict[str, list[tuple[str, str]]] = {}

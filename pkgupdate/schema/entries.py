@@ -56,10 +56,10 @@ _Pending: TypeAlias = "tuple[tuple[Pattern, ListRule], ...]"
 def apply_schema_entries(schema: Schema, entries: Iterable[SchemaEntry]) -> Schema:
     """Apply the entries to a schema. The first entry for a list wins."""
     pending = tuple((entry.path, entry.rule) for entry in entries)
-    return _Amended(schema, pending, None) if pending else schema
+    return _AmendedSchema(schema, pending, None) if pending else schema
 
 
-class _Amended(Schema):
+class _AmendedSchema(Schema):
     """A schema in which list rules override `base` or its descendants."""
 
     __slots__ = ("_base", "_fields", "_item", "_pending")
@@ -100,7 +100,7 @@ class _Amended(Schema):
         ]
         rule = next((r for rest, r in rests if all(part is ANY_DEPTH for part in rest)), None)
         pending = tuple((rest, r) for rest, r in dict.fromkeys(rests) if rest)
-        return _Amended(base, pending, rule) if pending or rule else base
+        return _AmendedSchema(base, pending, rule) if pending or rule else base
 
 
 def _remaining_patterns(path: Pattern, segment: str | Wildcard) -> Iterator[Pattern]:

@@ -256,7 +256,7 @@ def _parse_policy_document(text: str, path: Path, where: Where) -> SettingsFile:
     from pkgupdate.document.document import Document
     from pkgupdate.document.nodes import Mapping as MappingNode
 
-    reader = _Reader(path, Document(text, name=str(path)), where)
+    reader = _PolicyReader(path, Document(text, name=str(path)), where)
     root = reader.document.root
     if root is None:
         return SettingsFile(path)
@@ -265,7 +265,7 @@ def _parse_policy_document(text: str, path: Path, where: Where) -> SettingsFile:
     return reader.read(root)
 
 
-class _Reader(FieldReader):
+class _PolicyReader(FieldReader):
     """Reads one file."""
 
     def __init__(self, path: Path, document: Document, where: Where) -> None:

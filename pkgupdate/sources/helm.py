@@ -28,7 +28,7 @@ from pkgupdate.sources.content import DEFAULT_NAME
 from pkgupdate.sources.helm_chart import Chart, Keys, builtin_api_versions, leaf_values, load_values
 from pkgupdate.sources.helm_effects import (
     MAX_TRIALS,
-    Trials,
+    TrialRenders,
     unused_values,
     values_with_source_file,
 )
@@ -161,7 +161,7 @@ class HelmSource:
             if not first:
                 raise bad_content_error(self.source, "renders no resources")
             chart = Chart(content := archive.read_bytes(), self.source)
-            trials, given = Trials(render, *outputs), values_with_source_file(self.values)
+            trials, given = TrialRenders(render, *outputs), values_with_source_file(self.values)
             apis = _missing_apis(chart, options, trials)
             unused = tuple(unused_values(chart, given, trials))
         hooks = [path for path, state in first.items() if _HOOK.search(state.content)]
@@ -266,7 +266,7 @@ class HelmSource:
         return run_program("helm", *words, timeout=self.timeout)
 
 
-def _missing_apis(chart: Chart, options: Mapping[str, Any], trials: Trials) -> list[str]:
+def _missing_apis(chart: Chart, options: Mapping[str, Any], trials: TrialRenders) -> list[str]:
     """List the APIs outside Kubernetes that were not given and would change the output."""
     built_in = {api.partition("/")[0] for api in builtin_api_versions(options["kubeVersion"])}
     asked = [api for api in chart.queried_api_versions if api.partition("/")[0] not in built_in]

@@ -20,7 +20,7 @@ Render = Callable[[Mapping[str, Any], Sequence[str]], bytes]
 """Renders with overriding values and additional APIs."""
 
 
-class Trials:
+class TrialRenders:
     """Compares trial renders with two ordinary ones, ignoring the lines that are random."""
 
     def __init__(self, render: Render, first: bytes, second: bytes) -> None:
@@ -66,7 +66,7 @@ def values_with_source_file(files: Mapping[str, bytes]) -> dict[Keys, tuple[str,
 
 
 def unused_values(
-    chart: Chart, given: Mapping[Keys, tuple[str, Any]], trials: Trials
+    chart: Chart, given: Mapping[Keys, tuple[str, Any]], trials: TrialRenders
 ) -> Iterator[UnusedValue]:
     """Yield the values that no template mentions, and whose change leaves the output the same."""
     suspects = [

@@ -68,7 +68,7 @@ class Stabilized(NamedTuple):
 
 
 @dataclass(eq=False)
-class _Random:
+class _GeneratedValue:
     """A scalar with generated parts.
 
     text: decoded, if the scalar is base64. parts: the previous content of each span, if known.
@@ -181,7 +181,7 @@ def keep_generated_values(
     return Stabilized(files, names[False], names[True], warnings)
 
 
-def _find_generated_values(first: Files, second: Files) -> Iterator[_Random]:
+def _find_generated_values(first: Files, second: Files) -> Iterator[_GeneratedValue]:
     for file in sorted(first.keys() & second.keys()):
         if first[file] == second[file]:
             continue
@@ -198,12 +198,12 @@ def _find_generated_values(first: Files, second: Files) -> Iterator[_Random]:
                 place = file, number, document_identity(one) or Identity("", ""), one.document
                 for steps, scalar in dict(ours).items():
                     if steps in twins and twins[steps].text != scalar.text:
-                        yield _Random(*place, steps, scalar, twins[steps].text)
+                        yield _GeneratedValue(*place, steps, scalar, twins[steps].text)
 
 
 def _previous_values(
-    found: Sequence[_Random], previous: PreviousResources
-) -> dict[_Random, tuple[str, str]]:
+    found: Sequence[_GeneratedValue], previous: PreviousResources
+) -> dict[_GeneratedValue, tuple[str, str]]:
     """Return the text and spelling that each value has in another version."""
     result = {}
     for _, group in groupby(found, lambda each: (each.file, each.part)):
@@ -233,7 +233,7 @@ def _decoded_entries(document: Document) -> dict[str, str]:
 
 
 def _renew_hashes(
-    found: Sequence[_Random], values: dict[str, str], passwords: Sequence[str]
+    found: Sequence[_GeneratedValue], values: dict[str, str], passwords: Sequence[str]
 ) -> None:
     """Correct the hashes in `values` whose password changed, and flag the unverified ones."""
     generated = [word for each in found for word in each.generated_words if len(word) >= MIN_WORD]
@@ -249,7 +249,9 @@ def _renew_hashes(
                     each.problem = each.problem or _UNVERIFIED * (word in each.generated_words)
 
 
-def _renew_checksums(found: Sequence[_Random], previous: PreviousResources, files: Files) -> None:
+def _renew_checksums(
+    found: Sequence[_GeneratedValue], previous: PreviousResources, files: Files
+) -> None:
     """Renew checksums if the data that they may cover has changed."""
     has_generated = {(each.file, each.identity.kind) for each in found}
     for file, identity, part in list_resources(files):
@@ -268,7 +270,7 @@ def _renew_checksums(found: Sequence[_Random], previous: PreviousResources, file
                 each.result = each.scalar.text if each.is_checksum else each.result
 
 
-def _flag_regenerated_values(found: Sequence[_Random], base: Files, files: Files) -> None:
+def _flag_regenerated_values(found: Sequence[_GeneratedValue], base: Files, files: Files) -> None:
     """Flag new generated words if a word of the same shape vanished from that kind of resource."""
 
     def value_format_key(word: str) -> object:
@@ -304,7 +306,7 @@ def _flag_regenerated_values(found: Sequence[_Random], base: Files, files: Files
             )
 
 
-def _write_kept_values(first: Files, found: Sequence[_Random]) -> Files:
+def _write_kept_values(first: Files, found: Sequence[_GeneratedValue]) -> Files:
     files, spellings = dict(first), {each.old: each.source for each in found if each.old}
     for file, in_file in groupby(found, lambda each: each.file):
         texts = [part.text for part in split_into_documents(first[file])]
@@ -335,7 +337,7 @@ def _substitute_values(text: str, values: Mapping[str, str]) -> str:
     return text
 
 
-def _format_like_render(value: _Random, text: str, spellings: Mapping[str, str]) -> str:
+def _format_like_render(value: _GeneratedValue, text: str, spellings: Mapping[str, str]) -> str:
     """Write a kept value in the style of the render, so that repeating it changes nothing."""
     source = value.document.text[value.scalar.start : value.scalar.end].rstrip()
     if PLACEHOLDER.fullmatch(text):

@@ -122,7 +122,7 @@ def run_concurrently(work: Callable[[_T], object], items: Iterable[_T]) -> None:
             raise
 
 
-class _Listener:
+class _StderrReader:
     """Reads Git's stderr, reporting progress lines and collecting the rest."""
 
     _PROGRESS = regex(
@@ -242,7 +242,7 @@ class Gateway:
             child.stdin = None  # `communicate` writes nothing more once it has timed out
             threading.Thread(target=_feed_stdin, args=(pipe, stdin), daemon=True).start()
         try:
-            listener = _Listener(child, self._report_object_progress) if is_remote else None
+            listener = _StderrReader(child, self._report_object_progress) if is_remote else None
             import_until(lambda: child.poll() is not None)
             stdout, stderr = self._wait_for_process(child, began, listener)
             if listener:
@@ -263,7 +263,7 @@ class Gateway:
         return Output(stdout, text)
 
     def _wait_for_process(
-        self, child: subprocess.Popen[bytes], began: float, listener: _Listener | None
+        self, child: subprocess.Popen[bytes], began: float, listener: _StderrReader | None
     ) -> tuple[bytes, bytes]:
         """Wait for the end of a process. Raises _Timeout."""
         while True:

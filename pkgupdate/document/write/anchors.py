@@ -28,7 +28,7 @@ from pkgupdate.document.write.edits import Content
 Place: TypeAlias = tuple[Collection, int]
 
 
-class Anchors:
+class AnchorResolver:
     """The anchors of a document that receives new content.
 
     added: the existing values that need an anchor for an incoming alias, with its name.

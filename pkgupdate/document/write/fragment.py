@@ -27,7 +27,7 @@ from pkgupdate.document.write.changeset import source_document, source_node
 from pkgupdate.document.write.edits import Content, FromData, FromEntry, FromRoot, InsertEntry
 from pkgupdate.document.write.intent import Intent
 from pkgupdate.document.write.json_style import is_json
-from pkgupdate.document.write.relocate import Relocation
+from pkgupdate.document.write.relocate import SourceCopier
 from pkgupdate.document.write.render import (
     block_lines,
     entry_lines,
@@ -328,14 +328,14 @@ class FragmentBuilder:
 
     def _make_relocation(
         self, content: Content, source: Document, style: Style
-    ) -> Relocation | None:
+    ) -> SourceCopier | None:
         if source.has_unusual_line_breaks:
             return None
         # Files may mix indents. If both have the same style, keep the source's indentation.
         indents = zip(style, source.style, strict=True)
         other = Style(*(None if its in (None, mine) else mine for mine, its in indents))
         position = self.intent.anchors.insertion_offset(content)
-        return Relocation(source, None if other == Style() else other, self.intent, position)
+        return SourceCopier(source, None if other == Style() else other, self.intent, position)
 
     def _assemble_entry(self, fragment: Fragment, key: Value | None, style: Style) -> list[str]:
         """Assemble an entry from its key and the rendered value."""

@@ -26,7 +26,7 @@ from pkgupdate.document.nodes import (
     walk_nodes,
 )
 from pkgupdate.document.values import NULL, Value
-from pkgupdate.document.write.anchors import Anchors
+from pkgupdate.document.write.anchors import AnchorResolver
 from pkgupdate.document.write.changeset import ChangeSet, group_edits, source_node
 from pkgupdate.document.write.edits import (
     Content,
@@ -52,7 +52,9 @@ class Intent:
         self.changes = changes
         self.parents = document.collection_parents if changes.by_collection else {}
         self.touched = self._affected_collections()
-        self.anchors = Anchors(document, changes, self.is_anchor_removed, self.is_entry_overwritten)
+        self.anchors = AnchorResolver(
+            document, changes, self.is_anchor_removed, self.is_entry_overwritten
+        )
         self._aliases: dict[int, Value] = {}
         self._replaced = {
             id(c.collection.entries[i].value): content

@@ -14,13 +14,19 @@ from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.nodes import Collection, Node, Scalar, Sequence, is_block
 from pkgupdate.document.style import Style
 from pkgupdate.document.write.intent import Intent
-from pkgupdate.document.write.render import Loose, dedented, flow_text, indent_by_level, indented
+from pkgupdate.document.write.render import (
+    UnalignedLine,
+    dedented,
+    flow_text,
+    indent_by_level,
+    indented,
+)
 from pkgupdate.regex import regex
 
 _INDICATOR = regex(r"(?:[&!]\S*[ \t]+)*[|>][-+]?[1-9]")
 
 
-class Relocation:
+class SourceCopier:
     """Copies parts of one document; `style` None keeps the indents of the source."""
 
     def __init__(
@@ -283,6 +289,6 @@ class Relocation:
         """Return comment and blank lines, indented relative to `column`."""
         texts = ((line.lstrip(), len(line) - len(line.lstrip()) - column) for line in lines)
         return [
-            Loose(width, text) if text and width < 0 else " " * width + text if text else ""
+            UnalignedLine(width, text) if text and width < 0 else " " * width + text if text else ""
             for text, width in texts
         ]

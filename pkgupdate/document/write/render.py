@@ -165,7 +165,7 @@ def inline_lines(value: Value, quote: str = "") -> list[str]:
     return [flow_text(value) if isinstance(value, dict | list) else scalar_text(value, quote)]
 
 
-class Loose(str):
+class UnalignedLine(str):
     """A whitespace-only line, or a comment indented less than its neighbours.
 
     width: its indent. This may become negative, so that dedenting and indenting are reversible.
@@ -175,22 +175,22 @@ class Loose(str):
     text: str
     width: int
 
-    def __new__(cls, width: int, text: str = "") -> Loose:
+    def __new__(cls, width: int, text: str = "") -> UnalignedLine:
         """Create a line indented by `width`."""
         line = super().__new__(cls, " " * width + text)
         line.text, line.width = text, width
         return line
 
-    def indented_by(self, width: int) -> Loose:
+    def indented_by(self, width: int) -> UnalignedLine:
         """Return the line indented by `width` more columns."""
-        return Loose(self.width + width, self.text)
+        return UnalignedLine(self.width + width, self.text)
 
 
 def indented(lines: list[str], width: int) -> list[str]:
     """Indent the lines, except empty ones."""
     pad = " " * width
     return [
-        line.indented_by(width) if isinstance(line, Loose) else pad + line if line else line
+        line.indented_by(width) if isinstance(line, UnalignedLine) else pad + line if line else line
         for line in lines
     ]
 
@@ -201,10 +201,10 @@ def dedented(lines: list[str], width: int) -> list[str]:
 
 
 def _dedent_line(line: str, width: int) -> str:
-    if isinstance(line, Loose):
+    if isinstance(line, UnalignedLine):
         return line.indented_by(-width)
     if line and not line.strip(" "):
-        return Loose(len(line) - width)
+        return UnalignedLine(len(line) - width)
     return line[min(width, len(line) - len(line.lstrip(" \t"))) :]
 
 

@@ -76,7 +76,7 @@ def rebuild_template(
     added: the new documents, each with the index of its predecessor, or -1.
     """
     before, body = split_header(template.yaml.removeprefix(BOM))
-    rebuilt = _Rebuild(template, before, header.removeprefix(BOM))
+    rebuilt = _TemplateRebuilder(template, before, header.removeprefix(BOM))
     parts = Stream(body, first_line=before.count("\n"), has_header=False).parts
     starts = [rebuilt.add_document(*pair) for pair in zip(parts, kept, strict=True)]
     positions = rebuilt.hidden_line_positions()
@@ -99,7 +99,7 @@ def rebuild_template(
     )
 
 
-class _Rebuild:
+class _TemplateRebuilder:
     """The surviving documents of a template, with the new location of each of their nodes."""
 
     def __init__(self, template: Template, old_header: str, header: str) -> None:

@@ -64,7 +64,7 @@ class Written(NamedTuple):
 
     def text_with_source_breaks(self) -> str:
         """Return the content with the source's line breaks, or '' if no line is folded."""
-        layout = _Layout.from_scalar(self) if self.style not in ("|", '"') else None
+        layout = _ScalarLayout.from_scalar(self) if self.style not in ("|", '"') else None
         if layout is None or all(len(lines) == 1 for lines in layout.lines):
             return ""
         pairs = zip(layout.gaps, [*layout.lines, []], strict=True)
@@ -141,7 +141,7 @@ def _parses_to_same_text(text: str, lines: list[str], old: Written) -> bool:
     return len(roots) == 1 and roots[0].data == [text]
 
 
-class _Parts(NamedTuple):
+class _TextParts(NamedTuple):
     """The lines of a text that are not empty, and the number of line breaks around them.
 
     breaks: before each part, and after the last. In quotes and in plain style, where a text cannot
@@ -152,7 +152,7 @@ class _Parts(NamedTuple):
     breaks: list[int]
 
     @classmethod
-    def from_text(cls, text: str, is_block: bool) -> _Parts:
+    def from_text(cls, text: str, is_block: bool) -> _TextParts:
         """Split a string into its lines or paragraphs."""
         before = after = 0
         if is_block:
@@ -178,7 +178,7 @@ def _keeps_line_break(style: str, above: str, below: str) -> bool:
     return style == ">" and (above[:1] in (" ", "\t") or below[:1] in (" ", "\t"))
 
 
-class _Layout(NamedTuple):
+class _ScalarLayout(NamedTuple):
     """How the parts of a text are written.
 
     lines: of each part, without the indent; a part may be folded. gaps: the empty lines before each
@@ -191,11 +191,11 @@ class _Layout(NamedTuple):
     indent: int
 
     @classmethod
-    def from_scalar(cls, written: Written) -> _Layout:
+    def from_scalar(cls, written: Written) -> _ScalarLayout:
         """Read the layout of a scalar that is not in double quotes."""
         style, (first, *rest) = written.style, written.lines
         is_block = style in ("|", ">")
-        texts = _Parts.from_text(written.text, is_block).texts
+        texts = _TextParts.from_text(written.text, is_block).texts
         indent = _content_indent(written, texts)
         if not is_block:
             rest = [" " * indent + first[len(style) :], *rest]
@@ -236,11 +236,11 @@ def _content_indent(written: Written, texts: list[str]) -> int:
 def _format_scalar_lines(text: str, old: Written, other: Written | None) -> list[str] | None:
     """Return the lines of a text in any style but double quotes."""
     style, is_block = old.style, old.style in ("|", ">")
-    parts, layout = _Parts.from_text(text, is_block), _Layout.from_scalar(old)
+    parts, layout = _TextParts.from_text(text, is_block), _ScalarLayout.from_scalar(old)
     formatted: dict[str, list[str]] = {}
     gaps: dict[str, list[str]] = {}
     if other and other.style == style:
-        theirs = _Layout.from_scalar(other)
+        theirs = _ScalarLayout.from_scalar(other)
         formatted = dict(zip(theirs.texts, theirs.lines, strict=True))
         shift = layout.indent - theirs.indent
         gaps = {
@@ -292,7 +292,7 @@ def _fold_paragraph(text: str, known: Mapping[str, set[str]]) -> list[str]:
 
 
 def _empty_lines(
-    parts: _Parts, style: str, layout: _Layout, matches: dict[int, int]
+    parts: _TextParts, style: str, layout: _ScalarLayout, matches: dict[int, int]
 ) -> list[list[str]]:
     """Return the empty lines before each part and after the last, as the old text has them."""
     ends = len(parts.texts), len(layout.texts)
@@ -309,7 +309,7 @@ def _empty_lines(
     return found
 
 
-def _block_scalar_header(old: Written, parts: _Parts, width: int) -> str:
+def _block_scalar_header(old: Written, parts: _TextParts, width: int) -> str:
     """Return a block scalar's header, preferably the old one; empty if none is valid."""
     match = _HEADER.match(old.lines[0])
     assert match

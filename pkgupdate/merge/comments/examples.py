@@ -17,7 +17,7 @@ Route: TypeAlias = tuple[str, ...]
 """The names of an entry and its ancestors."""
 
 
-class Example(NamedTuple):
+class CommentedExample(NamedTuple):
     """The comment lines below an entry, and the number of lines before them."""
 
     above: int
@@ -29,13 +29,13 @@ class Example(NamedTuple):
         return tuple(map(str.strip, self.lines))
 
 
-_NONE: Final = Example(0)
+_NONE: Final = CommentedExample(0)
 
 
 @lru_cache(maxsize=8)  # enough for the inputs and candidates of one file
-def find_commented_examples(text: str) -> dict[Route, Example]:
+def find_commented_examples(text: str) -> dict[Route, CommentedExample]:
     """Return the example below each entry that has a unique route."""
-    found: dict[Route, Example] = {}
+    found: dict[Route, CommentedExample] = {}
     seen: Counter[Route] = Counter()
     ancestors: list[tuple[int, str]] = []
     route: Route = ()
@@ -45,7 +45,9 @@ def find_commented_examples(text: str) -> dict[Route, Example]:
             if route and indent >= indent_width(
                 found[route].lines[0] if found[route].lines else line
             ):
-                found[route] = Example(found[route].above)  # the comment belongs to this line
+                found[route] = CommentedExample(
+                    found[route].above
+                )  # the comment belongs to this line
             is_item = line.lstrip().startswith("- ")  # may be indented like its parent key
             depth = 2 * indent + is_item
             ancestors = [outer for outer in ancestors if outer[0] < depth]
@@ -54,7 +56,7 @@ def find_commented_examples(text: str) -> dict[Route, Example]:
             seen[route] += 1
             for length in range(1, len(route) + 1):  # the line also extends its ancestors
                 if length == len(route) or not found[route[:length]].lines:
-                    found[route[:length]] = Example(number + 1)
+                    found[route[:length]] = CommentedExample(number + 1)
         elif is_comment(line) and route:
             outer = route[: sum(depth <= 2 * indent for depth, _ in ancestors)]
             if outer and found[outer].above == number:

@@ -19,7 +19,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.paths import Foreign, Path
 
 
-class Guesses(NamedTuple):
+class HeuristicMatches(NamedTuple):
     """The followed matches in one document, and the refused ones that must merge atomically."""
 
     is_allowed: bool

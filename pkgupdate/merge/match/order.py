@@ -17,7 +17,7 @@ from pkgupdate.merge.sides import Sides
 K = TypeVar("K")
 
 
-class Orders(NamedTuple, Generic[K]):
+class EntryOrders(NamedTuple, Generic[K]):
     """The common entries in the order of each side."""
 
     common: Sides[list[K]]
@@ -49,10 +49,10 @@ class Orders(NamedTuple, Generic[K]):
         return gaps
 
 
-def common_orders(sides: Sides[list[K]]) -> Orders[K]:
+def common_orders(sides: Sides[list[K]]) -> EntryOrders[K]:
     """Return the order of the entries that all versions have. Entries must be unique."""
     common = set(sides.original) & set(sides.upstream) & set(sides.local)
-    return Orders(sides.map(lambda keys: [key for key in keys if key in common]), sides.local)
+    return EntryOrders(sides.map(lambda keys: [key for key in keys if key in common]), sides.local)
 
 
 def insertion_points(sides: Sides[list[K]], merged: Sequence[K]) -> dict[K, K | None]:

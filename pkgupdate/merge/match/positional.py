@@ -20,7 +20,7 @@ from pkgupdate.matching.scores import match_by_alignment
 from pkgupdate.merge.match import cli_flags
 from pkgupdate.merge.match.inferred_keys import InferredKey, infer_key
 from pkgupdate.merge.match.item_names import key_by_identity, key_by_name, profile
-from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Respelled, Row
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row, SplitFlag
 from pkgupdate.merge.match.same_item import (
     differ_by_extra_list_items,
     is_edit_of_same_value,
@@ -385,7 +385,7 @@ def match_items(
         rows += (Sides(*positions) for positions in zip_longest(*spans))
         if {len(spans[UPSTREAM]), len(spans[LOCAL])} == {1, 2}:
             texts = (side.get(span, MISSING) for side, span in zip(groups, spans, strict=True))
-            respelled.append(Respelled(rows[-2], rows[-1], Sides(*texts)))
+            respelled.append(SplitFlag(rows[-2], rows[-1], Sides(*texts)))
     evidence: dict[tuple[int, int | None], Evidence]
     evidence = {(s, k): found for (s, i), found in joined.evidence.items() for k in words[s][i]}
     return (

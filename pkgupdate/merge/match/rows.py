@@ -21,7 +21,7 @@ UPSTREAM: Final = 1
 LOCAL: Final = 2
 
 
-class Respelled(NamedTuple):
+class SplitFlag(NamedTuple):
     """A flag that is one item on one side (`--a=b`) and two on the other. `texts` are joined."""
 
     flag: Row
@@ -57,7 +57,7 @@ class ListMatching(NamedTuple):
     """The key fields of renamed items."""
     edited_options: frozenset[Segment] = frozenset()
     """Flags that one side deleted while the other changed their value."""
-    respelled: tuple[Respelled, ...] = ()
+    respelled: tuple[SplitFlag, ...] = ()
 
     def one_side_replaced_backends(self, path: Path) -> bool:
         """Return whether one side replaced all backends of a list while the other added some."""

@@ -81,7 +81,7 @@ def _is_edited_copy(old: Value, new: Value) -> bool:
     return not isinstance(old, str) or is_edit_of_same_value(old, new)
 
 
-class Regrouped:
+class MovedEntries:
     """Tracks the regrouped entries of one document. Outer lists must be searched first."""
 
     def __init__(self) -> None:

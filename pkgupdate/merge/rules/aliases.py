@@ -44,7 +44,7 @@ class _Expansion(NamedTuple):
     is_local: bool
 
 
-class _Attempt(NamedTuple):
+class _MergeAttempt(NamedTuple):
     """A merge with some aliases expanded, and the resulting data."""
 
     expanded: list[_Expansion]
@@ -52,11 +52,11 @@ class _Attempt(NamedTuple):
     resolved: ResolvedData
     collisions: int
 
-    def is_equivalent(self, other: _Attempt) -> bool:
+    def is_equivalent(self, other: _MergeAttempt) -> bool:
         """Return whether another attempt has the same data and number of collisions."""
         return other.resolved.value == self.resolved.value and other.collisions == self.collisions
 
-    def differs_at_path(self, other: _Attempt, place: Route) -> bool:
+    def differs_at_path(self, other: _MergeAttempt, place: Route) -> bool:
         """Return whether another attempt has a different value at a route."""
         return self.resolved.value_at_path(place) != other.resolved.value_at_path(place)
 
@@ -77,7 +77,7 @@ def expand_unsafe_aliases(
         return found
     _resolve_new_shared_aliases(indexes)
 
-    def try_merge(expanded: list[_Expansion]) -> _Attempt:
+    def try_merge(expanded: list[_Expansion]) -> _MergeAttempt:
         in_local, in_upstream = (
             [expansion.route for expansion in expanded if expansion.is_local is is_local]
             for is_local in (True, False)
@@ -95,7 +95,7 @@ def expand_unsafe_aliases(
         if local is not documents.local:
             copy = OnCopy(local)
             decisions = [d._replace(edits=(copy, *d.edits)) if d.edits else d for d in decisions]
-        return _Attempt(expanded, decisions, resolved, collisions)
+        return _MergeAttempt(expanded, decisions, resolved, collisions)
 
     expansions = [_Expansion(route, True) for route in routes if route in indexes.local.aliases]
     expansions += [_Expansion(route, False) for route in routes]

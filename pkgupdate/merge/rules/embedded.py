@@ -22,7 +22,7 @@ from pkgupdate.merge.comments.headers import align_header_boundaries
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule, Subject
 from pkgupdate.merge.duplicates import nested_duplicate_warnings
 from pkgupdate.merge.judge import Case, clean_change_decisions, pick_winner
-from pkgupdate.merge.match.guesses import Guesses, attach_match
+from pkgupdate.merge.match.guesses import HeuristicMatches, attach_match
 from pkgupdate.merge.match.lists import match_resources
 from pkgupdate.merge.match.order import common_orders, insertion_points
 from pkgupdate.merge.match.rows import Row, row_order_by_side
@@ -188,7 +188,7 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         documents = streams.map(lambda stream: [part.document for part in stream.parts])
         if not all(_is_plain_data(document) for side in documents for document in side):
             return None
-        guesses = Guesses(policy.guesses, {}, set())
+        guesses = HeuristicMatches(policy.guesses, {}, set())
         rows = _match_documents(documents, guesses)
         if rows is None:
             return None
@@ -252,7 +252,9 @@ def _are_equivalent(a: str, b: str) -> bool:
         return False
 
 
-def _match_documents(documents: Sides[list[Document]], guesses: Guesses) -> list[Row] | None:
+def _match_documents(
+    documents: Sides[list[Document]], guesses: HeuristicMatches
+) -> list[Row] | None:
     """Match the documents of the three versions; None if they cannot be merged safely."""
     if all(len(side) == 1 for side in documents):
         return [Sides(0, 0, 0)]

@@ -12,7 +12,7 @@ from pkgupdate.matching.engine import Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import Allowed, Restriction
-from pkgupdate.merge.match.guesses import Guesses
+from pkgupdate.merge.match.guesses import HeuristicMatches
 from pkgupdate.merge.match.item_references import has_new_reference
 from pkgupdate.merge.match.maps import map_fields
 from pkgupdate.merge.match.same_item import has_same_content, scalar_leaves
@@ -52,7 +52,7 @@ KEY_PASSES: Final[tuple[Pass[KeyMatcher, str]]] = (
 
 
 def renamed_keys(
-    sides: SlotSides, schema: Schema, path: Path, guesses: Guesses
+    sides: SlotSides, schema: Schema, path: Path, guesses: HeuristicMatches
 ) -> list[Sides[Value]]:
     """Return the three keys of each renamed entry, unless a new reference needs the old key."""
     original, upstream, local = sides.map(map_fields)

@@ -118,7 +118,8 @@ def merge_lines(
     merged = _merge_text_lines(
         *texts.map(lambda text: lines_of(text.replace("\r\n", "\n") if converts else text)),
         on_conflict=on_conflict,
-        markers=markers and _Markers(markers, labels, marker_size, "\n" if converts else newline),
+        markers=markers
+        and _ConflictMarkers(markers, labels, marker_size, "\n" if converts else newline),
         adds_beside=adds_beside,
         additions=additions,
     )
@@ -138,7 +139,7 @@ def _merge_text_lines(
     local: list[str],
     *,
     on_conflict: OnConflict,
-    markers: _Markers | None,
+    markers: _ConflictMarkers | None,
     adds_beside: bool,
     additions: TextAdditions | None,
 ) -> TextMerge:
@@ -418,7 +419,7 @@ def _group_overlapping_edits(
     return hunks
 
 
-class _Markers(NamedTuple):
+class _ConflictMarkers(NamedTuple):
     style: MarkerStyle
     labels: Sides[str]
     size: int

@@ -19,7 +19,7 @@ from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import FileState
 
 
-class Clash(NamedTuple):
+class PathClash(NamedTuple):
     """Local and added files that cannot coexist: one set is a file, the other lies below it."""
 
     path: str
@@ -42,7 +42,7 @@ class Clash(NamedTuple):
         return f"local has a {local} where upstream has a {upstream}; {end}"
 
 
-def find_path_clashes(present: Set[str], added: Set[str]) -> list[Clash]:
+def find_path_clashes(present: Set[str], added: Set[str]) -> list[PathClash]:
     """Find clashes among the final paths (`present`), of which `added` are new."""
     ours: dict[str, set[str]] = defaultdict(set)
     new: dict[str, set[str]] = defaultdict(set)
@@ -52,7 +52,7 @@ def find_path_clashes(present: Set[str], added: Set[str]) -> list[Clash]:
                 incoming, existing = (path, directory) if path in added else (directory, path)
                 new[directory].add(incoming)
                 ours[directory].add(existing)
-    return [Clash(path, frozenset(ours[path]), frozenset(new[path])) for path in sorted(new)]
+    return [PathClash(path, frozenset(ours[path]), frozenset(new[path])) for path in sorted(new)]
 
 
 def settle_clashes(loaded: Loaded, files: Mapping[str, FileState | None]) -> list[Decision]:

@@ -98,7 +98,7 @@ def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> It
     upstream = Side({**folders, **moved}, matched.in_upstream, matched.in_local)
     results, ours = draft.files, local.source
     files = {path for path in ours.paths | results.keys() if results.get(path, path)}
-    targets = _Targets(files, local, upstream, draft.renamed_entries)
+    targets = _ReferenceTargets(files, local, upstream, draft.renamed_entries)
     has_moved = bool(local.renamed) or any(not results.get(path, path) for path in ours.paths)
     for path in sorted(
         p for p in (files if has_moved else results) if is_kustomization(p) or is_kptfile(p)
@@ -120,7 +120,7 @@ def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> It
             results[path] = FileState.whole(state.kind, replace_documents(stream, texts))
 
 
-class _Targets:
+class _ReferenceTargets:
     """The paths that kustomizations can reference after the merge."""
 
     def __init__(

@@ -31,7 +31,7 @@ _LABELS, _SELECTORS = (
 )
 
 
-class _Resolver:
+class _ReferenceResolver:
     """Resolves references, assuming that kustomize adds any label that a kustomization contains."""
 
     def __init__(self, index: ReferenceIndex) -> None:
@@ -58,7 +58,7 @@ def dangling_ports_and_selectors(ctx: CheckContext) -> Iterator[Finding]:
     paths = [path for path in ctx.changed_files if _may_affect_references(ctx.local.text(path))]
     if not _removes_ports(ctx, paths) and not _removes_selected_labels(ctx, paths):
         return
-    before, after, upstream = map(_Resolver, (ctx.local, ctx.result, ctx.upstream))
+    before, after, upstream = map(_ReferenceResolver, (ctx.local, ctx.result, ctx.upstream))
     for ref, owner in ctx.result.references.items():
         if after.has_target(ref) or not before.has_target(ref):
             continue
@@ -116,7 +116,7 @@ def _dangling_port_message(ref: Reference, targets: list[PortTarget]) -> str:
     return f"{owner.kind} {owner.name} no longer has port {ref.port}{others}"
 
 
-def _dangling_selector_message(ref: Reference, old: PortTarget, result: _Resolver) -> str:
+def _dangling_selector_message(ref: Reference, old: PortTarget, result: _ReferenceResolver) -> str:
     new = result.labels_by_owner.get(old.owner.id)
     labels = [f"{key}: {new[key]}" for key, _ in sorted(ref.labels) if new and key in new]
     other = "is removed" if new is None else "has different labels"

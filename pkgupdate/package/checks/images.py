@@ -151,7 +151,7 @@ def _find_unmirrored_images(
     """Yield images with reasons, given the images of the original, local and result."""
     original, local, result = (a | b for a, b in zip(pods, functions, strict=True))
     of_pods, of_functions = (
-        _Mirror.from_images(*(kind[:2] if kind[0] else (original, local)))
+        _RegistryMirror.from_images(*(kind[:2] if kind[0] else (original, local)))
         for kind in (pods, functions)
     )
     moved = {*map(_image_base_name, (original & local) - result)}
@@ -165,7 +165,7 @@ def _find_unmirrored_images(
             yield image, f"new; other images come from {', '.join(sorted(mirror.registries))}"
 
 
-class _Mirror(NamedTuple):
+class _RegistryMirror(NamedTuple):
     """The registries that the local package uses instead of upstream's.
 
     registries: the mirrors. own: the registries of all images that exist only locally.

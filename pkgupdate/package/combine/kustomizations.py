@@ -32,7 +32,7 @@ RenamedEntries: TypeAlias = dict[tuple[str, Path, str], str]
 """New texts of entries that only upstream changed, by kustomization, field and text."""
 
 
-class _Names(NamedTuple):
+class _FinalPaths(NamedTuple):
     """The final paths of one version's files.
 
     folders: locally renamed directories.
@@ -84,7 +84,7 @@ def rewrite_kustomization_paths(
         is_apart = file.upstream is None or len(later[file.upstream]) > 1
         is_own = is_apart and file.end == file.local != file.upstream
         before[file.original].add(None if is_own else file.local)
-    names = [_Names(folders, _final_paths(side), matched.in_local) for side in (before, later)]
+    names = [_FinalPaths(folders, _final_paths(side), matched.in_local) for side in (before, later)]
     return [
         _rewrite_kustomization(unit, names, place, matched.in_upstream, renamed)
         for unit in matched.units
@@ -108,7 +108,7 @@ def _final_paths(places: Mapping[str, Set[str | None]]) -> Mapping[str, str | No
     }
 
 
-def _unchanged_entries(unit: Unit, names: _Names) -> Mapping[_Entry, str]:
+def _unchanged_entries(unit: Unit, names: _FinalPaths) -> Mapping[_Entry, str]:
     """Return the locally unchanged entries of a kustomization that both sides edited."""
     original, upstream, local = unit
     if (
@@ -151,7 +151,7 @@ def _locally_added_entries(original: Resource | None, local: Resource) -> Mappin
 
 def _rewrite_kustomization(
     unit: Unit,
-    names: Sequence[_Names],
+    names: Sequence[_FinalPaths],
     place: Callable[[Unit], str | None],
     in_upstream: Successors,
     renamed: RenamedEntries,
@@ -182,7 +182,7 @@ def _rewrite_kustomization(
 
 def _rewrite_entry_paths(
     resource: Resource,
-    names: _Names,
+    names: _FinalPaths,
     known: Set[str],
     end: str,
     untouched: Mapping[_Entry, str],

@@ -53,7 +53,7 @@ FUNCTION: Final = "apply-setters"
 _REFERENCES: Final = ("configPath", "configRef")
 
 
-class Moved(NamedTuple):
+class MovedSetters(NamedTuple):
     """Setters that upstream moved into or out of the Kptfile, or local into it (`by_local`).
 
     place, path: the document and map that hold them now.
@@ -97,7 +97,7 @@ class _Location(NamedTuple):
     data: MaybeValue | None
 
 
-def moved_setters(kptfile: str, sources: PackageVersions, policy: Policy) -> Moved | None:
+def moved_setters(kptfile: str, sources: PackageVersions, policy: Policy) -> MovedSetters | None:
     """Detect setters that moved into or out of a Kptfile; None if not, or if unclear."""
     if not policy.refinements.fills_setters or len({s.entry(kptfile) for s in sources}) == 1:
         return None
@@ -114,7 +114,7 @@ def moved_setters(kptfile: str, sources: PackageVersions, policy: Policy) -> Mov
 
 def _compare_locations(
     locations: Sides[_Location], kptfile: str, sources: PackageVersions
-) -> Moved | None:
+) -> MovedSetters | None:
     original, upstream, local = locations
     was_inside, is_inside, is_inside_locally = (
         location.place.file == kptfile for location in locations
@@ -122,13 +122,13 @@ def _compare_locations(
     values = Sides(original.data, upstream.data, local.data).map(config_strings)
     if is_inside_locally and not was_inside and not is_inside:
         origin = upstream.place.file
-        return Moved(local.place, local.path, origin, MISSING, values, by_local=True)
+        return MovedSetters(local.place, local.path, origin, MISSING, values, by_local=True)
     is_new = is_inside or upstream.place.file not in sources.original.paths | sources.local.paths
     if was_inside is is_inside or was_inside is not is_inside_locally or not is_new:
         return None
     if not isinstance(upstream.data, dict):
         return None
-    return Moved(upstream.place, upstream.path, local.place.file, original.function, values)
+    return MovedSetters(upstream.place, upstream.path, local.place.file, original.function, values)
 
 
 def _locate_setters(source: PackageVersion, kptfile: str) -> _Location | None:
@@ -176,7 +176,9 @@ def _referenced_configs(
     ]
 
 
-def merge_moved_setter_edits(moved: Moved, document: Document, policy: Policy) -> list[Decision]:
+def merge_moved_setter_edits(
+    moved: MovedSetters, document: Document, policy: Policy
+) -> list[Decision]:
     """Merge the other side's edits of moved setters into `document`, their new location."""
     setters = _map_of_setters(document)
     if setters is None:  # the policy kept them where they were
@@ -350,7 +352,7 @@ class PackageSetters:
             return None
 
     def _merged_function(
-        self, directory: str, documents: Sides[Document | None], moved: Moved | None = None
+        self, directory: str, documents: Sides[Document | None], moved: MovedSetters | None = None
     ) -> dict[Value, Value] | None:
         """Return the `apply-setters` entry of the merged Kptfile."""
         if documents.local is None:
@@ -384,7 +386,7 @@ class PackageSetters:
             found = _build_setters(data, function.get("configMap"))
         return found._replace(local={}) if found else None
 
-    def _merge_moved_setters(self, moved: Moved) -> Setters:
+    def _merge_moved_setters(self, moved: MovedSetters) -> Setters:
         """Merge setters that changed location."""
         results = {
             name: verdict.result for name, verdict in moved.decide_changed_values(self._policy)

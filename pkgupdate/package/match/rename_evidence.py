@@ -11,7 +11,7 @@ from typing import TypeAlias
 from pkgupdate.matching.scores import Feature
 from pkgupdate.merge.match.same_item import shares_words
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.match.surroundings import Surroundings
+from pkgupdate.package.match.surroundings import MatchContext
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.similarity import common_strings
 from pkgupdate.references.mentions import mentions_name
@@ -21,7 +21,7 @@ _Users: TypeAlias = Mapping[tuple[str, Identity], Resource]
 
 
 def confirms_rename(
-    around: Surroundings, old: Resource, new: Resource, strings: Set[Feature], *, is_edited: bool
+    around: MatchContext, old: Resource, new: Resource, strings: Set[Feature], *, is_edited: bool
 ) -> bool:
     """Return whether `new` is `old` renamed, given that nothing else about it differs.
 
@@ -56,7 +56,7 @@ def confirms_rename(
     )
 
 
-def contradicts_rename(around: Surroundings, old: Resource, new: Resource) -> bool:
+def contradicts_rename(around: MatchContext, old: Resource, new: Resource) -> bool:
     """Return whether other resources still use the old name, or already used the new one."""
     before, after = around.resources_by_word
     return bool(

@@ -24,8 +24,8 @@ from pkgupdate.package.match import paths
 from pkgupdate.package.match.rename_evidence import confirms_rename, metadata_name
 from pkgupdate.package.match.surroundings import (
     Finder,
+    MatchContext,
     MatchSide,
-    Surroundings,
     group_and_kind,
     group_resources,
 )
@@ -61,7 +61,7 @@ class ResourceMatcher(Matcher[Resource]):
         self.finder, self.sources, self.config_paths = finder, sources, config_paths
         self.renames, self.is_upstream = renames, is_upstream
         after = MatchSide(new, finder.upstream_resources if is_upstream else finder.local_resources)
-        self.around = Surroundings(MatchSide(old, finder.original_resources), after)
+        self.around = MatchContext(MatchSide(old, finder.original_resources), after)
         self.edited: set[Resource] = set()
         """The originals that the other side changed. Matching them needs more evidence."""
         self.repeated: list[tuple[Resource, bool]] = []

@@ -73,7 +73,7 @@ class MatchSide:
         return found
 
 
-class Surroundings:
+class MatchContext:
     """Answers questions about a candidate pair that need both entire versions."""
 
     def __init__(self, before: MatchSide, after: MatchSide) -> None:
