@@ -96,7 +96,7 @@ def _reduce_schema(block: str, names: Set[str], *, has_fields: bool = False) -> 
     """Reduce a schema, or with `has_fields` the block below `properties`. Defaults are kept."""
     if not (first := _FIRST_ENTRY.match(block)):
         return block
-    kept = []
+    kept: list[str] = []
     for entry in re.split(rf"(?=\n{first[1]}[^\s#-])", block):
         key, colon, value = entry.partition(":")
         name = key.strip()
