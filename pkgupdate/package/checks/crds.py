@@ -20,7 +20,7 @@ from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
 CRD: Final = "CustomResourceDefinition"
-_WORD: Final = regex(r"[^\W_]+")
+_KEY: Final = regex(r"""\b(\w++)["']?\s*+:""")
 _NOT_PYTHON: Final = regex(r"\[:\^?\w+:\]|\\[pPQz]")
 """RE2 syntax that Python's regular expressions lack or read differently."""
 _META: Final = ("apiVersion", "kind", "metadata")
@@ -47,19 +47,19 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
     earlier = {after: before for before, after in ctx.changed_resources.edited}
     resources = {*(m for m in candidates if m.group in groups), *written}
     texts = (m.text for resource in resources for m in (resource, earlier.get(resource)) if m)
-    words = frozenset(word for text in texts for word in _WORD.findall(text))
+    keys = frozenset(key for text in texts for key in _KEY.findall(text))
     for resource in sorted(resources, key=lambda m: (m.file, m.id)):
         name = next((name for name, crd in new.items() if _defines_resource(crd, resource)), None)
         if name is None or not (name in changed or resource in written):
             continue
         if not is_deployed(resource) or ctx.is_ignored(resource.file):
             continue
-        found = _find_violations(resource, _parse_crd(new[name], words))
+        found = _find_violations(resource, _parse_crd(new[name], keys))
         if found and not is_patch(resource, ctx.result):
             before = earlier.get(resource, None if resource in written else resource)
             known: Violations = {}
             if before and name in old:
-                known = _find_violations(before, _parse_crd(old[name], words))
+                known = _find_violations(before, _parse_crd(old[name], keys))
             for key in (key for key in found if key not in known):
                 yield Finding(place_of(resource), found[key], key[0])
 
@@ -75,9 +75,9 @@ def _find_crds(path: str, text: str) -> list[Manifest]:
 
 
 @lru_cache(maxsize=128)
-def _parse_crd(crd: Manifest, words: frozenset[str]) -> Any:
-    """Return a CRD's data, with the schemas of only the fields that are among the words."""
-    return _parse_text(crd, without_unused_schemas(crd.text, words))
+def _parse_crd(crd: Manifest, keys: frozenset[str]) -> Any:
+    """Return a CRD's data, with the schemas of only the fields that are among the keys."""
+    return _parse_text(crd, without_unused_schemas(crd.text, keys))
 
 
 @lru_cache(maxsize=1024)

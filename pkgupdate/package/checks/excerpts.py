@@ -96,18 +96,24 @@ def _reduce_schema(block: str, names: Set[str], *, has_fields: bool = False) -> 
     """Reduce a schema, or with `has_fields` the block below `properties`. Defaults are kept."""
     if not (first := _FIRST_ENTRY.match(block)):
         return block
-    kept: list[str] = []
-    for entry in re.split(rf"(?=\n{first[1]}[^\s#-])", block):
+    kept, separator = [], f"\n{first[1]}"
+    for entry in re.split(rf"{separator}(?=[^\s#-])", block):
         key, colon, value = entry.partition(":")
         name = key.strip()
-        if has_fields and name.isalnum() and name not in names and "default" not in value:
+        if has_fields and name.isalnum() and name not in names and not _has_default(value):
             value = _ANY_VALUE
         elif has_fields or name in _NESTED_SCHEMAS:
             value = _reduce_schema(value, names, has_fields=not has_fields and name == "properties")
         elif name == "description":
             value = " ''"
-        kept += (key, colon, value)
-    return "".join(kept)
+        kept.append(key + colon + value)
+    return separator.join(kept)
+
+
+def _has_default(schema: str) -> bool:
+    """Return whether a schema may have a default. Nested ones apply only below a present field."""
+    first = _FIRST_ENTRY.match(schema)
+    return bool(re.search(rf"\n{first[1]}[\"']?default" if first else "default", schema))
 
 
 def _hash_long_json(block: str) -> str:

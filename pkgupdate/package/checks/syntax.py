@@ -8,6 +8,7 @@ from contextlib import suppress
 from re import Match
 from typing import Final
 
+from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, split_manifests
@@ -115,7 +116,8 @@ def _new_duplicates_in_templates(ctx: CheckContext, reported: set[str]) -> Itera
         if not path.endswith(_TEMPLATES) or "{{" not in ctx.result.text(path):
             continue
         sides = [source.text(path) or "" for source in ctx.sources[1:]]
-        if (text := ctx.full_text(path)) in sides or path in reported:
+        text = ctx.full_text(path)
+        if path in reported or any(is_fetched_copy(text, side) for side in sides):
             continue
         upstream, local = (Counter(key for key, _ in _template_duplicates(side)) for side in sides)
         found = [*_template_duplicates(text)]

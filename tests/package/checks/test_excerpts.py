@@ -55,6 +55,7 @@ def test_reduced_crd_keeps_used_fields_defaults_and_constraints(newline):
             properties={"type": "array", "items": object_schema(used=text, unused=unused)},
             port={"type": "integer", "default": 80},
             unused=unused,
+            nested=object_schema(port={"default": 80}) if unused is text else unused,
         )
         return {"schema": {"openAPIV3Schema": schema | constraints}, "served": True}
 
