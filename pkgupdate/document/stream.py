@@ -280,9 +280,11 @@ def _may_be_too_large(text: str) -> bool:
 
 
 def _has_indentation_levels(text: str, count: int) -> bool:
-    """Return whether the lines begin in at least `count` different columns."""
+    """Return whether entries may begin in at least `count` different columns."""
     may_be_indented = " " * (count // _STRIDE) in text[::_STRIDE]  # ten times faster to search
-    return may_be_indented and " " * count in text and len({*_INDENT.findall(text)}) >= count
+    if not may_be_indented or " " * count not in text:
+        return False
+    return "- - " in text or len({*_INDENT.findall(text)}) >= count
 
 
 def _bracket_depth(brackets: bytes, pair: bytes) -> int:

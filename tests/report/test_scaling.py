@@ -5,6 +5,7 @@ import pytest
 from pkgupdate import credentials
 from pkgupdate.document.parse import MAX_DEPTH
 from pkgupdate.document.stream import Stream
+from pkgupdate.errors import DocumentError
 from pkgupdate.printable import redact
 from pkgupdate.report import applied
 from pkgupdate.report.fitting import Page
@@ -156,3 +157,9 @@ def test_deep_schema_within_the_limit_is_not_parsed(monkeypatch):
     monkeypatch.setattr("pkgupdate.document.stream.parse_tree", pytest.fail)
     text = "".join(f"{'  ' * level}properties:\n" for level in range(MAX_DEPTH // 3))
     assert len(Stream(text).check_limits().parts) == 1
+
+
+def test_nested_lists_over_the_limit_are_refused_despite_few_indentation_levels():
+    text = "".join(f"{' ' * 18 * level}{'- ' * 8}a:\n" for level in range(MAX_DEPTH // 8))
+    with pytest.raises(DocumentError, match="levels"):
+        Stream(text).check_limits()

@@ -77,16 +77,17 @@ def _find_crds(path: str, text: str) -> list[Manifest]:
 @lru_cache(maxsize=128)
 def _parse_crd(crd: Manifest, keys: frozenset[str]) -> Any:
     """Return a CRD's data, with the schemas of only the fields that are among the keys."""
-    return _parse_text(crd, without_unused_schemas(crd.text, keys))
+    return _parse_reduced(crd, without_unused_schemas(crd.text, keys))
 
 
 @lru_cache(maxsize=1024)
 def _defined_kind(crd: Manifest) -> Any:
-    return value_at_path(_parse_text(crd, abridge_manifest(crd.text)), "spec.names.kind")
+    return value_at_path(_parse_reduced(crd, abridge_manifest(crd.text)), "spec.names.kind")
 
 
-def _parse_text(crd: Manifest, text: str) -> Any:
-    return Manifest(Part(text, crd.file, 1), crd.key).data
+def _parse_reduced(crd: Manifest, reduced: str) -> Any:
+    """Parse a reduced CRD, or all of it if cutting by indentation lost a brace or an anchor."""
+    return Manifest(Part(reduced, crd.file, 1), crd.key).data or crd.data
 
 
 def _defines_resource(crd: Manifest, resource: Manifest) -> bool:

@@ -21,6 +21,7 @@ _ANCHOR: Final = regex(r"&(?<![^\s,:\[{]&)\w")
 _SIGNIFICANT_METADATA: Final = regex(r"&|/ingress\.class")
 """An anchor, or an annotation that a cross-field rule reads."""
 _FIRST_ENTRY: Final = regex(r"\r?\n( ++)[^\s#-]")
+_FLOW_START: Final = regex(r"\s*+\{")
 _NESTED_SCHEMAS: Final = ("properties", "items", "additionalProperties")
 _ANY_VALUE: Final = " {x-kubernetes-preserve-unknown-fields: true}"
 _INERT: Final = regex(r"(image|replicas): .*")
@@ -126,7 +127,8 @@ def _replace_blocks(text: str, key_end: str, replace: Callable[[str], str]) -> s
         key = _KEY_START.fullmatch(text, max(text.rfind("\n", position, start), position), start)
         start += len(key_end)
         kept.append(text[position:start])
-        position = _block_end(text, start, len(key[1])) if key else start
+        is_flow = _FLOW_START.match(text, start)  # indentation does not say where it ends
+        position = _block_end(text, start, len(key[1])) if key and not is_flow else start
         kept.append(replace(text[start:position]))
     return "".join(kept) + text[position:]
 

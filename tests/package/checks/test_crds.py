@@ -63,6 +63,27 @@ def test_narrowed_schema_reports_violations(new, spec, words):
     assert [w.startswith("schema-violation") and words in w for w in found] == [True] * bool(words)
 
 
+@pytest.mark.parametrize(
+    "schema",
+    [
+        " {\n        properties: {spec: {properties: {}}}\n      }",
+        " {properties: {spec: {properties:\n        {}}}}}}]}",
+        "\n        properties:\n          spec: {}\n          unused: {\n          }",
+        "\n        title: &kind Database\n        properties: {spec: {}}",
+    ],
+    ids=["flow-schema", "flow-spec", "unindented-brace", "anchor-in-schema"],
+)
+def test_crd_that_cannot_be_cut_by_indentation_is_validated(schema):
+    head = f"{OLD.partition('spec:')[0]}spec:"
+    if schema.endswith("]}"):
+        head += " {names: {kind: Database}, versions: [{name: v1, served: true, schema: {"
+    else:
+        head += "\n  versions:\n  - name: v1\n    served: true\n    schema:"
+        schema += f"\n  names: {{kind: {'*kind' if '&' in schema else 'Database'}}}"
+    (warning,) = after(f"{head}\n      openAPIV3Schema:{schema}\n", "{size: 1}")
+    assert "spec.size: the CRD has no such field" in warning
+
+
 def test_old_violations_are_not_reported():
     assert after(crd(SIZE), "{size: large, colour: red}") == []
 
