@@ -197,7 +197,11 @@ def _check_lock(kptfile: Kptfile) -> Iterator[PackageProblem]:
     if not follows or not fetched:
         return
     for key in _UPSTREAM_FIELDS:
-        if key in follows and key in fetched and not _lock_field_agrees(key, follows, fetched):
+        if (
+            key in follows
+            and key in fetched
+            and not _lock_field_matches_upstream(key, follows, fetched)
+        ):
             text = f"upstream.git.{key} is not what upstreamLock.git.{key} says was fetched"
             hint = "run `pkgupdate update`, or restore both sections from one side"
             yield PackageProblem(
@@ -205,7 +209,9 @@ def _check_lock(kptfile: Kptfile) -> Iterator[PackageProblem]:
             )
 
 
-def _lock_field_agrees(key: str, follows: dict[Value, Value], fetched: dict[Value, Value]) -> bool:
+def _lock_field_matches_upstream(
+    key: str, follows: dict[Value, Value], fetched: dict[Value, Value]
+) -> bool:
     """Return whether a field of `upstreamLock` is consistent with `upstream`."""
     from pkgupdate.upstream.address import normalize_directory
     from pkgupdate.upstream.refs import may_resolve_to_lock

@@ -108,7 +108,7 @@ def _replace_except_subpackages(
     kptfiles = {path_in(directory, KPTFILE) for directory in packages}
     left_out = frozenset(packages)
     wanted = {path for path in paths - kptfiles if left_out.isdisjoint(ancestors(path))}
-    restricted = set(_restricted_paths(sides.local, wanted, settings.policy))
+    restricted = set(_files_under_protect_or_scope(sides.local, wanted, settings.policy))
     merge = _replace_with_upstream(sides, wanted - restricted)
     if restricted:
         parts = _replace_unrestricted_parts(sides, restricted, settings)
@@ -126,7 +126,9 @@ def _replace_except_subpackages(
     return merge
 
 
-def _restricted_paths(local: Tree, paths: Iterable[str], policy: Policy) -> Iterator[str]:
+def _files_under_protect_or_scope(
+    local: Tree, paths: Iterable[str], policy: Policy
+) -> Iterator[str]:
     """Yield the files that `protect` or `scope` restricts."""
     if not (policy.protected or policy.scope):
         return

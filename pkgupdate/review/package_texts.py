@@ -170,7 +170,7 @@ class _VersionTexts:
                 name = str(document_identity(part) or "")
                 found.append((name, part.text))
                 if "List" in name:
-                    found += _list_item_texts(part, holds_secrets="SecretList" in name)
+                    found += _resource_texts_of_list(part, holds_secrets="SecretList" in name)
         return self._texts[path]
 
     @cached_property
@@ -179,7 +179,7 @@ class _VersionTexts:
         return {name: text for path in paths for name, text in self._resource_texts(path) if name}
 
 
-def _list_item_texts(part: Part, *, holds_secrets: bool) -> Iterator[tuple[str, str]]:
+def _resource_texts_of_list(part: Part, *, holds_secrets: bool) -> Iterator[tuple[str, str]]:
     """Yield the resources in a List as separate texts, named as in `resource_location`."""
     with suppress(DocumentError):
         root = part.document.root

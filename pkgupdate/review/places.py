@@ -125,7 +125,7 @@ def _decision_rows(
         start = document.line_number(entry.value.start)
         if hunk is not None:
             return _hunk_rows(version, range(start + hunk.start, start + hunk.stop), end)
-        if inner := _line_in_text(decision, entry):
+        if inner := _line_in_embedded_document(decision, entry):
             first = last = start + inner - 1
     if first not in version.rows:
         return None
@@ -146,7 +146,7 @@ def _entry_line_range(document: Document, entry: Entry) -> tuple[int, int]:
     ) - 1
 
 
-def _line_in_text(decision: Decision, text: Entry) -> int:
+def _line_in_embedded_document(decision: Decision, text: Entry) -> int:
     """Return the decision's line within an embedded document, or 0 if not found."""
     below = decision.path[len(decision.text or ()) :]
     if below and isinstance(text.value, Scalar):

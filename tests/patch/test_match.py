@@ -129,7 +129,7 @@ def test_every_field_changed_in_the_cluster_is_found(kind: str) -> None:
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_every_removed_field_is_found_where_it_was_applied(kind: str) -> None:
+def test_removing_any_applied_field_is_detected_as_drift(kind: str) -> None:
     desired, live = load(kind)
     applied = copy.deepcopy(live)
     annotations = applied["metadata"].setdefault("annotations", {})

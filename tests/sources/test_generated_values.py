@@ -158,7 +158,7 @@ def test_salted_hash_follows_its_password(generator, fork, password):
     assert (after == before) == (password != "Second-Passw0rd")
 
 
-def test_unverifiable_hash_is_a_warning_if_a_secret_changed(generator, monkeypatch):
+def test_changed_password_is_a_warning_if_bcrypt_is_unavailable(generator, monkeypatch):
     monkeypatch.setitem(sys.modules, "bcrypt", None)
     generator.get(secret(client="First-1", server="bcrypt(First-1)"))
     new = secret(client="Second-2", server="bcrypt(Second-2)")

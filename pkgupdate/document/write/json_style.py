@@ -69,7 +69,7 @@ def convert_edits_to_json(document: Document, edits: Iterable[Edit]) -> Iterator
             and is_json(document, edit.collection)
         ):
             where = Location(document.name, document.line_number(edit.collection.start))
-            edit = replace(edit, content=_content_as_json(edit.content, where))
+            edit = replace(edit, content=_with_json_compatible_data(edit.content, where))
             if isinstance(edit, InsertEntry) and isinstance(edit.key, Typed):
                 edit = replace(edit, key=_to_json_key(edit.key))
         yield edit
@@ -105,7 +105,7 @@ def _to_json_key(key: Value) -> Value:
     return key_text(key) if isinstance(key, Typed) and key.tag != "merge" else key
 
 
-def _content_as_json(content: Content, where: Location) -> Content:
+def _with_json_compatible_data(content: Content, where: Location) -> Content:
     node = source_node(content)
     data = content.data if isinstance(content, FromData) else node.data if node else None
     if data is None or (new := to_json_value(data, where)) == data:

@@ -252,7 +252,7 @@ def _format_scalar_lines(text: str, old: Written, other: Written | None) -> list
     for line in chain.from_iterable(folds):
         known[line.partition(" ")[0]].add(line)
     matches = {new: old for old, new in align(layout.texts, parts.texts)}
-    empty = _empty_lines(parts, style, layout, matches)
+    empty = _blank_lines_between_parts(parts, style, layout, matches)
     lines: list[str] = []
     for index, part in enumerate(parts.texts):
         if index in matches:
@@ -291,7 +291,7 @@ def _fold_paragraph(text: str, known: Mapping[str, set[str]]) -> list[str]:
     return [*lines, text[start:]] if start < len(text) else lines
 
 
-def _empty_lines(
+def _blank_lines_between_parts(
     parts: _TextParts, style: str, layout: _ScalarLayout, matches: dict[int, int]
 ) -> list[list[str]]:
     """Return the empty lines before each part and after the last, as the old text has them."""

@@ -111,7 +111,7 @@ class UnitMerger:
     def __init__(self, loaded: Loaded, units: Sequence[Unit]) -> None:
         self._loaded = loaded
         self._policy = loaded.policy
-        self._setters = loaded.setters.setters_by_path(units)
+        self._setters = loaded.setters.setters_by_file(units)
         self._siblings = units
         self._choices: dict[tuple[str, str], dict[DecisionKey, Choice]] = defaultdict(dict)
         for key, choice in loaded.policy.choices.items():

@@ -284,7 +284,7 @@ class PackageSetters:
                         found[path_in(directory, str(old))] = path_in(directory, str(new))
         return found
 
-    def setters_by_path(self, units: Iterable[Sides[Resource | None]]) -> dict[str, list[Setters]]:
+    def setters_by_file(self, units: Iterable[Sides[Resource | None]]) -> dict[str, list[Setters]]:
         """Return the setters that apply to units with setter comments, by local path."""
         paths = {
             current.path

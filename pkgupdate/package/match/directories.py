@@ -89,7 +89,7 @@ class Successors:
     @cached_property
     def successor_files(self) -> Mapping[str, Set[str]]:
         """The new files that hold the content of each removed file."""
-        return self._successor_candidates(self._sources.original.paths - self.other.paths)
+        return self._candidate_new_paths_by_file(self._sources.original.paths - self.other.paths)
 
     def renamed_ancestors(self, paths: Iterable[str]) -> dict[str, str]:
         """Return the new names of the vacated directories that contain these paths.
@@ -106,7 +106,7 @@ class Successors:
         opposite = local if self.other is upstream else upstream
         if in_root & opposite.paths and in_root.isdisjoint(self.other.paths):
             vacated[""] = in_root
-        successors = self._successor_candidates(set().union(*vacated.values()))
+        successors = self._candidate_new_paths_by_file(set().union(*vacated.values()))
         renamed: dict[str, str] = {}
         for directory, files in vacated.items():
             m = DirectoryMatcher(self, directory, files, successors).run_passes(DIRECTORY_PASSES)
@@ -121,7 +121,7 @@ class Successors:
             renamed = {name: name for name in kept} | renamed
         return renamed
 
-    def _successor_candidates(self, removed: Set[str]) -> Mapping[str, Set[str]]:
+    def _candidate_new_paths_by_file(self, removed: Set[str]) -> Mapping[str, Set[str]]:
         original, other, is_plain = self._sources.original, self.other, self._is_plain
         old, new = sorted(removed), sorted(other.paths - original.paths if removed else ())
         plain = FileMatcher(original, [*filter(is_plain, old)], other, [*filter(is_plain, new)])

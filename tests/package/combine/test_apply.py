@@ -15,7 +15,7 @@ def test_unwritable_edit_falls_back_to_a_line_merge() -> None:
     assert {decision.kind for decision in result.decisions} == {Kind.APPLIED, Kind.KEPT}
 
 
-def test_unwritable_edit_does_not_block_other_edits() -> None:
+def test_edit_that_would_break_yaml_does_not_block_other_edits() -> None:
     local = {"m.yaml": ORIGINAL.replace("{{ name }}", "{{ ours }}")}
     result = merge({"m.yaml": ORIGINAL}, {"m.yaml": UPSTREAM}, local)
     assert texts(local, result) == {"m.yaml": local["m.yaml"].replace("b: '1'", "b: '2'")}
