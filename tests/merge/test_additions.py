@@ -3,6 +3,7 @@
 import configparser
 import json
 import tomllib
+from itertools import permutations
 from pathlib import Path
 from textwrap import indent
 
@@ -417,6 +418,14 @@ def test_repeat_that_overrides_our_value_is_reported(style, ours, tmp_path, monk
     collides = style == "env" and "a1" in ours
     assert status == (driver.CONFLICT if collides else driver.CLEAN)
     assert capsys.readouterr().err.count("possible-duplicate") == (0 if collides else 1)
+
+
+@pytest.mark.parametrize("sides", [*permutations(["b1 c1 d1", "a1 b1 c1 d1 a2"])], ids=str)
+@pytest.mark.parametrize("style", SETTINGS)
+def test_repeat_of_a_setting_that_the_other_side_deletes_is_reported(style, sides) -> None:
+    merged = Result("pod.yaml", *(pod(style, side) for side in ("a1 b1 c1 d1", *sides)))
+    assert merged.text == pod(style, "b1 c1 d1 a2")
+    assert [w.split()[0] for w in merged.warnings] == ["possible-duplicate"]
 
 
 @pytest.mark.parametrize("style", ["flag", "two words"])

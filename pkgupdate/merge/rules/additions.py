@@ -71,7 +71,7 @@ def report_near_duplicates(node: Node, matching: ListMatching, first: int) -> No
 def _report_overrides(
     node: Node, matching: ListMatching, first: int, keys: Sides[list[Hashable]]
 ) -> None:
-    """Warn if one side repeats a flag or merge key that the other side repeats or edits."""
+    """Warn if one side repeats a flag or merge key that the other side changes or deletes."""
     items, depth = node.sides.map(list_items), len(node.path)
     applied = {
         d.path[depth : depth + 1] for d in node.record.decisions[first:] if d.kind is Kind.APPLIED
@@ -80,10 +80,13 @@ def _report_overrides(
     theirs: dict[Hashable, Row] = {}
     for segment, row in zip(matching.segments, matching.rows, strict=True):
         old, new, own = (MISSING if i is None else s[i] for s, i in zip(items, row, strict=True))
-        if row.local is not None and own not in (old, new):
-            ours[keys.local[row.local]] = segment, row
-        elif row.upstream is not None and (segment,) in applied:
-            theirs[keys.upstream[row.upstream]] = row
+        old_key, new_key, own_key = (
+            None if i is None else s[i] for s, i in zip(keys, row, strict=True)
+        )
+        if own not in (old, new):
+            ours[own_key or old_key] = segment, row
+        elif (segment,) in applied:
+            theirs[new_key or old_key] = row
     for key, (segment, row) in ours.items():
         if key and key in theirs and None in (row.original, theirs[key].original):
             node.record.warn_of_duplicate((*node.path, segment), _OVERRIDDEN)
