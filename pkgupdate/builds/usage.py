@@ -65,7 +65,7 @@ def reader_with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
 
 
 def parse_ls_files(listing: str) -> list[str]:
-    """Return the kustomizations and symlinks in `Checkout.listing`."""
+    """Return the kustomizations and symlinks in `Checkout.ls_files_output`."""
     ends = (found.end() - 1 for found in _KUSTOMIZATION.finditer(listing))
     records = (listing[listing.rfind("\0", 0, end) + 1 : end] for end in ends)
     paths = (record[2:] if record[0] == "?" else record.partition("\t")[2] for record in records)

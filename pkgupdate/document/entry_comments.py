@@ -24,8 +24,8 @@ CommentPlace: TypeAlias = Literal["head", "line", "foot", "opening", "closing"]
 class Comments(NamedTuple):
     """The comments of one entry; each text begins with ``#``, `line` is '' if there is none.
 
-    head: lines above (see `Geometry.head`); an empty one stands for blank lines between or below
-        them.
+    head: lines above (see `Geometry.head_comment_start`); an empty one stands for blank lines
+        between or below them.
     line: beside the value or the ``key:``.
     foot: lines below the value that are indented deeper than the entry.
     opening: after the opening bracket of a flow collection that continues below.

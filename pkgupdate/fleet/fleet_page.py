@@ -43,7 +43,7 @@ def fleet_page(
     short: Mapping[str, str],
     pages: Mapping[str, PackagePage],
 ) -> FleetPage:
-    """Group the outcomes for a report. `pages` is keyed by `Outcome.details`."""
+    """Group the outcomes for a report. `pages` is keyed by `PackageOutcome.details`."""
     by_details: dict[str, list[str]] = defaultdict(list)
     for outcome in outcomes:
         by_details[outcome.details].append(package_label(outcome, short))

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches_directory
@@ -30,8 +30,6 @@ if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.settings.config import Config
     from pkgupdate.upstream.repository import Upstream
-
-_T = TypeVar("_T")
 
 
 class Package(NamedTuple):

@@ -18,7 +18,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.krm.item_package import ItemPackage
 from pkgupdate.krm.kpt_layout import (
     FetchedText,
-    Restored,
+    RestoredItem,
     differs_only_in_layout,
     restore_comments,
 )
@@ -47,7 +47,7 @@ class ItemTrees:
         self._package = package
         self.left_out: list[str] = []
         self.skipped: dict[str, set[str]] = {}
-        self.restored: dict[int, Restored] = {}
+        self.restored: dict[int, RestoredItem] = {}
 
     def __call__(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
         """Return the trees to merge for the package in a directory."""
@@ -110,7 +110,7 @@ class ItemTrees:
         own = [self._package.item_text(number) for number in numbers]
         known = {**anywhere, **_index_by_identity(file.documents)}
         texts = list(own)
-        restored: dict[int, Restored] = {}
+        restored: dict[int, RestoredItem] = {}
         for i, number in enumerate(numbers):
             counterpart = known.get(self._package.identity(number))
             found = restore_comments(counterpart, own[i]) if counterpart else None

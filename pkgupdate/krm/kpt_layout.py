@@ -19,7 +19,7 @@ from pkgupdate.lines import plain_lines
 from pkgupdate.package.load.normalize import is_unchanged
 
 
-class Restored(Protocol):
+class RestoredItem(Protocol):
     """Formatting that was restored to an item."""
 
     def undo(self, text: str) -> str:

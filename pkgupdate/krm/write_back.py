@@ -15,7 +15,7 @@ from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part
 from pkgupdate.krm.annotations import add_tracking_annotations
 from pkgupdate.krm.item_package import ItemPackage
-from pkgupdate.krm.kpt_layout import Restored
+from pkgupdate.krm.kpt_layout import RestoredItem
 from pkgupdate.krm.resource_list import (
     ListItem,
     as_list_item,
@@ -41,7 +41,7 @@ def apply_changes_to_items(
     items: list[ListItem],
     package: ItemPackage,
     changes: Iterable[FileChange],
-    restored: Mapping[int, Restored],
+    restored: Mapping[int, RestoredItem],
     *,
     left_out: Collection[int] = (),
 ) -> list[str]:
@@ -92,7 +92,7 @@ def _match_documents_to_items(
     documents: list[tuple[str, int, str]],
     package: ItemPackage,
     touched: list[int],
-    restored: Mapping[int, Restored],
+    restored: Mapping[int, RestoredItem],
 ) -> list[_Output]:
     """Find the item of each document: by its identity in the same file, then in another one."""
     free: dict[Hashable, list[int]] = defaultdict(list)

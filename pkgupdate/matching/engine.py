@@ -30,7 +30,7 @@ class Evidence(NamedTuple):
 
 
 class Pass(NamedTuple, Generic[M, T]):
-    """One way to find matches. A three-way step has no `propose` and calls `Matcher.accept`."""
+    """One way to find matches. A three-way step has no `propose`; it calls `accept_pairs`."""
 
     name: str
     basis: Basis

@@ -304,3 +304,8 @@ class FreeValue(NamedTuple):
 
 
 Choices: TypeAlias = Mapping[DecisionKey, Choice]
+
+
+def collect_edits(decisions: list[Decision]) -> list[Edit]:
+    """Return the edits that the decisions carry, in order."""
+    return [edit for decision in decisions for edit in decision.edits]

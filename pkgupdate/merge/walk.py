@@ -75,7 +75,7 @@ _RESOURCE = Schema(is_known=False, is_resource=True)
 """A resource of unknown kind."""
 
 _RECURSION_LIMIT = 20_000
-"""Enough for the deepest document (`document.limits.MAX_DEPTH`) at a dozen calls a level."""
+"""Enough for the deepest document (`document.parse.MAX_DEPTH`) at a dozen calls a level."""
 
 
 def merge_documents(

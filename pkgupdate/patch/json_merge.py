@@ -28,7 +28,7 @@ def apply(original: Data, patch: Data) -> Data:
 def create(original: Map, modified: Map, *, as_written: bool = False) -> Map:
     """Create the patch from `original` to `modified`; empty if they are equal.
 
-    as_written: as in `json_values.same`.
+    as_written: as in `json_equal`.
     """
     patch: Map = dict.fromkeys(key for key in original if key not in modified)
     for key, value in modified.items():

@@ -50,7 +50,7 @@ def next_version(
 ) -> NextVersion:
     """Fetch the package's files at `target`. Raises UpstreamError, such as `directory-missing`.
 
-    chosen: see `moves.trail`. merging: the original files and the local folder, in an update.
+    chosen: see `path_history`. merging: the original files and the local folder, in an update.
     """
     if kptfile.source_type == GIT_FILES:
         return _next_selected_files(upstream, kptfile, target, chosen, merging)

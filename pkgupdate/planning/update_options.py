@@ -67,7 +67,7 @@ class UpdateOptions(NamedTuple):
     resolved: the root package's `ref`, if it is already resolved.
     recorded: the package after this update, whose stored base replaces a download.
     replay_images: globs of the images that upstream's commit trailers may start.
-    after_merge: when rendering, amends the root package's merge. See `StepReplay.extend`.
+    after_merge: when rendering, amends the root package's merge. See `StepReplay`.
     has_policy: a policy file applies, whose settings upstream must not override.
     build: build the kustomizations that use the package. False notes that builds were skipped;
         None does not look for any.

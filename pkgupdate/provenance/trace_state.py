@@ -25,7 +25,7 @@ class TracedFile:
     """A file with marks for each document, or one mark for the entire file.
 
     documents: None until they are read; a non-YAML file has none.
-    later: deferred line changes, oldest first, which `Tracer.load` applies to the marks.
+    later: deferred line changes, oldest first, which `load_documents` applies to the marks.
     """
 
     blob: Blob

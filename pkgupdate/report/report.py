@@ -478,7 +478,6 @@ def report_plan(
     next_steps: Sequence[str] = (),
     dry_run: bool = False,
     changelog: Changelog | None = None,
-    versions: Mapping[str, Tree] | None = None,
     only_counts: bool = False,
     items: tuple[Item, ...] = (),
 ) -> Report:
@@ -498,7 +497,7 @@ def report_plan(
         only_counts=only_counts,
         items=items,
     )
-    return report._replace(versions=versions or {}, builds=tuple(plan.builds))
+    return report._replace(builds=tuple(plan.builds))
 
 
 def _describe_up_to_date(plan: Plan) -> str:

@@ -22,7 +22,7 @@ MAX_CONTEXT: Final = 30
 """Heuristic: equally named settings are distinguished by at most this many preceding words."""
 
 
-class Span(NamedTuple):
+class RandomSpan(NamedTuple):
     """A generated part of a string. is_word: it lies within one word, without punctuation."""
 
     start: int
@@ -30,7 +30,7 @@ class Span(NamedTuple):
     is_word: bool = False
 
 
-def find_generated_spans(text: str, other: str, offset: int = 0) -> Iterator[Span]:
+def find_generated_spans(text: str, other: str, offset: int = 0) -> Iterator[RandomSpan]:
     """Yield the parts in which a string differs from a second render."""
     ours, theirs = WORD.split(text), WORD.split(other)
     if ours[::2] == theirs[::2]:
@@ -41,14 +41,14 @@ def find_generated_spans(text: str, other: str, offset: int = 0) -> Iterator[Spa
                     if _ATOM.match(twin)
                     else _common_prefix_and_suffix(word[0], twin, "[-/_]")
                 )
-                yield Span(offset + word.start() + head, offset + word.end() - tail, True)
+                yield RandomSpan(offset + word.start() + head, offset + word.end() - tail, True)
     elif len(lines := _LINE.findall(text)) == len(twins := _LINE.findall(other)) > 1:
         for line, twin in zip(lines, twins, strict=True):
             yield from find_generated_spans(line, twin, offset)
             offset += len(line)
     else:
         head, tail = _common_prefix_and_suffix(text, other, r"\W")
-        yield Span(offset + head, offset + len(text) - tail)
+        yield RandomSpan(offset + head, offset + len(text) - tail)
 
 
 def _common_prefix_and_suffix(one: str, other: str, separator: str) -> tuple[int, int]:
@@ -64,12 +64,12 @@ def _common_prefix_and_suffix(one: str, other: str, separator: str) -> tuple[int
     return len(head), len(tail) if head or _FIXED.search(tail) else 0
 
 
-def has_fixed_text(text: str, spans: Sequence[Span]) -> bool:
+def has_fixed_text(text: str, spans: Sequence[RandomSpan]) -> bool:
     """Return whether a string has words besides its generated parts."""
     return bool(WORD.search(replace_spans(text, spans, [""] * len(spans))))
 
 
-def replace_spans(text: str, spans: Sequence[Span], parts: Sequence[str]) -> str:
+def replace_spans(text: str, spans: Sequence[RandomSpan], parts: Sequence[str]) -> str:
     """Replace the generated parts of a string."""
     for span, part in reversed([*zip(spans, parts, strict=True)]):
         text = text[: span.start] + part + text[span.end :]
@@ -110,8 +110,8 @@ class _Words:
 
 
 def previous_generated_parts(
-    text: str, spans: Sequence[Span], previous: str
-) -> list[tuple[Span, str]]:
+    text: str, spans: Sequence[RandomSpan], previous: str
+) -> list[tuple[RandomSpan, str]]:
     """Find each generated part in the previous string; empty where it is absent or ambiguous.
 
     A span grows to its entire word if the previous word cannot be divided like the new one.
@@ -130,7 +130,7 @@ def previous_generated_parts(
             part = _generated_part(old.words[found], head, span.end - span.start, tail)
             new.words[slot] = old.words[found]  # context for the next part
             if not part:
-                parts.append((Span(*word.span(), True), old.words[found]))
+                parts.append((RandomSpan(*word.span(), True), old.words[found]))
                 continue
         parts.append((span, part))
     return parts
@@ -176,7 +176,7 @@ def _generated_part(word: str, head: str, length: int, tail: str) -> str:
     return next((match[1] for each in patterns if (match := re.fullmatch(each, word))), "")
 
 
-def _rest_of_line(text: str, span: Span, head: str, old: _Words, slot: int) -> str:
+def _rest_of_line(text: str, span: RandomSpan, head: str, old: _Words, slot: int) -> str:
     """Cut out a part with punctuation, which only the fixed text around it delimits."""
     rest, tail = old.text[old.slot_start_offset(slot) :], text[span.end :]
     if "\n" not in text[span.start : span.end]:

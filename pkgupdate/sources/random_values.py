@@ -29,7 +29,7 @@ from pkgupdate.sources.previous_values import PreviousResources, list_resources,
 from pkgupdate.sources.random_spans import (
     SALTED_HASH,
     WORD,
-    Span,
+    RandomSpan,
     find_generated_spans,
     has_fixed_text,
     previous_generated_parts,
@@ -83,7 +83,7 @@ class _GeneratedValue:
     scalar: nodes.Scalar
     other: str
     text: str = ""
-    spans: list[Span] = field(default_factory=list)
+    spans: list[RandomSpan] = field(default_factory=list)
     parts: list[str] = field(default_factory=list)
     old: str = ""
     source: str = ""
@@ -107,7 +107,10 @@ class _GeneratedValue:
         self.spans = list(find_generated_spans(self.text, other))
         if sorted(WORD.findall(self.text)) == sorted(WORD.findall(other)):  # only the order varies
             is_same = sorted(WORD.findall(self.text)) == sorted(WORD.findall(before))
-            self.spans, self.parts = [Span(0, len(self.text))], [before if is_same else self.text]
+            self.spans, self.parts = (
+                [RandomSpan(0, len(self.text))],
+                [before if is_same else self.text],
+            )
         elif has_fixed_text(self.text, self.spans):
             spans, self.parts = map(
                 list, zip(*previous_generated_parts(self.text, self.spans, before), strict=True)
@@ -124,7 +127,7 @@ class _GeneratedValue:
                     self.parts[number] = ""
         else:
             self.text = self.text if before or not previous else self.scalar.text
-            self.spans, self.parts = [Span(0, len(self.text))], [before or previous]
+            self.spans, self.parts = [RandomSpan(0, len(self.text))], [before or previous]
 
     def apply_kept_values(self, values: Mapping[str, str]) -> None:
         """Compute `result` from the kept values."""

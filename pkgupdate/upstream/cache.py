@@ -12,8 +12,8 @@ marker files in `ready/` record what has been fetched, which saves a Git process
 For offline use, `listing` holds the last full list of branches and tags, and `names` the refs
 fetched individually since then.
 
-A wrong marker or a failed `Cache.check` means that the cache is damaged, and it is rebuilt. The
-folder's modification time records its last use.
+A wrong marker or a failed `Cache.verify_files` means that the cache is damaged, and it is rebuilt.
+The folder's modification time records its last use.
 """
 
 from __future__ import annotations

@@ -121,7 +121,7 @@ class CachedRepository:
         return next(self.read([oid]))[1]
 
     def _refetch_all(self) -> None:
-        """Fetch all files requested through `ensure`, even those marked as cached."""
+        """Fetch all files requested through `cache_commits`, even those marked as cached."""
         try:
             with self._lock_cache():
                 self._fetch_blobs(self._ensured)
@@ -274,7 +274,7 @@ class CachedRepository:
             self._note(f"the cache of {self.repo} {what}")
 
     def _rebuild_cache(self) -> None:
-        """Discard the cache and refetch everything requested through `ensure`."""
+        """Discard the cache and refetch everything requested through `cache_commits`."""
         if self._offline:
             raise self._damaged_cache_error(CacheDamaged("it cannot be rebuilt in offline mode"))
         with self._cache.lock(self._lock_seconds):

@@ -345,7 +345,7 @@ class Upstream(CachedRepository):
     ) -> str:
         """Return the name at `commit` of a path of the commit `known`, following renames.
 
-        Without a successor, the path is returned unchanged. See `moves.trail`.
+        Without a successor, the path is returned unchanged. See `moves.path_history`.
         """
         from pkgupdate.upstream.moves import path_history
 

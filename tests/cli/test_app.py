@@ -239,7 +239,8 @@ def test_closed_pipe_is_not_a_crash() -> None:
 
 @pytest.mark.parametrize("words", ["--version", "config show", "update --help"])
 def test_pipe_closed_before_the_first_byte_is_handled(words: str) -> None:
-    done = in_shell(f"{{ sleep 0.1; program {words}; }} | true; exit ${{PIPESTATUS[0]}}")
+    until_closed = "(while echo; do :; done) 2>/dev/null"
+    done = in_shell(f"{{ {until_closed}; program {words}; }} | true; exit ${{PIPESTATUS[0]}}")
     assert (done.returncode, done.stderr) == (141, "")
 
 

@@ -207,7 +207,7 @@ WRITERS = {
     "upstream/downstream.py": "for `fleet/updating.py`, which asks check_write",
     "inspect/create.py": "a new Kptfile, from no merge",
     "git/remerge.py": "asks check_write",
-    "git/open_files.py": "asks check_text",
+    "git/open_files.py": "calls check_joined_segments",
     "git/driver.py": "what a merge of a package gives, which asks check_write",
     "git/commit.py": "Git's index, put back",
     "git/hooks.py": "hooks",

@@ -21,7 +21,7 @@ from pkgupdate.document.write.anchors import is_same_anchor
 from pkgupdate.document.write.changeset import group_edits
 from pkgupdate.document.write.edits import Edit, OnCopy
 from pkgupdate.document.write.intent import Intent, expected_data_after_edits
-from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
+from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject, collect_edits
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.rules.anchors import (
     MERGE_KEY,
@@ -71,7 +71,7 @@ def expand_unsafe_aliases(
     """Return `found`, the plain merge's decisions, or merge again with unsafe aliases expanded."""
     assert documents.local is not None
     indexes = documents.map(AnchorIndex)
-    _store_merged_values(indexes, documents.local, _collect_edits(found))
+    _store_merged_values(indexes, documents.local, collect_edits(found))
     routes = sorted({*_risky_alias_paths(indexes), *_wrongly_merged_alias_paths(indexes)}, key=repr)
     if not routes:
         return found
@@ -91,7 +91,7 @@ def expand_unsafe_aliases(
         assert local is not None
         decisions = merge(copies) if expanded else found
         collisions = sum(decision.kind is Kind.COLLISION for decision in decisions)
-        resolved = ResolvedData(expected_data_after_edits(local, _collect_edits(decisions)))
+        resolved = ResolvedData(expected_data_after_edits(local, collect_edits(decisions)))
         if local is not documents.local:
             copy = OnCopy(local)
             decisions = [d._replace(edits=(copy, *d.edits)) if d.edits else d for d in decisions]
@@ -133,10 +133,6 @@ def _expansion_notes(
         else:
             continue
         yield note_decision(Case(place, side.paths[route]), Rule.UPSTREAM_ONLY, note)
-
-
-def _collect_edits(decisions: list[Decision]) -> list[Edit]:
-    return [edit for decision in decisions for edit in decision.edits]
 
 
 def swapped_anchor_values(documents: Sides[Document | None]) -> Sides[dict[int, Slot]]:

@@ -17,7 +17,7 @@ from pkgupdate.matching.thresholds import MAJORITY, MAX_ITEM_PAIRS
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff import Piece, indent_level
 from pkgupdate.merge.text.outline import (
-    Entry,
+    OutlineEntry,
     closes_and_opens_block,
     in_profile_table,
     is_config_text,
@@ -123,11 +123,11 @@ class TextAdditions:
             above = strip_comment(piece.lines[-1]) if piece.lines else above
 
     def _same_key_additions(
-        self, root: Entry, owners: list[Piece]
-    ) -> Iterator[tuple[Entry, Entry]]:
+        self, root: OutlineEntry, owners: list[Piece]
+    ) -> Iterator[tuple[OutlineEntry, OutlineEntry]]:
         """Yield the local and upstream additions that have one parent and one key."""
         for parent in root.self_and_descendants():
-            added: dict[tuple[str, str], list[Entry]] = defaultdict(list)
+            added: dict[tuple[str, str], list[OutlineEntry]] = defaultdict(list)
             for entry in parent.children:
                 if entry.key and (side := owners[entry.start].added_by):
                     added[self._normalize_key(entry), side].append(entry)
@@ -136,13 +136,13 @@ class TextAdditions:
                 pairs = islice(product(ours, theirs), MAX_ITEM_PAIRS)
                 yield from (pair for pair in pairs if all(owners[e.start].added_by for e in pair))
 
-    def _normalize_key(self, entry: Entry) -> str:
+    def _normalize_key(self, entry: OutlineEntry) -> str:
         """Normalize a key. MySQL, for one, reads `max-connections` as `max_connections`."""
         if self._is_flat:
             return _SEPARATOR.split(entry.key)[0]
         return entry.key if " " in entry.key else entry.key.lower().replace("-", "_")
 
-    def _normalized_statement(self, lines: list[str], entry: Entry) -> list[str]:
+    def _normalized_statement(self, lines: list[str], entry: OutlineEntry) -> list[str]:
         """Return a statement without comments or spacing, and with a normalized key."""
         if self._is_flat:  # a `#` may be part of the value
             return _SEPARATOR.split("".join(lines[entry.start : entry.end]).strip(), maxsplit=1)
@@ -158,7 +158,7 @@ class TextAdditions:
         counts = (Counter(map(self._normalize_key, parent.children)) for parent in parents)
         return {key for count in counts for key in count if count[key] > 1}
 
-    def _key_may_repeat(self, entry: Entry) -> bool:
+    def _key_may_repeat(self, entry: OutlineEntry) -> bool:
         key, directives = self._normalize_key(entry), ("repeated_directive", "ordered_directive")
         tables = ("repeated_option",) if entry.is_assignment else directives
         is_known = any(in_profile_table(table, key) for table in tables)
@@ -199,7 +199,7 @@ def _safe_insertion_order(sides: Sides[tuple[str, ...]]) -> Sequence[str]:
     return ("upstream", "local") if local[0] <= min(upstream) else ()
 
 
-def _entry_pieces_with_comments(entry: Entry, owners: list[Piece]) -> list[Piece]:
+def _entry_pieces_with_comments(entry: OutlineEntry, owners: list[Piece]) -> list[Piece]:
     """Return an entry's pieces with the comments added above it; none if it is not all new."""
     start, side = entry.start, owners[entry.start].added_by
     if any(p.added_by != side or p.collision for p in owners[start : entry.end]):
@@ -223,7 +223,7 @@ def _join_duplicate_statements(
         piece.lines, piece.collision = ours, Sides((), theirs, ours)
 
 
-def _are_similar(one: Entry, other: Entry) -> bool:
+def _are_similar(one: OutlineEntry, other: OutlineEntry) -> bool:
     """Return whether two statements with a repeatable key are about the same thing."""
     if one.children and other.children:
         ours, theirs = ({(e.key.lower(), e.value) for e in b.children} for b in (one, other))

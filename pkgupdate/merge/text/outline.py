@@ -30,7 +30,7 @@ _BRACED: Final = -2
 
 
 @dataclass(slots=True)
-class Entry:
+class OutlineEntry:
     """A statement on the lines `start:end`, which include the entries nested in it.
 
     key: the option, or the header of a section or block; empty if the line has neither.
@@ -41,9 +41,9 @@ class Entry:
     key: str = ""
     value: str = ""
     is_assignment: bool = False
-    children: list[Entry] = field(default_factory=list)
+    children: list[OutlineEntry] = field(default_factory=list)
 
-    def self_and_descendants(self) -> Iterable[Entry]:
+    def self_and_descendants(self) -> Iterable[OutlineEntry]:
         """Yield this entry and all that it contains."""
         pending = [self]
         while pending:
@@ -87,10 +87,10 @@ def closes_and_opens_block(code: str) -> tuple[bool, bool]:
     return code.startswith(("}", "</")), is_tag or code.endswith("{")
 
 
-def parse_outline(lines: Sequence[str]) -> Entry:
+def parse_outline(lines: Sequence[str]) -> OutlineEntry:
     """Return an entry for the entire text."""
-    root = Entry(0, len(lines))
-    stack: list[tuple[Entry, int]] = [(root, _BRACED)]
+    root = OutlineEntry(0, len(lines))
+    stack: list[tuple[OutlineEntry, int]] = [(root, _BRACED)]
     is_continued = False
     for number, line in enumerate(lines):
         if not (code := strip_comment(line)):
@@ -113,18 +113,19 @@ def parse_outline(lines: Sequence[str]) -> Entry:
     return root
 
 
-def _are_siblings(above: Entry, entry: Entry) -> bool:
+def _are_siblings(above: OutlineEntry, entry: OutlineEntry) -> bool:
     """Return whether an option follows a complete one, so that its indentation means nothing."""
     return entry.is_assignment and above.is_assignment and above.value[-1:] not in "[{"
 
 
-def _parse_entry(code: str, number: int) -> Entry:
+def _parse_entry(code: str, number: int) -> OutlineEntry:
     lines = number, number + 1
     if SECTION.fullmatch(code):
-        return Entry(*lines, code)
+        return OutlineEntry(*lines, code)
     if block := _BLOCK.match(code):
-        return Entry(*lines, " ".join("".join(block.groups("")).split()), code[block.end() :])
+        header = " ".join("".join(block.groups("")).split())
+        return OutlineEntry(*lines, header, code[block.end() :])
     if option := _ASSIGNMENT.match(code):
-        return Entry(*lines, option[1].strip(), option[2], is_assignment=True)
+        return OutlineEntry(*lines, option[1].strip(), option[2], is_assignment=True)
     directive = None if code.endswith(",") else _DIRECTIVE.match(code)
-    return Entry(*lines, directive[1], directive[2]) if directive else Entry(*lines)
+    return OutlineEntry(*lines, directive[1], directive[2]) if directive else OutlineEntry(*lines)

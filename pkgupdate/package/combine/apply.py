@@ -12,9 +12,8 @@ from typing import Final
 
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.write.apply import apply_edits, verifies_against_edits
-from pkgupdate.document.write.edits import Edit
 from pkgupdate.errors import DocumentError
-from pkgupdate.merge.decisions import Decision, Place, Rule
+from pkgupdate.merge.decisions import Decision, Place, Rule, collect_edits
 from pkgupdate.merge.judge import Case, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -36,13 +35,13 @@ def apply_decisions(
     assert local is not None
     bare = [decision._replace(edits=()) for decision in decisions]
     try:
-        text = apply_edits(local, _collect_edits(decisions))
+        text = apply_edits(local, collect_edits(decisions))
         return _line_merge_keeping_aliases(documents, text) or text, bare
     except DocumentError as error:
         texts = documents.map(lambda document: document.text if document else "")
         lines = merge_lines(*texts)
         if not lines.collisions and verifies_against_edits(
-            local, _collect_edits(decisions), lines.text
+            local, collect_edits(decisions), lines.text
         ):
             return BOM * local.bom + lines.text, bare
         written = _applicable_decisions(
@@ -50,7 +49,7 @@ def apply_decisions(
         )
         if not written:
             raise error
-    text = apply_edits(local, _collect_edits(written))
+    text = apply_edits(local, collect_edits(written))
     places = {id(decision) for decision in written}
     return text, [
         done if not decision.edits or id(decision) in places else _as_unwritable_collision(done)
@@ -87,14 +86,10 @@ def _data_and_comments(text: str) -> tuple[Hashable, Counter[str]] | None:
     return to_hashable(document.data), Counter(comment for _, comment in document.all_comments)
 
 
-def _collect_edits(decisions: list[Decision]) -> list[Edit]:
-    return [edit for decision in decisions for edit in decision.edits]
-
-
 def _applicable_decisions(document: Document, decisions: list[Decision]) -> list[Decision]:
     """Find by bisection the decisions whose edits can be applied."""
     try:
-        apply_edits(document, _collect_edits(decisions))
+        apply_edits(document, collect_edits(decisions))
     except DocumentError:
         half = len(decisions) // 2
         parts = (decisions[:half], decisions[half:]) if half else ()
