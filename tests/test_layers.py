@@ -172,3 +172,8 @@ def test_the_rule_table_names_existing_files() -> None:
     files = re.findall(r"`([\w/]+\.py)`", table)
     assert len(files) > 10
     assert not [file for file in files if not (PROGRAM / file).is_file()]
+
+
+def test_every_source_folder_has_a_test_folder() -> None:
+    tests = PROGRAM.parent / "tests"
+    assert not [folder for folder in FOLDERS if not any(tests.glob(f"{folder}/**/test_*.py"))]
