@@ -420,6 +420,13 @@ def test_repeat_that_overrides_our_value_is_reported(style, ours, tmp_path, monk
     assert capsys.readouterr().err.count("possible-duplicate") == (0 if collides else 1)
 
 
+@pytest.mark.parametrize("sides", [*permutations(["a2 b1 a1 c1", "b1 a1 c1 a2"])], ids=str)
+@pytest.mark.parametrize("style", SETTINGS)
+def test_equal_repeats_before_and_after_the_setting_are_reported(style, sides) -> None:
+    merged = Result("pod.yaml", *(pod(style, side) for side in ("b1 a1 c1", *sides)))
+    assert [w.split()[0] for w in merged.warnings] == ["possible-duplicate"]
+
+
 @pytest.mark.parametrize("sides", [*permutations(["b1 c1 d1", "a1 b1 c1 d1 a2"])], ids=str)
 @pytest.mark.parametrize("style", SETTINGS)
 def test_repeat_of_a_setting_that_the_other_side_deletes_is_reported(style, sides) -> None:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections import defaultdict
+from collections.abc import Hashable, Iterator
 from itertools import islice, product
 from typing import Final
 
@@ -13,13 +14,14 @@ from pkgupdate.merge.match.cli_flags import is_flag, single_flags
 from pkgupdate.merge.match.guesses import lists_subjects_or_tenants
 from pkgupdate.merge.match.item_names import key_by_merge_keys, matches_profile_pattern
 from pkgupdate.merge.match.near_duplicates import is_near_duplicate
-from pkgupdate.merge.match.rows import ListMatching, Row, list_items
+from pkgupdate.merge.match.rows import Items, ListMatching, Row, list_items
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import is_list
 from pkgupdate.paths import Segment, format_path
 
 _OVERRIDDEN: Final = "each side changed a different copy of this setting; the last one may win"
+_OPPOSITE_ORDER: Final = "both sides repeat this setting, in opposite order; the last one may win"
 
 
 def both_added_atomic_list(node: Node) -> bool:
@@ -90,6 +92,24 @@ def _report_overrides(
     for key, (segment, row) in ours.items():
         if key and key in theirs and None in (row.original, theirs[key].original):
             node.record.warn_of_duplicate((*node.path, segment), _OVERRIDDEN)
+    for segment in _repeats_in_opposite_order(matching, items, keys):
+        node.record.warn_of_duplicate((*node.path, segment), _OPPOSITE_ORDER)
+
+
+def _repeats_in_opposite_order(
+    matching: ListMatching, items: Items, keys: Sides[list[Hashable]]
+) -> Iterator[Segment]:
+    """Yield each new value that one side adds before an existing setting, and the other after."""
+    kept = defaultdict(list)
+    for i, j, k in matching.rows:
+        if i is not None and j is not None and k is not None and keys.original[i]:
+            kept[keys.original[i]].append((items.original[i], j, k))
+    for segment, (i, j, k) in zip(matching.segments, matching.rows, strict=True):
+        if i is None and j is not None and k is not None and items.upstream[j] == items.local[k]:
+            copies = kept[keys.local[k]]
+            is_new = all(value != items.local[k] for value, _, _ in copies)
+            if is_new and any((j < theirs) != (k < ours) for _, theirs, ours in copies):
+                yield segment
 
 
 def _describe_difference(local: Value, upstream: Value, node: Node) -> str:
