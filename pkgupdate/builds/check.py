@@ -21,6 +21,7 @@ from pkgupdate.builds.resources import (
     source_resources,
 )
 from pkgupdate.builds.usage import Reader
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.checks.unlisted import NOT_LISTED, new_files_not_listed
@@ -236,6 +237,11 @@ class _BuildCheck:
             after,
             lambda: self._build_with_upstream_overrides(target, before),
             lambda path: _read_resources(update.original, path),
+            may_patch_schemas=any(
+                "openAPIV3Schema" in decode_lenient(inputs.files[path].content)
+                for inputs in target.inputs
+                for path in inputs.non_resource_files
+            ),
         )
         old, new = (
             {

@@ -11,12 +11,15 @@ from typing import Any, Final
 from pkgupdate.builds.fields import FieldVersions, overridden_fields
 from pkgupdate.builds.resources import Layers, match_previous_resources
 from pkgupdate.document.kubernetes_values import kubernetes_data
+from pkgupdate.document.stream import Part
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
+from pkgupdate.package.checks.excerpts import without_block_schemas
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.paths import Path
+from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest
 
 _RESOURCE_CHECKS: Final = rules_enabling_only(
@@ -51,6 +54,7 @@ class BuildComparison:
 
     upstreams: returns a build with upstream's earlier overrides; empty if all are local.
     unedited: returns the resources that upstream's previous version has in a file.
+    may_patch_schemas: a kustomization or patch refers to CRD schemas, which are slow to compare.
     """
 
     name: str
@@ -58,6 +62,7 @@ class BuildComparison:
     after: BuildVersion
     upstreams: Callable[[], Sequence[Manifest]]
     unedited: Callable[[str], Sequence[Manifest]]
+    may_patch_schemas: bool
 
     @cached_property
     def previous_resources(self) -> Mapping[Manifest, Manifest]:
@@ -84,10 +89,12 @@ class BuildComparison:
             old,
             new,
         )
-        if not any(_describe_override(field, path) for path, field in _changed_fields(versions)):
+        if not any(
+            _describe_override(field, path) for path, field in self._changed_fields(versions)
+        ):
             return  # without building the unedited package
         twin = self._upstream_counterparts.get(old)
-        for path, field in _changed_fields(versions, twin):
+        for path, field in self._changed_fields(versions, twin):
             is_upstreams = twin is not None and field.unedited == field.old_built
             if (problem := _describe_override(field, path)) and not is_upstreams:
                 check = HIDDEN_CHANGE if problem == HIDDEN_CHANGE else "stale-override"
@@ -104,7 +111,7 @@ class BuildComparison:
         original = match_previous_resources(self.unedited(local.file), [local]).get(local)
         if original and original.text == local.text:
             return
-        for path, field in _changed_fields(
+        for path, field in self._changed_fields(
             (local, self.after.files.find_source_resource(new), old, new), original
         ):
             is_edited = field.unedited != field.old_source
@@ -168,24 +175,29 @@ class BuildComparison:
             elif not warning.resource:
                 yield warning
 
+    def _changed_fields(
+        self, versions: Sequence[Manifest | None], unedited: Manifest | None = None
+    ) -> Iterator[tuple[Path, FieldVersions]]:
+        texts = [version.text for version in versions if version]
+        if len(texts) == 4 and texts[:2] != texts[2:] and texts[::2] != texts[1::2]:
+            data = (m and _resource_data(m, self.may_patch_schemas) for m in (*versions, unedited))
+            yield from overridden_fields(FieldVersions(*data))
+
     def _make_warning(self, check: str, built: Manifest, path: Path, message: str) -> MergeWarning:
         source = self.after.files.find_source_resource(built) or built
         return MergeWarning(check, source.file, source.id, path, message)
 
 
-def _changed_fields(
-    versions: Sequence[Manifest | None], unedited: Manifest | None = None
-) -> Iterator[tuple[Path, FieldVersions]]:
-    texts = [version.text for version in versions if version]
-    if len(texts) == 4 and texts[:2] != texts[2:] and texts[::2] != texts[1::2]:
-        yield from overridden_fields(
-            FieldVersions(*(m and _resource_data(m) for m in (*versions, unedited)))
-        )
-
-
 @lru_cache(maxsize=4096)
-def _resource_data(resource: Manifest) -> Any:
-    return kubernetes_data(resource.value)
+def _resource_data(resource: Manifest, has_schemas: bool) -> Any:
+    if has_schemas or resource.kind != "CustomResourceDefinition":
+        return kubernetes_data(resource.value)
+    part = Part(without_block_schemas(resource.text), resource.file, 1)
+    data = kubernetes_data(Manifest(part, resource.key).value)
+    for parent in field_values(data, "spec.versions.*.schema", "spec.validation"):
+        if isinstance(parent, dict):  # some versions of it may be in flow style
+            parent["openAPIV3Schema"] = {}
+    return data
 
 
 def _describe_override(field: FieldVersions, path: Path) -> str:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.builds import check, kustomize
+from pkgupdate.builds import check, comparison, kustomize
 from tests.support.conda_programs import program
 from tests.support.upstream_repo import git
 
@@ -431,3 +431,36 @@ def test_hook_builds_a_git_merge(site):
     site.use.commit(overlay(SCALED))
     git(site.use.path, "merge", "-q", "--no-commit", "update")
     assert "the build of prod now fails" in site.run("hook", "run", "pre-merge-commit").out
+
+
+SCHEMA_PATH = "/spec/versions/0/schema/openAPIV3Schema/properties/spec/required"
+CRD = """apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: shops.example.com
+spec:
+  versions:
+  - name: v1
+    schema:
+      openAPIV3Schema: {}
+""".format
+BLOCK_SCHEMA = "\n        properties:\n          spec:\n            required: [{}]"
+
+
+@pytest.mark.parametrize("schema", [BLOCK_SCHEMA, "{{properties: {{spec: {{required: [{}]}}}}}}"])
+def test_crd_schemas_are_not_compared_if_no_patch_refers_to_them(site, monkeypatch, schema):
+    compared = []
+    compare = comparison.overridden_fields
+    monkeypatch.setattr(comparison, "overridden_fields", lambda f: compared.append(f) or compare(f))
+    old, new = ({"crd.yaml": CRD(schema.format(fields))} for fields in ("size", "mode, size"))
+    site.prepare(old | {"kustomization.yaml": "resources: [crd.yaml]\n"}, new, overlay())
+    assert site.warnings() == []
+    assert compared and "size" not in str(compared)
+
+
+def test_shifted_patch_of_a_crd_schema_is_reported(site):
+    old, new = ({"crd.yaml": CRD(BLOCK_SCHEMA.format(f))} for f in ("size, b", "mode, size, b"))
+    removal = {"op": "remove", "path": f"{SCHEMA_PATH}/0"}
+    local = overlay(patch("CustomResourceDefinition", "shops.example.com", removal))
+    site.prepare(old | {"kustomization.yaml": "resources: [crd.yaml]\n"}, new, local)
+    assert "the build of prod no longer removes this" in [w[3] for w in site.warnings()]

@@ -83,6 +83,11 @@ def abridge_manifest(text: str) -> str:
     return _replace_blocks(text, ".json:", _hash_long_json)
 
 
+def without_block_schemas(crd: str) -> str:
+    """Empty a CRD's block-style schemas, unless an alias may refer to a part of them."""
+    return crd if _has_alias(crd) else _replace_blocks(crd, "openAPIV3Schema:", lambda _: "")
+
+
 def without_unused_schemas(crd: str, names: Set[str]) -> str:
     """Reduce a CRD to what validates resources that have only fields with these names.
 
