@@ -123,3 +123,13 @@ def test_crd_too_large_for_client_side_apply_is_reported(old, new, count):
     assert [w.split()[0] for w in warnings_for(padded(old), padded(new))] == [
         "too-large-to-apply"
     ] * count
+
+
+def test_changed_scope_of_a_crd_is_reported():
+    (warning,) = warnings_for(OLD, OLD.replace("Namespaced", "Cluster"))
+    assert warning.startswith("immutable-field") and "spec.scope" in warning
+
+
+def test_patch_of_a_crd_is_not_taken_for_its_earlier_version():
+    patch = OLD.partition("spec:")[0] + "spec:\n  conversion: {strategy: None}\n"
+    assert warnings_for({"patch.yaml": patch}, {"crd.yaml": OLD}) == []
