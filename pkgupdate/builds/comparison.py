@@ -193,7 +193,8 @@ def _resource_data(resource: Manifest, has_schemas: bool) -> Any:
     if has_schemas or resource.kind != "CustomResourceDefinition":
         return kubernetes_data(resource.value)
     part = Part(without_block_schemas(resource.text), resource.file, 1)
-    data = kubernetes_data(Manifest(part, resource.key).value)
+    # Cutting by indentation can break unusual YAML, which then has no value.
+    data = kubernetes_data(Manifest(part, resource.key).value) or kubernetes_data(resource.value)
     for parent in field_values(data, "spec.versions.*.schema", "spec.validation"):
         if isinstance(parent, dict):  # some versions of it may be in flow style
             parent["openAPIV3Schema"] = {}
