@@ -402,7 +402,7 @@ def test_two_processes_share_a_cold_cache(up: Repo) -> None:
         "import sys\nfrom pkgupdate.upstream.repository import Upstream\n"
         "repo, commits = sys.argv[1], sys.argv[2:]\n"
         "with Upstream(repo) as upstream:\n"
-        "    upstream.ensure(commits, '/pkg')\n"
+        "    upstream.cache_commits(commits, '/pkg')\n"
         "    for commit in commits:\n"
         "        tree = upstream.tree(commit, '/pkg')\n"
         "        print(len(list(upstream.read(e.oid for e in tree.values()))))\n"
