@@ -291,6 +291,7 @@ def _ignore_signal(number: signal.Signals) -> Iterator[None]:
 
 _events: Connection | None = None
 _tasks: list[str] = []
+_is_aborted = False
 
 
 def _init_worker(events: Connection | None) -> None:
@@ -309,7 +310,9 @@ def _init_worker(events: Connection | None) -> None:
 
 
 def _abort_work(*_: object) -> None:
-    """Abort the current work, which may be waiting for a slow server."""
+    """Abort the current work, which may be waiting for a slow server, and any later work."""
+    global _is_aborted
+    _is_aborted = True
     if _tasks:
         raise KeyboardInterrupt
 
@@ -327,6 +330,8 @@ def report_task(name: str) -> Iterator[None]:
     _report_progress(name, True)
     _tasks.append(name)
     try:
+        if _is_aborted:  # the signal came between submitting and starting this task
+            raise KeyboardInterrupt
         yield
     finally:
         _tasks.remove(name)

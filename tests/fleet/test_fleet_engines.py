@@ -61,6 +61,17 @@ def test_interrupt_cancels_read_only_work_that_would_never_finish() -> None:
             list(engine.map_unordered(wait, range(3), only_reads=True))
 
 
+def abort_before_task(number: int) -> None:
+    signal.raise_signal(signal.SIGUSR1)
+    with report_task(str(number)):
+        pass
+
+
+def test_abort_that_precedes_a_task_cancels_it() -> None:
+    with open_engine("local", 1) as engine, pytest.raises(KeyboardInterrupt):
+        list(engine.map_unordered(abort_before_task, [0], only_reads=True))
+
+
 def report_progress(number: int) -> int:
     for _ in range(3000):
         with report_task("one of very many packages with a long name"):
