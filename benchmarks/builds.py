@@ -20,8 +20,8 @@ PROGRAM = """
 import sys
 from pkgupdate.cli import main
 from pkgupdate.planning.update_options import UpdateOptions
-of = UpdateOptions.of
-UpdateOptions.of = lambda *a, **k: of(*a, **k)._replace(build={})
+create = UpdateOptions.from_config
+UpdateOptions.from_config = lambda *a, **k: create(*a, **k)._replace(build={})
 sys.exit(main(["update", "pkg@v2"]))
 """
 WITH, WITHOUT = ([sys.executable, "-c", PROGRAM.format(build)] for build in (True, None))
