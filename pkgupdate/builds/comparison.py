@@ -11,7 +11,6 @@ from typing import Any, Final
 from pkgupdate.builds.fields import FieldVersions, overridden_fields
 from pkgupdate.builds.resources import Layers, match_previous_resources
 from pkgupdate.document.kubernetes_values import kubernetes_data
-from pkgupdate.document.stream import Part
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
@@ -192,9 +191,7 @@ class BuildComparison:
 def _resource_data(resource: Manifest, has_schemas: bool) -> Any:
     if has_schemas or resource.kind != "CustomResourceDefinition":
         return kubernetes_data(resource.value)
-    part = Part(without_block_schemas(resource.text), resource.file, 1)
-    # Cutting by indentation can break unusual YAML, which then has no value.
-    data = kubernetes_data(Manifest(part, resource.key).value) or kubernetes_data(resource.value)
+    data = kubernetes_data(resource.reduced_to(without_block_schemas(resource.text)).value)
     for parent in field_values(data, "spec.versions.*.schema", "spec.validation"):
         if isinstance(parent, dict):  # some versions of it may be in flow style
             parent["openAPIV3Schema"] = {}

@@ -58,6 +58,11 @@ class Manifest:
         """The value as plain Python data."""
         return to_plain(self.value)
 
+    def reduced_to(self, text: str) -> Manifest:
+        """Return a shorter version to parse, or this one if the cut lost a brace or an anchor."""
+        reduced = Manifest(Part(text, self.file, 1), self.key)
+        return reduced if reduced.data else self
+
     def values_matching_rule(self, row: Row) -> Iterator[tuple[Path, Any]]:
         """Yield the values at a row's path `at`, if the row applies to this kind."""
         if "kinds" in row:

@@ -9,6 +9,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.lines import indent_width
 from pkgupdate.regex import regex
 from pkgupdate.report.styled import StyleSpan, Text, cell_len
 
@@ -86,7 +87,7 @@ class Page:
             if len(line) <= self.width or line.startswith("next: "):
                 lines.append(line)
                 continue
-            indent = len(line) - len(line.lstrip(" ")) + 4
+            indent = indent_width(line) + 4
             lines += map(self.render_line, self.wrap(_from_ansi(line), indent, COPIED))
         return "\n".join(lines)
 

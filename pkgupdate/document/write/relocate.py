@@ -21,6 +21,7 @@ from pkgupdate.document.write.render import (
     indent_by_level,
     indented,
 )
+from pkgupdate.lines import indent_width
 from pkgupdate.regex import regex
 
 _INDICATOR = regex(r"(?:[&!]\S*[ \t]+)*[|>][-+]?[1-9]")
@@ -180,7 +181,7 @@ class SourceCopier:
         if self.geometry.text.startswith("- ", self.geometry.line_start(node.start) + column):
             return lines
         old, new = self.source.style.map_in_map, self.style.map_in_map if self.style else None
-        widths = [len(line) - len(line.lstrip(" ")) for line in lines[1:] if line.strip()]
+        widths = [indent_width(line) for line in lines[1:] if line.strip()]
         if not old or not new or not widths or widths[0] != old or _INDICATOR.match(lines[0]):
             return lines
         if not isinstance(node, Scalar):

@@ -17,7 +17,7 @@ from pkgupdate.document.alignment import align
 from pkgupdate.document.nodes import Collection, Scalar
 from pkgupdate.document.parse import parse_tree
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import lines_of
+from pkgupdate.lines import indent_width, lines_of
 from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
@@ -227,7 +227,7 @@ def _content_indent(written: Written, texts: list[str]) -> int:
     header = _HEADER.match(written.lines[0])
     if header and (header[1] or header[2]):
         return written.column + int(header[1] or header[2])
-    widths = [len(line) - len(line.lstrip(" ")) for line in written.lines[1:] if line.strip(" ")]
+    widths = [indent_width(line) for line in written.lines[1:] if line.strip(" ")]
     if not widths:
         return written.column + 2
     return widths[0] if header else min(widths)

@@ -9,6 +9,7 @@ from pkgupdate.document.write.comment_edits import pad_line_comment
 from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.render import indented
 from pkgupdate.document.write.splices import Splices
+from pkgupdate.lines import indent_width
 from pkgupdate.regex import regex
 
 _HEADER = regex(r"[|>][-+0-9]*")
@@ -203,7 +204,7 @@ class ValueEditor:
         foot = geometry.lines(begin, geometry.entry_end(collection, index))
         column = geometry.column(geometry.entry_start(collection, index))
         widest = max((len(line) - len(line.lstrip()) - column for line in foot if line), default=0)
-        own = min((len(line) - len(line.lstrip(" ")) for line in lines if line), default=0)
+        own = min((indent_width(line) for line in lines if line), default=0)
         return 0 if own > widest else widest - own + 2
 
     def _block_value_indent(self, collection: Collection, new: Fragment) -> int:

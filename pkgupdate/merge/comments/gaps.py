@@ -14,8 +14,10 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import TextMerge, surround_with_additions
 from pkgupdate.regex import regex
 
-COMMENT_LINE: Final = regex(r"(?m)^(?:[ \t]*+|---[ \t]+|\.\.\.[ \t]+)#")
+_BEFORE_COMMENT: Final = r"(?:[ \t]*+|---[ \t]+|\.\.\.[ \t]+)"
+COMMENT_LINE: Final = regex(rf"(?m)^{_BEFORE_COMMENT}#")
 """A comment on its own line or after a document marker."""
+_COMMENT_TEXT: Final = regex(rf"\n{_BEFORE_COMMENT}(#.*)")  # faster than `^` in long texts
 
 
 class _Gap(NamedTuple):
@@ -240,3 +242,8 @@ def is_comment(line: str) -> bool:
 def line_counts(text: str) -> Counter[str]:
     """Count the stripped lines of a text."""
     return Counter(line.strip() for line in lines_of(text))
+
+
+def full_line_comments(text: str) -> list[str]:
+    """Return the comments that `COMMENT_LINE` finds."""
+    return _COMMENT_TEXT.findall(f"\n{text}")

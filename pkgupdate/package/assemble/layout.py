@@ -33,7 +33,12 @@ from pkgupdate.merge.comments.by_line import (
     needs_comment_line_merge,
 )
 from pkgupdate.merge.comments.by_node import merge_comment, removed_comments_note
-from pkgupdate.merge.comments.gaps import is_comment, is_content_line, line_counts
+from pkgupdate.merge.comments.gaps import (
+    full_line_comments,
+    is_comment,
+    is_content_line,
+    line_counts,
+)
 from pkgupdate.merge.comments.reconcile import drop_stale_decisions, line_merge_decisions
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, pick_winner
@@ -102,8 +107,6 @@ def _follow_file_rename(item: Merged, renamed: Mapping[str, str], policy: Policy
 
 _LICENCE: Final = regex(r"(?i)copyright|licen[cs]e|SPDX")
 """Marks a comment that describes the file rather than its content."""
-
-_COMMENT_LINE: Final = regex(r"\n(?:[ \t]*+|---[ \t]+|\.\.\.[ \t]+)(#.*)")
 
 
 class Joined(NamedTuple):
@@ -209,9 +212,7 @@ def _place_comments(
     reported = line_merge_decisions(Place(path), texts, joined.text, text, decisions, policy)
     if found is None or reported is None:
         return joined._replace(decisions=[*joined.decisions, *(reported or ())])
-    check_joined_documents(
-        path, joined.text, joined.documents
-    )  # the new text is verified by its data
+    check_joined_documents(path, joined.text, joined.documents)  # `text` was verified by its data
     own = [*drop_stale_decisions(joined.decisions, texts.local, text), *reported]
     return Joined(text, (found[0].removeprefix(BOM), *found[1:]), own)
 
@@ -236,7 +237,7 @@ def _is_upstream_copy(texts: Sides[str], merged: str) -> bool:
 def _has_same_comment_lines(path: str, sources: PackageVersions) -> bool:
     """Return whether all versions of a file have the same comment lines, in any position."""
     texts = {source.text(path) or "" for source in sources}
-    return len({tuple(sorted(_COMMENT_LINE.findall(f"\n{text}"))) for text in texts}) == 1
+    return len({tuple(sorted(full_line_comments(text))) for text in texts}) == 1
 
 
 def _drops_moved_comments(texts: Sides[str], merged: str, by_lines: str) -> bool:

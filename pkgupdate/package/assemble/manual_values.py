@@ -23,6 +23,7 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import Edit, FromData, FromEntry, SetComment, SetValue
 from pkgupdate.document.write.render import dedented, reads_as_json
 from pkgupdate.errors import DocumentError
+from pkgupdate.lines import indent_width
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue
 from pkgupdate.merge.slots import Slot
 from pkgupdate.package.load.locate import slot_at_path
@@ -145,7 +146,7 @@ def _text_after_key(slot: Slot) -> str:
     start, end = slot.node.start, slot.node.end
     if collection.flow:
         line = geometry.text[geometry.line_start(start) : start]
-        column = len(line) - len(line.lstrip(" "))
+        column = indent_width(line)
         beside = slot.document.entry_comments(collection, index).line
         text = f"{geometry.text[start:end]} {beside}"
     else:

@@ -9,7 +9,6 @@ from functools import lru_cache
 from typing import Any, Final
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
-from pkgupdate.document.stream import Part
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split_manifests
 from pkgupdate.package.checks.excerpts import abridge_manifest, without_unused_schemas
 from pkgupdate.package.checks.patches import is_patch
@@ -77,17 +76,12 @@ def _find_crds(path: str, text: str) -> list[Manifest]:
 @lru_cache(maxsize=128)
 def _parse_crd(crd: Manifest, keys: frozenset[str]) -> Any:
     """Return a CRD's data, with the schemas of only the fields that are among the keys."""
-    return _parse_reduced(crd, without_unused_schemas(crd.text, keys))
+    return crd.reduced_to(without_unused_schemas(crd.text, keys)).data
 
 
 @lru_cache(maxsize=1024)
 def _defined_kind(crd: Manifest) -> Any:
-    return value_at_path(_parse_reduced(crd, abridge_manifest(crd.text)), "spec.names.kind")
-
-
-def _parse_reduced(crd: Manifest, reduced: str) -> Any:
-    """Parse a reduced CRD, or all of it if cutting by indentation lost a brace or an anchor."""
-    return Manifest(Part(reduced, crd.file, 1), crd.key).data or crd.data
+    return value_at_path(crd.reduced_to(abridge_manifest(crd.text)).data, "spec.names.kind")
 
 
 def _defines_resource(crd: Manifest, resource: Manifest) -> bool:
