@@ -98,8 +98,10 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
     for topic in (Topic.REMOVED, Topic.ADDED):
         by_topic[topic].sort(key=lambda entry: entry.name)
     by_topic[Topic.RULES].sort(key=lambda entry: entry.change.sign == CHANGED)
-    lines = {topic: list(_group_entries(entries)) for topic, entries in by_topic.items()}
-    lines[Topic.ROUTINE] = []
+    lines = {
+        topic: [] if topic is Topic.ROUTINE else list(_group_entries(entries))
+        for topic, entries in by_topic.items()
+    }
     if limit is None or sum(map(len, lines.values())) <= _LONG:  # otherwise they are only counted
         entries = zip(by_topic[Topic.ROUTINE], routine, strict=True)
         described = (entry._replace(change=summarize_change(item)) for entry, item in entries)

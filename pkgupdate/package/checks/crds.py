@@ -40,6 +40,8 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
     if written:  # a CRD that was edited or protected locally may refuse upstream's new fields
         own = _crds_by_name({*ctx.customized_files} - paths, ctx.full_text)
         old, new = own | old, own | new
+    if not new:
+        return
     changed = {name for name, crd in new.items() if name not in old or old[name].text != crd.text}
     groups = {name.partition(".")[2] for name in changed}
     candidates = ctx.result.manifests if changed else ()
