@@ -4,7 +4,8 @@
 
 All are edited on both sides. Told are seconds of wall time, as somebody sees them in Chromium, and
 of the CPU that the command took for them, with its Git processes; and how much styles and scripts
-weigh. It needs Playwright and Chromium; `python tests/support/browser.py` installs the latter.
+weigh. It needs Playwright and Chromium; `python -m tests.support.system_programs` installs
+the latter.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ from pathlib import Path
 from playwright.sync_api import sync_playwright
 from synthetic import GIT_ENVIRONMENT, Shape, make
 
-from tests.support.browser import program
+from tests.support.system_programs import browser as find_browser
 
 
 def cpu_seconds(pid: int) -> float:
@@ -39,7 +40,7 @@ def main() -> None:
         compileall.compile_dir(Path(__file__).parents[1] / "pkgupdate", quiet=1)
         folder = Path(name, "package")
         make(folder, Shape(wanted.resources, 1, 1.0, 1.0))
-        browser = playwright.chromium.launch(executable_path=program(), args=["--no-sandbox"])
+        browser = playwright.chromium.launch(executable_path=find_browser(), args=["--no-sandbox"])
         page = browser.new_page()
         page.set_default_timeout(300_000)
         own = {f"PKGUPDATE_{k}_DIR": str(Path(name, k)) for k in ("CACHE", "STATE")}

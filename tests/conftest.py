@@ -41,6 +41,8 @@ os.environ["PKGUPDATE_BUILD"] = "false"
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)
 
+pytest_plugins = ["tests.support.fail_on_skip"]
+
 FORK_SERVER = Path(__file__).with_name("fork_server")
 
 Calls = Callable[[Callable[[], object]], int]

@@ -2,7 +2,7 @@
 
     python tools/make_screenshots.py docs/images
 
-It needs Playwright and Chromium; `python tests/support/browser.py` installs the latter.
+It needs Playwright and Chromium; `python -m tests.support.system_programs` installs the latter.
 """
 
 from __future__ import annotations

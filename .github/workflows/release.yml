@@ -6,7 +6,13 @@ on:
 permissions: {}
 concurrency: release
 jobs:
+  checks:
+    uses: ./.github/workflows/checks.yml # zizmor: ignore[self-repository] the same commit
+    permissions:
+      contents: read
+
   build:
+    needs: checks
     runs-on: ubuntu-latest
     permissions:
       contents: read

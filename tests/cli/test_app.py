@@ -257,6 +257,7 @@ def test_closed_standard_streams_do_not_change_the_result(
     assert "fault:" not in done.stdout + done.stderr
 
 
+@pytest.mark.may_skip
 @pytest.mark.skipif(not Path("/dev/full").is_char_device(), reason="there is no full device")
 @pytest.mark.parametrize("words", ["--version", "update nowhere"])
 def test_exit_code_survives_an_unwritable_stderr(words: str) -> None:

@@ -13,7 +13,6 @@ from typing import Any
 import pytest
 import yaml
 
-from pkgupdate.cli.registry import COMMANDS
 from tests.oracle.__main__ import case_of, save
 from tests.support.program import Outcome, Run, run_alone
 
@@ -251,8 +250,6 @@ def test_uncommitted_local_work_is_never_lost(workshop: Path, where: str) -> Non
 
 @pytest.mark.parametrize("workshop", ["G10-merge-driver-clean-and-add-add"], indirect=True)
 def test_merge_driver_case_passes_its_check_script(workshop: Path) -> None:
-    if "merge-driver" not in COMMANDS:
-        pytest.skip("there is no command merge-driver")
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ["PATH"]])
     done = subprocess.run(
         ["git", "merge", "--no-edit", "side"],

@@ -94,6 +94,7 @@ def test_renovate_reads_every_source_with_versions(kind, source, expected):
     )
 
 
+@pytest.mark.may_skip
 @pytest.mark.skipif(
     shutil.which("renovate") is None,
     reason="renovate is not installed (npm install --global renovate; Node 24, 650 MB)",

@@ -1,11 +1,10 @@
-"""Submit updates to a real Gitea, if installed, by pushing to `refs/for/…`."""
+"""Submit updates to a real Gitea by pushing to `refs/for/…`."""
 
 from __future__ import annotations
 
 import base64
 import json
 import os
-import shutil
 import socket
 import subprocess
 import time
@@ -17,10 +16,10 @@ from typing import Any, NamedTuple
 import pytest
 
 from tests.fleet.small_fleet import BASE, Fleet
+from tests.support.conda_programs import program
 from tests.support.program import Run
 
-PROGRAM = shutil.which("gitea")
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(PROGRAM is None, reason="there is no gitea")]
+pytestmark = pytest.mark.slow
 USER = "bob:hunter22hunter22"
 SETTINGS = """\
 WORK_PATH = {folder}
@@ -65,14 +64,13 @@ class Gitea(NamedTuple):
 @pytest.fixture
 def gitea(fleet: Fleet, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Gitea]:
     """The repositories of the fleet, on a Gitea of its own."""
-    assert PROGRAM
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = int(listener.getsockname()[1])
     folder = tmp_path / "gitea"
     folder.mkdir()
     (folder / "app.ini").write_text(SETTINGS.format(folder=folder, port=port))
     monkeypatch.setenv("GITEA_I_AM_BEING_UNSAFE_RUNNING_AS_ROOT", "true")
-    command = [PROGRAM, "--config", str(folder / "app.ini")]
+    command = [program("gitea"), "--config", str(folder / "app.ini")]
     name, password = USER.split(":")
     user = ["--username", name, "--password", password, "--email", "bob@example.org", "--admin"]
     for words in (["migrate"], ["admin", "user", "create", *user, "--must-change-password=false"]):

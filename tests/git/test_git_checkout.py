@@ -163,6 +163,7 @@ def test_written_files_pass_through_git_filters(fork: Repository) -> None:
     assert fork.read("shop/notes.txt").split() == ["one", "2", "three", "four", "s3cret"]
 
 
+@pytest.mark.may_skip
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a repository to somebody else")
 def test_repository_of_another_user_runs_no_programs(fork: Repository, tmp_path: Path) -> None:
     fork.git("config", "filter.evil.clean", f"tee {tmp_path / 'ran'}")

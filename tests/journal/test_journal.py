@@ -443,6 +443,7 @@ def shared() -> Iterator[Path]:
         yield Path(folder)
 
 
+@pytest.mark.may_skip
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as another user")
 def test_journal_of_another_user_names_its_owner(shared: Path) -> None:
     repository = shared / "repository"

@@ -1,15 +1,9 @@
-"""A real browser for tests: Debian's Chromium, driven by Playwright.
-
-    python tests/support/browser.py
-
-installs what is missing, if it may, and fails if that cannot be had.
-"""
+"""A real browser for tests: Chromium, driven by Playwright."""
 
 from __future__ import annotations
 
 import os
 import re
-import shutil
 import subprocess
 import sys
 from collections.abc import Iterator, Sequence
@@ -20,23 +14,20 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from platformdirs import user_cache_path
 
+from tests.support import system_programs
+
 if TYPE_CHECKING:
     from playwright.sync_api import Browser
 
 PROGRAM = (sys.executable, "-m", "pkgupdate")
-NAMES = ("chromium", "chromium-browser", "google-chrome")
 AXE = "axe-core@4.10.3"
-
-
-def program() -> str | None:
-    return next(filter(None, map(shutil.which, NAMES)), None)
 
 
 @contextmanager
 def open_browser() -> Iterator[Browser]:
     """The browser; skips the test where there is none."""
     driver = pytest.importorskip("playwright.sync_api", reason="Playwright is not installed")
-    path = program()
+    path = system_programs.browser()
     if path is None:
         pytest.skip("no Chromium is installed: apt-get install chromium")
     with driver.sync_playwright() as playwright:
@@ -79,11 +70,3 @@ def reviewing(
             yield process, address[0]
         finally:
             process.terminate()
-
-
-if __name__ == "__main__":
-    if program() is None:
-        install = ["apt-get", "install", "--yes", "--no-install-recommends", "chromium"]
-        done = subprocess.run(install, capture_output=True, text=True, stdin=subprocess.DEVNULL)
-        if done.returncode:
-            sys.exit(f"Chromium cannot be installed: {done.stderr.strip()[-300:]}")

@@ -16,6 +16,8 @@ from pkgupdate.locks import locked_file
 
 PACKAGES = {
     "etcd": "etcd=3.4",
+    "gitea": "gitea=1.25",
+    "sshd": "openssh=10",
     "helm": "kubernetes-helm=4",
     "oras": "oras=1",
     "git": "git=2.56",
@@ -41,8 +43,7 @@ def program(name: str) -> str:
 def install() -> None:
     """Install the programs that are missing."""
     if not shutil.which("micromamba"):
-        print(f"no micromamba: tests that need {', '.join(PACKAGES)} skip", file=sys.stderr)
-        return
+        sys.exit(f"error: micromamba is needed to install {', '.join(PACKAGES)}")
     CACHE.mkdir(parents=True, exist_ok=True)
     with locked_file(CACHE / "lock", seconds=600):
         for name, package in PACKAGES.items():

@@ -47,8 +47,7 @@ def registry(folder, **settings):
 def install():
     """Unpack the package instead of installing it, which would start a public service."""
     if not shutil.which("apt-get"):
-        print("no apt-get: tests that need docker-registry skip", file=sys.stderr)
-        return
+        sys.exit("error: the tests need docker-registry on PATH, or apt-get to download it")
     (CACHE / "lists/partial").mkdir(parents=True, exist_ok=True)
     apt = ["apt-get", "-qq", "-o", f"Dir::State::Lists={CACHE}/lists", "-o", f"Dir::Cache={CACHE}"]
     for words in (["update"], ["download", "docker-registry"]):

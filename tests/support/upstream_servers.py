@@ -6,7 +6,6 @@ import base64
 import contextlib
 import http.server
 import os
-import shutil
 import socket
 import subprocess
 import threading
@@ -14,7 +13,7 @@ import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-import pytest
+from tests.support.conda_programs import program
 
 
 class _Quiet(http.server.BaseHTTPRequestHandler):
@@ -149,11 +148,9 @@ def ssh_server(folder: Path) -> Iterator[tuple[int, str]]:
 
     folder: an empty one, for keys. The test is skipped where there is no sshd.
     """
-    program = shutil.which("sshd", path=f"{os.environ['PATH']}:/usr/sbin")
-    if program is None:
-        pytest.skip("there is no sshd (Debian: openssh-server)")
+    sshd = program("sshd")
     if os.geteuid() == 0:
-        Path("/run/sshd").mkdir(exist_ok=True)  # as its service does; only root's needs it
+        Path("/var/empty").mkdir(exist_ok=True)  # root's sshd confines its children to it
     for name in ("host", "user"):
         make = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", folder / name]
         subprocess.run(make, check=True)
@@ -163,7 +160,7 @@ def ssh_server(folder: Path) -> Iterator[tuple[int, str]]:
         f"AuthorizedKeysFile {folder}/user.pub\nStrictModes no\nPasswordAuthentication no\n"
     )
     (folder / "known").write_text(f"* {(folder / 'host.pub').read_text()}")
-    command = [program, "-D", "-E", folder / "log", "-f", folder / "config"]
+    command = [sshd, "-D", "-E", folder / "log", "-f", folder / "config"]
     server = subprocess.Popen(command)
     try:
         wait_for_port(port)

@@ -1,0 +1,38 @@
+# The stages of .ci/run, on every push to main and pull request, and before a release.
+name: checks
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_call:
+permissions: {}
+jobs:
+  check:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        stages: [lint types workflows docs package, tests, slow-tests]
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065 # v5.6.0
+        with:
+          python-version: "3.11"
+      - name: Install kpt and micromamba
+        if: endsWith(matrix.stages, 'tests')
+        run: |
+          gh release download v1.0.0-beta.56 --repo kptdev/kpt \
+            --pattern kpt_linux_amd64 --output "$RUNNER_TEMP/kpt"
+          gh release download --repo mamba-org/micromamba-releases \
+            --pattern micromamba-linux-64 --output "$RUNNER_TEMP/micromamba"
+          sudo install "$RUNNER_TEMP/kpt" "$RUNNER_TEMP/micromamba" /usr/local/bin
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - run: .ci/run $STAGES
+        env:
+          STAGES: ${{ matrix.stages }}
