@@ -61,7 +61,11 @@ TRACKING_PREFIX: Final = "pkgupdate.dev/"
 SOURCE_KEYS: Final = ("type", "source", "path", "version", "commit", "digest", "base", "helm")
 """Annotations that replace `upstream` and `upstreamLock`, where kpt accepts only Git folders."""
 PENDING: Final = "pending"
-TRACKING_KEYS: Final = (*SOURCE_KEYS, "file", "files", "paths", PENDING, "policy-file", "where")
+CUSTOMIZED: Final = "customized"
+TRACKING_KEYS: Final = (
+    *SOURCE_KEYS,
+    *("file", "files", "paths", PENDING, "policy-file", "where", CUSTOMIZED),
+)
 """All annotations that belong to the local package and are never merged from upstream."""
 GIT_FILE: Final = "git-file"
 GIT_FILES: Final = "git-files"

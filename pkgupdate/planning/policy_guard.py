@@ -112,6 +112,8 @@ def _why_change_is_refused(change: FileChange, may_override: bool) -> str:
         old, new = (parse_policy(state.content if state else "", path) for state in (before, after))
     except PkgUpdateError as error:
         return f"the policy would be invalid: {error.what}"
+    if new.customize != old.customize:
+        return "upstream may not add or change `customize` rules; copy them by hand"
     is_kept = {*old.protected} <= {*new.protected} and _security_relevant_settings(
         before
     ) == _security_relevant_settings(after)

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.tree import Tree
     from pkgupdate.schema.entries import SchemaEntry
     from pkgupdate.settings.config import Config
+    from pkgupdate.settings.customization import Customization
     from pkgupdate.sources.source import Download
     from pkgupdate.upstream.refs import ResolvedRef
 
@@ -74,6 +75,9 @@ class UpdateOptions(NamedTuple):
     planned: the unwritten changes to other packages in this run, by folder, which builds include.
     moved: the successors of upstream paths, where renames are ambiguous; empty means deleted.
     range: selects the root package's version if `ref` is None. Hooks and replays leave it unset.
+    customize: the rules of the package's policy and its parents. None means that the parents are
+        unknown, so the rules that the Kptfile records take their place.
+    remember: infer further rules from the copy, and store them in its policy file.
     """
 
     ref: str | None = None
@@ -111,6 +115,8 @@ class UpdateOptions(NamedTuple):
     build: bool | None = None
     planned: Mapping[Path, Sequence[FileChange]] = {}
     range: str | None = None
+    customize: Customization | None = None
+    remember: bool = False
 
     @classmethod
     def from_config(
@@ -142,6 +148,7 @@ class UpdateOptions(NamedTuple):
             require_signed=config["require_signed"],
             has_policy=bool(config.policies),
             build=config["build"],
+            customize=config.customize,
         )
 
 

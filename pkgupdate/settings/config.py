@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from pkgupdate.errors import Location
 from pkgupdate.limits import LIMITS
 from pkgupdate.merge.policy import OnConflict, Policy, Target
+from pkgupdate.settings.customization import Customization, inherited_rules
 from pkgupdate.settings.policy_file import (
     SettingsFile,
     parse_target,
@@ -53,6 +54,8 @@ class Config:
     branches: tuple[str, ...] = ()
     policies: tuple[SettingsFile, ...] = ()
     rules: tuple[PolicyRule, ...] = ()
+    customize: Customization | None = None
+    """None if the settings were loaded for no particular package."""
 
     def __getitem__(self, name: str) -> Any:
         return self.values[name].value
@@ -98,7 +101,7 @@ def load_config(
     where: str = "",
     keep_local: bool = False,
     environment: Mapping[str, str] | None = None,
-    policies: Sequence[SettingsFile] = (),
+    policies: Sequence[SettingsFile] | None = None,
 ) -> Config:
     """Resolve all settings, and apply their limits to this process.
 
@@ -109,7 +112,8 @@ def load_config(
     `protect` or `scope`.
     """
     env = os.environ if environment is None else environment
-    policies = read_policy_files(package) if package else policies
+    is_for_package = package is not None or policies is not None
+    policies = read_policy_files(package) if package else policies or ()
     user = read_user_file(user_settings_path(env))
     files = [*policies, *([user] if user else [])]
     values = {s.name: _resolve_setting(s, (flags or {}).get(s.name), env, files) for s in SETTINGS}
@@ -128,6 +132,7 @@ def load_config(
             *_rules_from_flags(where, keep_local=keep_local),
             *(rule for policy in policies for rule in policy.rules),
         ),
+        customize=inherited_rules(p.customize for p in policies) if is_for_package else None,
     )
 
 

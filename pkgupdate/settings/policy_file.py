@@ -18,6 +18,7 @@ from pkgupdate.limits import read_limited
 from pkgupdate.locks import open_file
 from pkgupdate.merge.policy import Target, WarningRule, rules_for_subdirectory
 from pkgupdate.paths import parse_pattern
+from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization, read_customization
 from pkgupdate.settings.field_reader import FieldReader, settings_text
 from pkgupdate.settings.table import BY_KEY, Where, did_you_mean, validate_setting
 
@@ -60,6 +61,7 @@ class SettingsFile(NamedTuple):
     rules: tuple[PolicyRule, ...] = ()
     warning_rules: tuple[WarningRule, ...] = ()
     check_rows: tuple[Mapping[str, Any], ...] = ()
+    customize: Customization = NO_CUSTOMIZATION
 
     def relative_to_directory(self, directory: str) -> SettingsFile:
         """Return these settings with paths made relative to a subdirectory."""
@@ -287,6 +289,9 @@ class _PolicyReader(FieldReader):
             if key in _LISTS and self.where == "policy":
                 file = self._read_list(file, key, self.list_items(entry.value))
                 continue
+            if key == "customize" and self.where == "policy":
+                file = file._replace(customize=read_customization(self, entry.value))
+                continue
             setting = BY_KEY.get(key)
             if setting is None or (setting.where == "user" and self.where == "policy"):
                 raise self.unknown_key_error(key, self._known_keys(), entry.value)
@@ -328,7 +333,7 @@ class _PolicyReader(FieldReader):
         if self.where == "user":
             return tuple(BY_KEY)
         keys = (key for key, setting in BY_KEY.items() if setting.where == "policy")
-        return (*_HEADER, *keys, *_LISTS)
+        return (*_HEADER, *keys, *_LISTS, "customize")
 
     def _read_target(self, node: nodes.Node, key: str) -> Target:
         fields = self.plain_fields(node, ("resource", "path"))
