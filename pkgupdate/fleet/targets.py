@@ -21,7 +21,7 @@ from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import SettingsFile, parse_policy
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.gateway import run_concurrently
-from pkgupdate.upstream.refs import ResolvedRef
+from pkgupdate.upstream.refs import ResolvedRef, is_commit_id
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.versions import is_constraint
 
@@ -177,8 +177,11 @@ def _assign_target(
     result = found[key]
     if isinstance(result, PkgUpdateError):
         return package._replace(error=result)
+    if fork.lock and is_commit_id(fork.lock.commit):  # it may be the id of a tag object
+        commit = repositories.open(fork.follows.repo).locked_commit(fork.lock.commit)
+        fork = replace(fork, lock=fork.lock._replace(commit=commit))
     return package._replace(
-        target=result, has_older_files=_has_files_behind_lock(fork, repositories)
+        fork=fork, target=result, has_older_files=_has_files_behind_lock(fork, repositories)
     )
 
 

@@ -161,6 +161,9 @@ def _check_functions(kptfile: Kptfile) -> Iterator[PackageProblem]:
 
 
 def _check_pipeline(kptfile: Kptfile, tree: Tree) -> Iterator[PackageProblem]:
+    with suppress(PackageError):
+        if kptfile.has_old_format:  # its owner runs an older kpt, with different rules
+            return
     for problem in kptfile_problems(kptfile.document.data, tree.entries.__contains__):
         nodes = (
             kptfile.pipeline_function_nodes(problem.section)[problem.position :]

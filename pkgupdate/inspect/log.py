@@ -61,7 +61,8 @@ def package_log(root: Path, ref: str | None, options: UpdateOptions) -> PackageL
         find = upstream.newest_ref if ref is None else upstream.resolve
         wanted = check_ref(follows.ref if ref is None else ref)
         target = find(wanted, directory, fetched=lock, prereleases=options.prereleases)
-        if target.commit.startswith(lock.commit) and not has_per_file_merge_bases(package.kptfile):
+        locked = upstream.locked_commit(lock.commit)
+        if target.commit.startswith(locked) and not has_per_file_merge_bases(package.kptfile):
             return PackageLog(package, target, [], False)
         commits = pending_commits(upstream, package.kptfile, target.commit)
         is_backward = not commits

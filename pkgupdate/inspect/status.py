@@ -88,6 +88,7 @@ class PackageStatus:
     error: the failure that left values unknown.
     range: the setting that limits `newest`, if it was consulted.
     pending_files: the files that the KRM function skipped when it advanced the lock.
+    locked_commit: the commit that the lock means; kpt may lock a tag object or a branch name.
     """
 
     root: Path
@@ -101,6 +102,7 @@ class PackageStatus:
     error: PkgUpdateError | None = None
     range: str | None = None
     pending_files: Sequence[str] = ()
+    locked_commit: str = ""
 
     @property
     def upstream_section(self) -> UpstreamSection | None:
@@ -258,9 +260,9 @@ class _StatusCollector:
             upstream, locked = map(self._repositories.open, (follows.repo, lock.repo))
             assert status.package
             kptfile = status.package.kptfile
-            if status.newest.commit.startswith(lock.commit) and not has_per_file_merge_bases(
-                kptfile
-            ):
+            status.locked_commit = locked.locked_commit(lock.commit)
+            is_newest = status.newest.commit.startswith(status.locked_commit)
+            if is_newest and not has_per_file_merge_bases(kptfile):
                 status.commits_behind = 0
             elif upstream is locked:
                 status.commits_behind = len(
@@ -436,7 +438,7 @@ def _format_newest(status: PackageStatus) -> str:
         return "?"
     if newest.kind == "tag" and not (lock and newest.ref == lock.ref):
         return printable(newest.ref)
-    is_same = lock is not None and newest.commit.startswith(lock.commit)
+    is_same = lock is not None and newest.commit.startswith(status.locked_commit or lock.commit)
     return _NONE if is_same else newest.commit[:_COMMIT]
 
 

@@ -10,6 +10,7 @@
         ref: …
       updateStrategy: …
 
+A `v1alpha1` Kptfile, of kpt 0.x, has no `upstreamLock`: its commit is in `upstream.git`.
 `rewrite` edits them.
 """
 
@@ -74,11 +75,8 @@ GIT_TYPES: Final = (GIT_FILE, GIT_FILES, GIT_JOINED)
 """The package follows one file, selected files, or a folder that it joins into one file."""
 
 _API_VERSION = "kpt.dev/v1"
-_OLD_VERSIONS = ("kpt.dev/v1alpha1", "kpt.dev/v1alpha2")
-_MIGRATION = (
-    "migrate the package: kpt fn eval PACKAGE --image gcr.io/kpt-fn/fix:v0.2 "
-    "--include-meta-resources\n(see https://kpt.dev/installation/migration)"
-)
+_V1ALPHA1 = "kpt.dev/v1alpha1"
+_OLD_VERSIONS = (_V1ALPHA1, "kpt.dev/v1alpha2")
 _PORCH_TAG = regex(r"(?!refs/|drafts/|proposed/)(.+)/v[0-9]+")
 _PORCH_UNPUSHED = "not-pushed"
 _HINT = "a Kptfile is one YAML document with apiVersion: kpt.dev/v1 and kind: Kptfile"
@@ -106,8 +104,8 @@ class Kptfile:
     """A parsed Kptfile. `file` is its path for messages.
 
     Sections are read lazily, so that an invalid one affects only its users. Reading raises
-    PackageError `kptfile-broken`, or `kptfile-version` for the upstream or lock of a version other
-    than v1.
+    PackageError `kptfile-broken`, or `kptfile-version` for the upstream or lock of an unknown
+    version.
     """
 
     def __init__(self, document: Document, file: str) -> None:
@@ -121,6 +119,21 @@ class Kptfile:
     def name(self) -> str:
         """`metadata.name`, empty if there is none."""
         return self._scalar_text(self._root.get("metadata"), "name")
+
+    @property
+    def api_version(self) -> str:
+        """The format version; that of kpt 1 if none is given."""
+        return self._scalar_text(self._root, "apiVersion") or _API_VERSION
+
+    @property
+    def has_old_format(self) -> bool:
+        """Whether kpt 0.x or an alpha release of kpt 1 wrote it, so that kpt 1 rejects it."""
+        return self.api_version in _OLD_VERSIONS
+
+    @property
+    def is_v1alpha1(self) -> bool:
+        """Whether it has the format of kpt 0.x, without `upstreamLock` and `updateStrategy`."""
+        return self.api_version == _V1ALPHA1
 
     @cached_property
     def tracking(self) -> dict[str, str]:
@@ -184,7 +197,8 @@ class Kptfile:
         if self.source_type:
             lock = self._lock_from_annotations()
             return lock if lock.commit else None
-        section = self._nonempty_map(self._root, "upstreamLock")
+        section_name = "upstream" if self.is_v1alpha1 else "upstreamLock"
+        section = self._nonempty_map(self._root, section_name)
         # Porch writes a generic lock, or no commit, for a revision that is only in its database.
         git = (
             self._git_section(section)
@@ -194,24 +208,22 @@ class Kptfile:
         if git is None or self._scalar_text(git, "commit") in ("", _PORCH_UNPUSHED):
             return None
         return LockSection(
-            self._required_field(git, "repo", "upstreamLock.git"),
+            self._required_field(git, "repo", f"{section_name}.git"),
             self._upstream_directory(git),
             self._scalar_text(git, "ref"),
             self._scalar_text(git, "commit"),
         )
 
     def check_version(self) -> None:
-        """Raise PackageError `kptfile-version` unless this is a Kptfile of kpt 1."""
-        version = self._scalar_text(self._root, "apiVersion")
-        if version in ("", _API_VERSION):
+        """Raise PackageError `kptfile-version` unless a release of kpt writes this version."""
+        if self.api_version == _API_VERSION or self.has_old_format:
             return
-        is_old = version in _OLD_VERSIONS
         raise PackageError(
             "kptfile-version",
-            f"the Kptfile has {'the old' if is_old else 'an unknown'} version {version!r}",
+            f"the Kptfile has an unknown version {self.api_version!r}",
             where=Location(self.file, self.section_line_number("apiVersion")),
-            why=f"only {_API_VERSION} is supported",
-            hint=_MIGRATION if is_old else f"upgrade pkgupdate, or use {_API_VERSION}",
+            why=f"only {_API_VERSION}, v1alpha1 and v1alpha2 are supported",
+            hint=f"upgrade pkgupdate, or use {_API_VERSION}",
         )
 
     def validate(self) -> None:

@@ -50,6 +50,15 @@ def set_upstream(kptfile: Kptfile, upstream: UpstreamSection, lock: LockSection)
         locked = {"version": lock.ref, "commit": lock.commit}
         locked |= {} if kptfile.stores_base else {"path": lock.directory}
         return set_tracking(kptfile, kptfile.tracking | locked)
+    if kptfile.is_v1alpha1:
+        # kpt 0.x rejects a Kptfile with an unknown field, so the strategy cannot be saved.
+        git = {
+            "commit": lock.commit,
+            "repo": upstream.repo,
+            "directory": upstream.directory,
+            "ref": upstream.ref,
+        }
+        return _set_sections(kptfile.document, {"upstream": {"type": "git", "git": git}})
     strategy = {"updateStrategy": upstream.strategy} if upstream.strategy else {}
     follows = {"repo": upstream.repo, "directory": upstream.directory, "ref": upstream.ref}
     fetched = {

@@ -37,7 +37,10 @@ from pkgupdate.preload import preload
 from pkgupdate.printable import printable
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import (
+    TAGS,
+    candidate_ref_names,
     is_commit_id,
+    is_object_id,
     is_unversioned_tag,
     package_versions,
     version_order,
@@ -155,6 +158,8 @@ class Planner:
             resolved.commit,
         )
         find_strategy(plan.strategy)
+        if self._options.save_strategy and strategy and kptfile.is_v1alpha1:
+            self.notes.append("the strategy is not saved: a v1alpha1 Kptfile has no field for it")
         following = follows._replace(
             ref=ref_to_record(wanted, resolved, follows.ref),
             strategy=plan.strategy if self._options.save_strategy else follows.strategy,
@@ -164,7 +169,8 @@ class Planner:
         if lock and _is_target_already_locked(follows, lock, resolved) and not has_work:
             plan.newer = self._newer_ref(upstream, wanted, request.path, lock, resolved)
             if plan.strategy not in RESETTING:
-                if following != follows or self._has_explicit_original(directory):
+                is_lock_stale = self._has_explicit_original(directory) or _locks_a_name(kptfile)
+                if following != follows or is_lock_stale:
                     self._write_lock(directory, kptfile, following, resolved)
                 return plan
         sides, version = self._fetch_upstream_versions(directory, request)
@@ -207,6 +213,8 @@ class Planner:
             base=lock.commit if lock and same_repo(lock.repo, follows.repo) else "",
             prereleases=self._options.prereleases,
         )
+        if lock and same_repo(lock.repo, follows.repo):
+            lock = self._with_locked_commit(directory, upstream, lock)
         earlier = self._options.in_place_of.get(resolved.commit, resolved.commit)
         recorded, name = self._options.recorded, path_in(directory, KPTFILE)
         if directory and recorded and name in recorded.entries:  # its branch may have moved on
@@ -220,6 +228,20 @@ class Planner:
                 f"{printable(resolved.ref)}; give the version explicitly to downgrade"
             )
         return _Request(path, upstream, wanted, lock, resolved)
+
+    def _with_locked_commit(
+        self, directory: str, upstream: Upstream, lock: LockSection
+    ) -> LockSection:
+        """Replace a tag object or a branch name in a lock by its commit."""
+        commit = upstream.locked_commit(lock.commit)
+        if not is_object_id(lock.commit):
+            place = f"{printable(directory)}: " if directory else ""
+            self.notes.append(
+                f"{place}the lock names {printable(lock.commit)} instead of a commit, so the "
+                f"merge base is its current commit {commit[:12]}; the branch may have moved "
+                "since it was fetched: if so, give the fetched commit with --original"
+            )
+        return lock._replace(commit=commit)
 
     def _fetch_upstream_versions(
         self, directory: str, request: _Request
@@ -479,13 +501,27 @@ class Planner:
         if lock is None or resolved.kind == "commit" or not same_repo(lock.repo, follows.repo):
             return
         now = upstream.current_tag_commit(lock.ref.removeprefix("refs/tags/"))
-        if now and not now.startswith(lock.commit):
+        if now and not now.startswith(lock.commit) and not _is_at_prefixed_tag(upstream, lock):
             place = f"{printable(directory)}: " if directory else ""
             self.notes.append(
                 f"{place}tag {printable(lock.ref)} moved since it was fetched "
                 f"({lock.commit[:12]} then, {now[:12]} now); "
                 "the locked commit is used as the merge base"
             )
+
+
+def _locks_a_name(kptfile: Kptfile) -> bool:
+    """Return whether the lock holds a name such as `origin/main` instead of a commit."""
+    return kptfile.lock is not None and not is_object_id(kptfile.lock.commit)
+
+
+def _is_at_prefixed_tag(upstream: Upstream, lock: LockSection) -> bool:
+    """Return whether the lock is at `DIRECTORY/v1`, for which kpt 0.x records the ref `v1`."""
+    for name in candidate_ref_names(lock.ref, lock.directory):
+        tag = name.removeprefix(TAGS)
+        if tag not in (name, lock.ref) and upstream.current_tag_commit(tag) == lock.commit:
+            return True
+    return False
 
 
 def _has_only_branch(upstream: Upstream, follows: UpstreamSection) -> bool:

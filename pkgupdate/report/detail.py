@@ -182,7 +182,8 @@ def _label_unnamed_documents(
         if not change or not _adds_or_removes_document(decision):
             yield decision
         elif None not in (change.before, change.after):
-            yield decision._replace(subject=Subject.RESOURCE, note=DOCUMENT)
+            reason = decision.note if decision.kind is Kind.COLLISION else ""
+            yield decision._replace(subject=Subject.RESOURCE, note=reason or DOCUMENT)
         elif (file := (decision.file, decision.upstream is MISSING)) not in files:
             files.add(file)
             yield decision

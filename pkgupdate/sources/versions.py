@@ -32,6 +32,10 @@ class VersionList(Upstream):
     def close(self) -> None:
         """Do nothing: no process is running."""
 
+    def locked_commit(self, locked: str) -> str:
+        """Return the id of the base unchanged."""
+        return locked
+
     def refs(self) -> Refs:
         """List the versions, once."""
         if self._refs is None:

@@ -29,6 +29,8 @@ from pkgupdate.upstream.versions import (
 
 BRANCHES: Final = "refs/heads/"
 TAGS: Final = "refs/tags/"
+HEAD: Final = "HEAD"
+_REMOTE_PREFIX = regex(r"(?:(?:refs/)?remotes/)?origin/")
 _MAX_SUGGESTIONS = 5
 _ID = regex(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
 
@@ -42,6 +44,13 @@ class Refs(NamedTuple):
     branches: Mapping[str, str]
     tags: Mapping[str, str]
     tag_objects: Mapping[str, str]
+
+    def peel(self, oid: str) -> str:
+        """Return the commit of a listed tag object, or any other id unchanged."""
+        for tag, tag_object in self.tag_objects.items():
+            if tag_object == oid:
+                return self.tags[tag]
+        return oid
 
     def unknown_ref_error(self, ref: str, repo: str) -> UpstreamError:
         """Return the error for a missing ref, suggesting similar names."""
@@ -157,18 +166,27 @@ def resolve_name(ref: str, directory: str, refs: Refs) -> ResolvedRef | None:
     return None
 
 
+def without_remote_name(ref: str) -> str:
+    """Return `main` for `origin/main`, which kpt accepts because it resolves refs in a clone."""
+    prefix = _REMOTE_PREFIX.match(ref)
+    return ref[prefix.end() :] if prefix else ref
+
+
 def candidate_ref_names(ref: str, directory: str) -> list[str]:
     """Return the full ref names that `ref` may mean, in order of precedence."""
     if ref.startswith((TAGS, BRANCHES)):
         return [ref]
     tags = (f"{TAGS}{prefix}{ref}" for prefix in _directory_prefixes(directory))
-    return [*filter(is_valid_ref_name, tags), f"{BRANCHES}{ref}"]
+    branches = dict.fromkeys(BRANCHES + name for name in (ref, without_remote_name(ref)))
+    return [*filter(is_valid_ref_name, tags), *branches]
 
 
 def is_neither_branch_nor_tag(ref: str) -> bool:
     """Return whether a full ref is neither a branch nor a tag, such as `refs/pull/7/head`."""
     return (
-        ref.startswith("refs/") and not ref.startswith((TAGS, BRANCHES)) and is_valid_ref_name(ref)
+        without_remote_name(ref).startswith("refs/")
+        and not ref.startswith((TAGS, BRANCHES))
+        and is_valid_ref_name(ref)
     )
 
 
@@ -193,7 +211,8 @@ def resolve_constraint(
     """
     tag = fetched_tag(refs, directory, fetched) if fetched else ""
     versions = package_versions(refs, directory, tag)
-    at_commit = [v for v in versions if fetched and refs.tags[v.tag].startswith(fetched.commit)]
+    locked = refs.peel(fetched.commit) if fetched else ""
+    at_commit = [v for v in versions if fetched and refs.tags[v.tag].startswith(locked)]
     now = at_commit[-1] if at_commit else parse_version(tag)
     if text == LATEST and now is not None:
         prereleases = prereleases or now.is_prerelease
@@ -212,11 +231,11 @@ def resolve_constraint(
     order = _compare_full_versions(now, best) if now else 0
     if text != LATEST or not fetched or best.tag == tag or order < 0:
         return found
-    if order == 0 and newest((found.commit, fetched.commit)) == found.commit:
+    if order == 0 and newest((found.commit, locked)) == found.commit:
         return found
     kept = resolve_name(fetched.ref, directory, refs)
     kind = kept.kind if kept else "commit"
-    return ResolvedRef(fetched.commit, fetched.ref, kind, best.tag)
+    return ResolvedRef(locked, fetched.ref, kind, best.tag)
 
 
 def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:
@@ -291,6 +310,11 @@ def may_resolve_to_lock(ref: str, locked: str, directory: str) -> bool:
         )
     version = parse_version(locked)
     return version is not None and parse_constraint(ref, prereleases=True).allows(version)
+
+
+def is_object_id(text: str) -> bool:
+    """Return whether `text` is a full or abbreviated id, rather than the name of a ref."""
+    return is_commit_id(text) or is_short_id(text)
 
 
 def is_short_id(ref: str) -> bool:

@@ -18,6 +18,7 @@ from pkgupdate.upstream.fetch import HISTORY, commit_gone_error
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.objects import TreeEntry
 from pkgupdate.upstream.refs import (
+    HEAD,
     NO_REFS,
     TAGS,
     Fetched,
@@ -35,6 +36,7 @@ from pkgupdate.upstream.refs import (
     parse_refs,
     resolve_constraint,
     resolve_name,
+    without_remote_name,
 )
 from pkgupdate.upstream.versions import LATEST, is_constraint, parse_version
 
@@ -81,7 +83,9 @@ class Upstream(CachedRepository):
         if not ref:
             return self._default_branch()
         if is_commit_id(ref):
-            return ResolvedRef(ref, ref, "commit")
+            return ResolvedRef(self._peel(ref), ref, "commit")
+        if without_remote_name(ref) == HEAD:
+            return self._default_branch()._replace(ref=ref)
         if is_neither_branch_nor_tag(ref) and (commit := self._remote_commit(ref)):
             return ResolvedRef(commit, ref, "branch")
         refs = self.refs() if not (self._offline and is_short_id(ref)) else NO_REFS
@@ -236,7 +240,7 @@ class Upstream(CachedRepository):
                     raise
                 found[commit] = 0
             else:
-                data = self._reader.read_one(full).data.partition(b"\n\n")[0]
+                data = self._reader.read_one(self._peel(full)).data.partition(b"\n\n")[0]
                 committer = data.partition(b"\ncommitter ")[2].partition(b"\n")[0]
                 found[commit] = int(committer.split()[-2])
         return found
@@ -257,6 +261,9 @@ class Upstream(CachedRepository):
         absent = [place for place in wanted if not self._cache.is_fetched(*place)]
         if absent:
             self._run_online(lambda: self._fetch_missing_objects(absent))
+        for oid, directory in absent:
+            if (commit := self._peel(oid)) != oid:  # later calls ask for the commit
+                self._cache.mark_fetched(commit, directory)
 
     def tree(self, commit: str, directory: str) -> Mapping[str, TreeEntry]:
         """List the files below `directory` by relative path, without reading them.
@@ -470,13 +477,37 @@ class Upstream(CachedRepository):
         branch, commit = head
         return ResolvedRef(commit, branch or commit, "branch" if branch else "commit")
 
+    def locked_commit(self, locked: str) -> str:
+        """Return the commit that a lock's `commit` field means, for comparison with other commits.
+
+        An abbreviated id stays as it is. Raises UpstreamError `ref-unknown`.
+        """
+        is_abbreviated = is_short_id(locked) and not is_commit_id(locked)
+        return locked if is_abbreviated else self._full_id(locked)
+
+    def _peel(self, oid: str) -> str:
+        """Return the commit of an annotated tag's object, if the tag is listed or cached."""
+        if oid in self._expanded:
+            return self._expanded[oid]
+        commit = (self._refs or self._named).peel(oid)
+        if commit == oid:
+            if not self._cache.is_fetched(oid):
+                return oid
+            with contextlib.suppress(CacheDamaged):  # reading the commit rebuilds the cache
+                commit = self._reader.resolve_object_id(f"{oid}^{{commit}}") or oid
+        self._expanded = {**self._expanded, oid: commit}
+        return commit
+
     def _full_id(self, commit: str) -> str:
-        """Expand an abbreviated commit id, from the cache if possible."""
+        """Return the full commit id for anything that kpt writes into a lock.
+
+        That is a full or abbreviated id, the id of a tag object, or a name such as `origin/main`.
+        """
         if is_commit_id(commit):
-            return commit
+            return self._peel(commit)
+        if commit not in self._expanded and not is_short_id(commit):
+            self._expanded = {**self._expanded, commit: self._commit_of_locked_name(commit)}
         if commit not in self._expanded:
-            if not is_short_id(commit):
-                raise UpstreamError("ref-unknown", f"'{printable(commit)}' is not a commit id")
             found = self._run_with_recovery(lambda: self._expand_short_id(commit))
             if not found and not self._offline:
                 found = self._run_online(lambda: self._fetch_all_and_expand_id(commit))
@@ -484,6 +515,20 @@ class Upstream(CachedRepository):
                 raise self.refs().unknown_ref_error(commit, self.repo)
             self._expanded = {**self._expanded, commit: found}
         return self._expanded[commit]
+
+    def _commit_of_locked_name(self, name: str) -> str:
+        """Resolve a name that kpt locked because it was neither a branch nor a tag."""
+        branch = without_remote_name(name)
+        if branch == HEAD:
+            return self._default_branch().commit
+        if branch != name and branch in self.refs().branches:
+            return self.refs().branches[branch]
+        raise UpstreamError(
+            "ref-unknown",
+            f"'{printable(name)}' is not a commit id",
+            why="" if branch == name else f"{self.repo} has no branch '{printable(branch)}'",
+            hint="name the version that was fetched: pkgupdate update PACKAGE --original REF",
+        )
 
     def _expand_short_id(self, short: str) -> str:
         try:

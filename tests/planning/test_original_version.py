@@ -121,10 +121,7 @@ def test_a_subpackage_without_a_lock_is_named(root: Path, up: Repo) -> None:
     assert (caught.value.code, caught.value.where.file) == ("lock-missing", "inner/Kptfile")
 
 
-OLD = "kpt fn eval"
 VERSIONS = {
-    "kpt.dev/v1alpha1": OLD,
-    "kpt.dev/v1alpha2": OLD,
     "kpt.dev/v2": "upgrade",
     "v1": "upgrade",
 }
@@ -145,11 +142,3 @@ def test_unsupported_kptfile_version_is_refused(root: Path, version: str) -> Non
     )
     assert VERSIONS[version] in error.hint
     assert snapshot(root) == before
-
-
-def test_upstream_package_with_an_old_kptfile_version_is_not_fetched(up: Repo, use: Repo) -> None:
-    old = kptfile("shop").replace("kpt.dev/v1", "kpt.dev/v1alpha1")
-    up.commit({"shop/Kptfile": old}, "v1")
-    with pytest.raises(PackageError, match="old version"):
-        get_package(parse_address(f"{up.path}.git/shop@v1"), use.path / "shop")
-    assert not (use.path / "shop").exists()

@@ -99,7 +99,7 @@ def test_warm_cache_and_a_commit_fetch_nothing(two: tuple[Repo, str, str]) -> No
     with Upstream(up.url, offline=True) as upstream:
         commit = upstream.resolve(new, "/pkg").commit
         upstream.cache_commits([old, commit], "/pkg")
-        assert upstream.git.started == []
+        assert upstream.git.started == ["cat-file"]  # to peel a tag object
         upstream.tree(new, "/pkg")
         assert upstream.git.started == ["cat-file"]
 

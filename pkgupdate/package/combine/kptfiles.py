@@ -5,9 +5,9 @@ from __future__ import annotations
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING
 from pkgupdate.document.write.apply import apply_edits
-from pkgupdate.errors import DocumentError, Location
+from pkgupdate.errors import DocumentError, Location, PackageError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import OWN_FIELDS
+from pkgupdate.kptfile.kptfile import OWN_FIELDS, Kptfile, without_fields
 from pkgupdate.kptfile.merge import kptfile_merge_decisions
 from pkgupdate.kptfile.rewrite import copy_fields
 from pkgupdate.merge.comments.by_line import merge_comments_by_line
@@ -67,6 +67,8 @@ def _merge_fields(
     is_root = is_fork and path == KPTFILE
     try:
         documents = sources.map(lambda source: _parse_document(source, path))
+        if is_root and (kept := _keep_local_format(documents, local, sources)):
+            return kept
         moved = moved_setters(path, sources, policy)
         function = moved.function if moved else MISSING
         decisions = kptfile_merge_decisions(
@@ -94,6 +96,35 @@ def _merge_fields(
         return merge._replace(state=FileState.whole(local.kind, own))
     kind, modes = files.merge_mode(path)
     return FileMerge(path, FileState.whole(kind, content.encode()), [*decisions, *modes])
+
+
+def _keep_local_format(
+    documents: Sides[Document | None], local: FileState, sources: PackageVersions
+) -> FileMerge | None:
+    """Keep the root Kptfile if upstream's has a different format version; else return None.
+
+    Each release of kpt rejects the fields of the other formats, so none can be merged in. A change
+    of more than the version is a collision, which upstream cannot win.
+    """
+    assert documents.local and documents.upstream
+    try:
+        ours, theirs = Kptfile(documents.local, KPTFILE), Kptfile(documents.upstream, KPTFILE)
+        if ours.api_version == theirs.api_version:
+            return None
+        if not (ours.has_old_format or theirs.has_old_format):
+            return None
+    except PackageError:
+        return None
+    ignored = (*OWN_FIELDS, ("apiVersion",), ("kind",), ("metadata",))
+    before = without_fields(documents.original.data, ignored) if documents.original else {}
+    if before == without_fields(documents.upstream.data, ignored):
+        return FileMerge(KPTFILE, local)
+    note = (
+        f"upstream's Kptfile is {theirs.api_version} and this one is {ours.api_version}; "
+        "repeat upstream's changes in it, or migrate it"
+    )
+    outcome = forced_collision(Rule.EDIT_EDIT, "local")
+    return FileMerger(sources, Policy()).take_whole_file(KPTFILE, outcome, note)
 
 
 def _upstream_with_local_fields(path: str, sources: PackageVersions) -> bytes | None:
