@@ -13,7 +13,7 @@ from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.rules import maps
 from pkgupdate.merge.rules.additions import both_added_atomic_list
 from pkgupdate.merge.rules.context import Node
-from pkgupdate.merge.rules.secrets import is_resealed
+from pkgupdate.merge.rules.secrets import is_resealed, is_sealed_for_other_target
 from pkgupdate.merge.rules.setters import is_setter_list
 from pkgupdate.merge.slots import is_alias, is_list, is_map, same_value
 from pkgupdate.merge.three_way import decide_three_way
@@ -45,7 +45,8 @@ def _skip_alias_on_all_sides(node: Node) -> Shape | None:
 
 
 def _merge_resealed_atomically(node: Node) -> Shape | None:
-    return _ATOMIC if is_resealed(node.values, node.path) else None
+    is_stale = is_sealed_for_other_target(node.record.documents, node.values, node.path)
+    return _ATOMIC if is_stale or is_resealed(node.values, node.path) else None
 
 
 def _merge_selector_atomically(node: Node) -> Shape | None:

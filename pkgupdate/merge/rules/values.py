@@ -20,6 +20,7 @@ from pkgupdate.merge.rules.context import Node, Proposal
 from pkgupdate.merge.rules.embedded import Combined
 from pkgupdate.merge.rules.in_use import why_port_needed, why_volume_needed
 from pkgupdate.merge.rules.maps import is_deleted_and_lost_entries
+from pkgupdate.merge.rules.secrets import is_sealed_for_other_target
 from pkgupdate.merge.rules.setter_patterns import setter_pattern
 from pkgupdate.merge.rules.setters import drops_customized_setter, setter_would_undo_edit
 from pkgupdate.merge.slots import (
@@ -96,6 +97,14 @@ def _collide_on_contested_item(node: Node, proposal: Proposal) -> Proposal | Non
     return _propose_collision(node, proposal, node.context.contested.get(node.path, ""))
 
 
+def _collide_on_stale_seal(node: Node, proposal: Proposal) -> Proposal | None:
+    """Collide even if the side that renamed a SealedSecret has not sealed it again."""
+    if not is_sealed_for_other_target(node.record.documents, node.values, node.path):
+        return None
+    note = "sealed for a different name, namespace or scope; seal the entries again"
+    return _propose_collision(node, proposal._replace(combined=None), note)
+
+
 def _collide_if_in_use(node: Node, proposal: Proposal) -> Proposal | None:
     """Collide if one side removed a volume or port that the merged document still uses."""
     if node.is_volume:
@@ -144,6 +153,7 @@ VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str 
     (_collide_on_lost_setter, None),
     (_collide_on_hardcoded_name, "fills_setters"),
     (_collide_on_contested_item, None),
+    (_collide_on_stale_seal, None),
     (_collide_if_in_use, "follows_contents"),
     (_collide_if_setter_overwrites, None),
 )
