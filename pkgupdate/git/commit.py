@@ -23,7 +23,7 @@ from pkgupdate.journal.journal import last_update_contents, undo, undo_changes
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.planning.policies import creates_policy_file
-from pkgupdate.printable import printable
+from pkgupdate.printable import escape_ci_commands, printable
 from pkgupdate.regex import regex
 from pkgupdate.report.report import (
     Changelog,
@@ -322,7 +322,8 @@ def stepwise_commit_message(report: Report, commit: Commit, ref: str) -> str:
 
 
 def _join_message_blocks(blocks: Iterable[str]) -> str:
-    return "\n\n".join(filter(None, blocks)) + "\n"
+    """Escape CI commands last: wrapping can move one to the start of a line."""
+    return escape_ci_commands("\n\n".join(filter(None, blocks)) + "\n")
 
 
 def _report_blocks(reports: Sequence[Report]) -> Iterator[str]:

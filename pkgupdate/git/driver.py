@@ -84,6 +84,12 @@ def main(words: Sequence[str]) -> int:
     except PkgUpdateError as error:
         cause = ": ".join(filter(None, map(str, (error.where, error.what, error.why))))
         return _mark_all_as_conflicts(git, arguments, settings, f"cannot read the policy: {cause}")
+    if (settings.winner or policy.prefer_newer or policy.rules) and _merges_bases(git, arguments):
+        # A winner in the virtual base would make the other branch's value look like an edit.
+        settings, policy = (
+            replace(settings, winner=""),
+            replace(policy, prefer_newer=False, rules=()),
+        )
     by_lines, status = _merge_as_git(git, arguments)
     is_guarded = bool(policy.protected or policy.rules) and (
         is_large or _may_be_protected(arguments.path, contents.local, policy)
@@ -109,6 +115,12 @@ def main(words: Sequence[str]) -> int:
         with suppress(Exception, _OutOfTime), _time_limit(settings.seconds):  # Git's merge stands
             _check_line_merge(arguments.path, contents, by_lines)
     return status
+
+
+def _merges_bases(git: Git, arguments: Arguments) -> bool:
+    from pkgupdate.git.virtual_base import is_merge_of_bases
+
+    return is_merge_of_bases(git, arguments.path, arguments.size)
 
 
 def _check_line_merge(path: str, contents: Sides[bytes], result: bytes) -> None:
@@ -239,16 +251,24 @@ def merge_contents(
         resolve_conflicts_with_side,
         write_conflict_markers,
     )
+    from pkgupdate.git.virtual_base import possible_bases
 
     texts: list[str] = []
     for content in contents:
         text = decode(content)
         if text is None:
             raise NotStructural(decoding_problem(content)[1])
-        if has_conflict_markers(text):
-            raise NotStructural("it has conflict markers already")
         texts.append(text)
+    base, *branches = texts
+    if any(map(has_conflict_markers, branches)):
+        raise NotStructural("it has conflict markers already")
+    first_base, *other_bases = possible_bases(base)
+    texts = [first_base, *branches]
     merged = merge_file(Sides(*texts), path, policy=policy or Policy())
+    for other_base in other_bases:
+        other = merge_file(Sides(other_base, *branches), path, policy=policy or Policy())
+        if (other.local, other.upstream) != (merged.local, merged.upstream):
+            raise NotStructural("the branches resolved an earlier conflict differently")
     is_strict = policy is not None and not policy.guesses and not merged.is_clean
     if by_lines and not is_strict and (text := decode(by_lines)):
         is_same = text == merged.local == merged.upstream
