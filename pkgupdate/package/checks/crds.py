@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import lru_cache
@@ -20,8 +19,6 @@ from pkgupdate.regex import regex
 
 CRD: Final = "CustomResourceDefinition"
 _KEY: Final = regex(r"""\b(\w++)["']?\s*+:""")
-_NOT_PYTHON: Final = regex(r"\[:\^?\w+:\]|\\[pPQz]")
-"""RE2 syntax that Python's regular expressions lack or read differently."""
 _META: Final = ("apiVersion", "kind", "metadata")
 _ENDINGS: Final = (".yaml", ".yml", ".json")
 _MAX_SHOWN: Final = 200
@@ -167,13 +164,23 @@ def _describe_violation(error: Any) -> str:
 @lru_cache(maxsize=1)
 def _validator_class() -> Any:
     """Return the validator class. OpenAPI 3.0 schemas follow JSON Schema draft 4."""
-    from jsonschema import Draft4Validator, validators
+    from jsonschema import Draft4Validator, ValidationError, validators
 
-    def validate_pattern(validator: Any, expression: str, *rest: Any) -> Iterator[Any]:
-        with suppress(re.error):
-            if not _NOT_PYTHON.search(expression):
-                yield from Draft4Validator.VALIDATORS["pattern"](validator, expression, *rest)
+    from pkgupdate.schema.patterns import matches_pattern
 
-    # CRDs may not use `$ref`, and following one could start a download.
-    keywords = {"pattern": validate_pattern, "$ref": lambda *_: ()}
+    def validate_pattern(_: Any, pattern: str, value: Any, __: Any) -> Iterator[Any]:
+        if isinstance(value, str) and matches_pattern(pattern, value) is False:
+            yield ValidationError("the value does not match the pattern")
+
+    def validate_other_fields(validator: Any, rule: Any, value: Any, schema: Any) -> Any:
+        listed = {"properties": schema.get("properties", {})}
+        return Draft4Validator.VALIDATORS["additionalProperties"](validator, rule, value, listed)
+
+    # CRDs may use neither `$ref`, which could start a download, nor `patternProperties`, which
+    # jsonschema would match by backtracking.
+    keywords = {
+        "pattern": validate_pattern,
+        "additionalProperties": validate_other_fields,
+        **dict.fromkeys(("$ref", "patternProperties"), lambda *_: ()),
+    }
     return validators.extend(Draft4Validator, keywords)  # type: ignore[no-untyped-call]
