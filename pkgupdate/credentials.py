@@ -16,6 +16,8 @@ from pkgupdate.regex import regex
 
 REFERENCE: Final = r"\$\(\w+\)|\$\{[^}]*\}|\{\{|\(hidden"
 """The start of a variable reference, a template expression or an already hidden value."""
+# Without spaces, quotes and escapes, a value has the same source in every scalar style.
+WORD: Final = r"""[^\s'"\\]{8,}"""
 
 _SHORTEST: Final = len("u:p@h")
 _LONG_TEXT: Final = 4096
@@ -58,6 +60,22 @@ def find_credentials(text: str) -> list[Credential]:
         elif each.end > joined[-1].end:
             joined[-1] = each._replace(start=joined[-1].start)
     return joined
+
+
+def find_passwords(text: str) -> set[str]:
+    """Find the passwords in the assignments and URLs of a config file."""
+    assigned = (
+        rf"""(?i){password_name_pattern()}['"]?[ \t]*[:=][ \t]*['"]?(?!{REFERENCE})({WORD})"""
+        r"""|://[^\s/:@]*:([^\s/@]+)@"""
+    )
+    return {match[1] or match[2] for match in re.finditer(assigned, text)}
+
+
+def find_output_credentials(text: str) -> Iterator[Credential]:
+    """Yield what counts as a credential only in a program's messages, where nothing is merged."""
+    for row in rows("credentials", "output"):
+        for match in re.finditer(row["regex"], text):
+            yield Credential(*match.span(1))
 
 
 def is_credential(name: str, value: str, siblings: Container[object] = ()) -> bool:

@@ -10,7 +10,7 @@ import os
 import re
 from collections.abc import Callable, Iterable
 
-from pkgupdate.credentials import find_credentials
+from pkgupdate.credentials import find_credentials, find_output_credentials
 from pkgupdate.lines import plain_lines
 
 # Patterns are compiled at first use: most runs need none of them.
@@ -18,12 +18,7 @@ from pkgupdate.lines import plain_lines
 _INVISIBLE = "[\u034f\u115f\u1160\u17b4\u17b5\u180b-\u180f\u2800\u3164\uffa0\U000e0100-\U000e01ef]"
 """Invisible characters that Python considers printable."""
 
-_SECRET = (
-    r"(?i)(\b(?:basic|bearer|token|password|passwd|secret|api[_-]?key)\b[\"']?[ :=]+[\"']?)"
-    r"[^\s\"',]+"
-    r"|(?<![\w-])(?<!sha256:)(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}"
-)
-"""Heuristic for credentials in program output: after a keyword, or long and containing digits."""
+_OBJECT_ID = r"[\da-f]{40}|[\da-f]{64}"
 _NAMES_SECRET = r"(?i)token|secret|passw|credential|key|auth(?!or)"
 """Names of environment variables whose values are never printed."""
 _SHORTEST_SECRET = 6
@@ -82,10 +77,22 @@ def sanitize_lines(text: str, secrets: Iterable[str] = ()) -> str:
     return "\n".join(printable(line.expandtabs(2).rstrip()) for line in lines if line.strip())
 
 
-def sanitize_program_output(text: str) -> str:
-    """Sanitize the output of an external program that may print its own credentials."""
-    text = sanitize_lines(text, environment_secrets())
-    return re.sub(_SECRET, lambda match: f"{match[1] or ''}***", text)
+def sanitize_program_output(
+    text: str, secrets: Iterable[str] = (), *, shows_object_ids: bool = False
+) -> str:
+    """Sanitize the messages of any external program, which may print its logins and its input.
+
+    secrets: the secret values that it was given; `secret_words.py` finds those of files.
+    shows_object_ids: for Git, whose hashes would count as tokens.
+    """
+    text = sanitize_lines(text, [*secrets, *environment_secrets()])
+    pieces, position = list[str](), 0
+    for start, end, _ in sorted(find_output_credentials(text)):
+        is_object_id = shows_object_ids and re.fullmatch(_OBJECT_ID, text[start:end])
+        if not is_object_id and end > position:
+            pieces += (text[position:start], "***" if start >= position else "")
+            position = end
+    return "".join([*pieces, text[position:]])
 
 
 def environment_secrets() -> list[str]:

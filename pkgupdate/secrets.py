@@ -1,11 +1,12 @@
-"""Redact Secret values and credentials. The same rules apply to every output format.
+"""Find Secret values and credentials, for reports, the stored base and programs' messages.
 
 - A map with `kind: Secret` shows only its keys and a few identifying fields, at any depth
   and also in embedded YAML or JSON. So do the items of a `SecretList` or `secretGenerator`,
   and the `template` and `encryptedData` of a `SealedSecret` or `ExternalSecret`.
 - The names and patterns of `credentials.py` are hidden everywhere.
 - The last-applied annotations of kubectl and pkgupdate are redacted too.
-- Invalid YAML is hidden entirely if it appears to contain a Secret.
+- So is the value of a JSON patch operation on such a field.
+- Invalid YAML is hidden entirely if it appears to contain a Secret, else by `secret_lines.py`.
 """
 
 from __future__ import annotations
@@ -18,12 +19,11 @@ from itertools import accumulate, pairwise
 from typing import Any, Final, TypeAlias
 
 from pkgupdate.credentials import (
-    REFERENCE,
+    find_credentials,
     is_credential,
     is_flag_credential,
     may_have_password_flag,
     may_name_credential,
-    password_name_pattern,
 )
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Alias, Collection, Entry, Node, Scalar, key_data
@@ -35,6 +35,15 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.lines import lines_of
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.printable import redact
+from pkgupdate.secret_lines import (
+    GENERATOR,
+    STRING_DATA_POINTER,
+    Span,
+    looks_secret,
+    password_lines,
+    secret_lines,
+    unescape_text,
+)
 
 HIDDEN: Final = "(hidden)"
 
@@ -42,26 +51,13 @@ _SHOWN_FIELDS = frozenset(
     ("apiVersion", "kind", "type", "immutable", "metadata", "name", "namespace")
 ) | {"behavior", "envs", "files", "options"}
 """The visible fields of a Secret, a reference to a Secret, or a Secret generator."""
-_GENERATOR = "secretGenerator"
 _COPY = "last-applied"
 """Part of the key of every annotation that holds a copy of the object."""
 _PACKED = "UEsDB"
 """The base64 prefix of a zip archive, the format of pkgupdate's last-applied annotation."""
+_DATA_FIELD = r"\b(?:data|stringData)\b"
 _MAX_NESTING = 4
 """Documents embedded in strings are parsed to this depth; deeper ones are hidden."""
-_ESCAPE = r"\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U000([\da-fA-F]{5})|([/\"n])|\r?\n[ \t]*)"
-_LOOKS_SECRET = (
-    r"""\bkind["'\\\s]{0,9}:(?:[\s"'\\|>+\d-]{1,99}|[!&]\S{0,99}|\#[^\n]{0,199}|\{\{[^}]{0,99}\}\})"""
-    r"{0,9}+(?:Secret(?:List)?\b|\*\w)"
-    r"|PRIVATE KEY-----"
-)
-"""`kind:` followed by `Secret` or an alias (skipping quotes, tags and comments), or a PEM key."""
-_LONG_PASSWORD = (
-    r"NAME['\"]?:[ \t]{0,99}[|>]"
-    r"|name['\"]?:[ \t]{0,99}['\"]?[\w.-]{0,99}NAME['\"]?[\s,]{1,99}"
-    rf"['\"]?value['\"]?:(?!\s{{0,99}}['\"]?(?:{REFERENCE}))"
-)
-"""A password on a different line from its name. Matches lowercased text."""
 
 
 class _Context(Enum):
@@ -78,9 +74,6 @@ class _Context(Enum):
     """A field of a Secret that may be shown."""
     HIDDEN = auto()
 
-
-_PASSWORD_LINE = rf"(?i)(NAME['\"]?:[ \t]+)(?!['\"]?(?:{REFERENCE}))([^\s#].*)"
-"""A password line in text that cannot be parsed."""
 
 _LABEL = r"(?:# )?\(hidden\)"
 _HIDDEN_LINE = r"""(?m)^[ \t#'"]*+(?![|>][\d+-]{0,2}\s*$)(\S(?:.*[^\s'"])?)"""
@@ -158,37 +151,94 @@ def secret_locations_of_kind(*kinds: str) -> Places:
 
 def may_be_redacted(text: str) -> bool:
     """Check cheaply whether reports could hide any part of a YAML or JSON text."""
-    plain = _unescape_text(text)
+    plain = unescape_text(text)
+    return _may_have_secret_key(plain) or _PACKED in plain or redact(plain) != plain
+
+
+def _may_have_secret_key(text: str) -> bool:
+    """Check cheaply for values that only their place in the structure reveals as secret."""
     return (
-        _mentions_secret_kind(plain)
-        or _PACKED in plain
-        or may_name_credential(plain)
-        or may_have_password_flag(plain)
-        or redact(plain) != plain
+        _mentions_secret_kind(text)
+        or STRING_DATA_POINTER in text
+        or may_name_credential(text)
+        or may_have_password_flag(text)
     )
 
 
 def may_hold_secret(text: str) -> bool:
     """Check cheaply whether the text could contain a Secret."""
-    return _mentions_secret_kind(_unescape_text(text))
+    return _mentions_secret_kind(unescape_text(text))
 
 
 def may_have_secret_fields(text: str) -> bool:
     """Check cheaply whether `secret_locations` could find anything in a document."""
-    return may_hold_secret(text) or may_have_password_flag(text)
+    may_patch_secret = STRING_DATA_POINTER in text or ("op:" in text and may_name_credential(text))
+    return may_hold_secret(text) or may_have_password_flag(text) or may_patch_secret
 
 
 def holds_secret(text: str) -> bool:
     """Return whether the text contains a Secret, or appears to if it cannot be parsed."""
-    return (may_hold_secret(text) or looks_secret(text)) and Mask().mask_text(text) != text
+    return (may_hold_secret(text) or looks_secret(text)) and _has_secret_by_structure(text)
 
 
-def secret_spans(text: str, *, is_example: bool = False) -> list[tuple[int, int]] | None:
-    """Return the ranges that reports hide, line by line; None if they hide the entire text.
+def secrets_by_line(text: str) -> dict[str, set[str]]:
+    """Map each stripped line that has secrets to them, for `excerpt_reveals_secret`."""
+    spans = secret_spans(text)
+    if spans is None:
+        return {line.strip(): {line.strip()} for line in text.split("\n") if line.strip()}
+    secrets: dict[str, set[str]] = {}
+    for start, end in spans:
+        line_start, line_end = text.rfind("\n", 0, start) + 1, text.find("\n", end)
+        line = text[line_start : len(text) if line_end < 0 else line_end]
+        secrets.setdefault(line.strip(), set()).add(text[start:end])
+    return secrets
 
+
+def excerpt_reveals_secret(excerpt: str, secrets: Mapping[str, set[str]]) -> bool:
+    """Return whether some lines of a text would show a secret if they were redacted alone."""
+    values = [value for line in excerpt.split("\n") for value in secrets.get(line.strip(), ())]
+    shown = Mask().mask_text(excerpt) if values else ""
+    return any(value in shown for value in values)
+
+
+def secret_spans(text: str, *, is_example: bool = False, is_crd: bool = False) -> list[Span] | None:
+    """Return the ranges of secrets, line by line; None if the entire text is secret.
+
+    A range may lie within another, as a password does in a `secretGenerator` literal.
     is_example: the text is a template or documentation, which a Secret does not hide entirely.
+    is_crd: the text is too large to parse, and its `password` keys are schemas.
     """
-    shown = _Redactor(lambda _: HIDDEN, is_example=is_example).redact_text(text)
+    if is_crd:
+        return [*credential_spans(text), *secret_lines(text, _has_secret_by_structure, is_crd=True)]
+    redactor = _Redactor(lambda _: HIDDEN, is_example=is_example, reads_lines=False)
+    spans = _labelled_spans(text, redactor.redact_text(text))
+    if spans is not None and (is_example or redactor.has_skipped_lines):
+        spans += secret_lines(text, _has_secret_by_structure, is_example=is_example)
+    return spans
+
+
+def credential_spans(text: str) -> list[Span]:
+    """Return the ranges that are secret wherever they appear, such as tokens."""
+    return [(credential.start, credential.end) for credential in find_credentials(text)]
+
+
+def replace_spans(text: str, spans: Iterable[Span], label: Callable[[str], str]) -> str:
+    """Replace each range by its label. Of nested ranges, the outer one counts."""
+    pieces, position = list[str](), 0
+    for start, end in sorted(spans, key=lambda span: (span[0], -span[1])):
+        start = max(start, position)
+        if start < end:
+            pieces += (text[position:start], label(text[start:end]))
+            position = end
+    return "".join([*pieces, text[position:]])
+
+
+def _has_secret_by_structure(text: str) -> bool:
+    return _Redactor(lambda _: HIDDEN, reads_lines=False).redact_text(text) != text
+
+
+def _labelled_spans(text: str, shown: str) -> list[Span] | None:
+    """Return the ranges of a text that have a label in its redacted form."""
     if shown == text:
         return []
     first, *pieces = re.split(_LABEL, shown)
@@ -221,9 +271,17 @@ class Mask:
 
 
 class _Redactor:
-    """Redacts values and text recursively; `label` returns the placeholder for a value."""
+    """Redacts values and text recursively; `label` returns the placeholder for a value.
 
-    def __init__(self, label: Callable[[Value], str], *, is_example: bool = False) -> None:
+    reads_lines: apply `secret_lines` to text that cannot be parsed.
+    has_skipped_lines: there was such text, with several lines.
+    """
+
+    def __init__(
+        self, label: Callable[[Value], str], *, is_example: bool = False, reads_lines: bool = True
+    ) -> None:
+        self.has_skipped_lines = False
+        self._reads_lines = reads_lines
         self._label = label
         self._is_example = is_example
         self._depth = 0
@@ -283,15 +341,11 @@ class _Redactor:
         return self._without_credentials(text)
 
     def _needs_parsing(self, text: str) -> bool:
-        plain = _unescape_text(text)
-        if (
-            _mentions_secret_kind(plain)
-            or may_name_credential(plain)
-            or may_have_password_flag(plain)
-        ):
+        plain = unescape_text(text)
+        if _may_have_secret_key(plain):
             return True
         shown = plain if plain is text else redact(plain)
-        return shown != plain and shown != _unescape_text(redact(text))  # escapes hide some
+        return shown != plain and shown != unescape_text(redact(text))  # escapes hide some
 
     def _without_credentials(self, text: str) -> str:
         return redact(text, mark=self._label)
@@ -313,13 +367,14 @@ class _Redactor:
 
     def _redact_unparsed(self, text: str, context: str) -> str:
         """Redact unparsed text: entirely if it may hold a Secret, otherwise its passwords."""
-        if self._is_example or not looks_secret(context):
-            return re.sub(
-                _expand_name_pattern(_PASSWORD_LINE),
-                lambda match: match[1] + self._label(match[2]),
-                text,
-            )
-        return self._label(text) + ("\n" if text.endswith("\n") else "")
+        if not self._is_example and looks_secret(context):
+            return self._label(text) + ("\n" if text.endswith("\n") else "")
+        spans = list(password_lines(text))
+        if self._reads_lines:
+            spans += secret_lines(text, _has_secret_by_structure)
+        elif "\n" in text.strip():
+            self.has_skipped_lines = True
+        return replace_spans(text, spans, self._label)
 
     def _redact_document(self, document: Document) -> str:
         """Return the text of a document with labels."""
@@ -450,12 +505,24 @@ def _collect_secret_locations(value: Any, steps: _Steps, found: dict[_Steps, _Co
             found[steps] = part
             return
         for key, item in value.items():
+            if _patches_secret(key, value):
+                _collect_hidden_values(item, (*steps, key), found)
             _collect_secret_locations(item, (*steps, _segment_key(key)), found)
     elif isinstance(value, list):
         for item, part in zip(value, _list_item_contexts(_Context.ORDINARY, value), strict=True):
             if part is _Context.HIDDEN:
                 found[_flag_location((*steps, None), item)] = part
             _collect_secret_locations(item, (*steps, None), found)
+
+
+def _collect_hidden_values(value: Any, steps: _Steps, found: dict[_Steps, _Context]) -> None:
+    """Record scalars by value, because other items of the list have the same steps."""
+    value = _unwrap_typed_value(value)
+    if isinstance(value, dict):
+        for key, item in value.items():
+            _collect_hidden_values(item, (*steps, _segment_key(key)), found)
+    elif not isinstance(value, list):
+        found[_flag_location(steps, value)] = _Context.HIDDEN
 
 
 def _context_at_path(path: Path, places: Places) -> tuple[_Context, _Steps]:
@@ -507,7 +574,7 @@ def _child_context(part: _Context, step: object) -> _Context:
         return _Context.SECRET
     if part is _Context.GENERATOR and step == "encryptedData":
         return _Context.HIDDEN
-    if part is _Context.ORDINARY and step == _GENERATOR:
+    if part is _Context.ORDINARY and step == GENERATOR:
         return _Context.SECRETS
     if part is _Context.SHOWN and isinstance(step, str) and _COPY in step:
         return _Context.HIDDEN
@@ -517,7 +584,21 @@ def _child_context(part: _Context, step: object) -> _Context:
 def _map_value_context(part: _Context, key: Any, data: Mapping[Any, Any]) -> _Context:
     """Return the context of a map's value, also considering password-like names."""
     is_password = _is_password(_value_name(key, data), data[key], data)
-    return _Context.HIDDEN if is_password else _child_context(part, key)
+    return (
+        _Context.HIDDEN if is_password or _patches_secret(key, data) else _child_context(part, key)
+    )
+
+
+def _patches_secret(key: Any, data: Mapping[Any, Any]) -> bool:
+    """Return whether a key holds a secret of a JSON patch, or a kustomize patch of Secret data."""
+    if key == "value" and "op" in data:
+        pointer = str(_unwrap_typed_value(data.get("path")))
+        field = pointer.rpartition("/")[2]
+        return pointer.startswith(STRING_DATA_POINTER) or _is_password(field, data[key])
+    if key == "patch" and isinstance(target := data.get("target"), dict):
+        writes_data = re.search(_DATA_FIELD, str(data[key])) is not None
+        return writes_data and "Secret" in _declared_kinds(target.items())
+    return False
 
 
 def _value_name(key: Any, others: Mapping[Any, Any]) -> Any:
@@ -529,11 +610,6 @@ def _is_password(name: Any, value: Any, siblings: Container[object] = ()) -> boo
     plain = _unwrap_typed_value(value)
     is_scalar = isinstance(plain, str | int | float) and not isinstance(plain, bool)
     return is_scalar and isinstance(name, str) and is_credential(name, str(plain), siblings)
-
-
-def _expand_name_pattern(pattern: str) -> str:
-    """Replace NAME in a pattern by the names of credentials."""
-    return pattern.replace("NAME", password_name_pattern())
 
 
 def _declared_kinds(entries: Iterable[tuple[Any, Any]]) -> Iterator[str]:
@@ -554,23 +630,4 @@ def _is_same_object_pair(one: tuple[Value, Value], other: tuple[Value, Value]) -
 
 
 def _mentions_secret_kind(text: str) -> bool:
-    return ("Secret" in text and "kind" in text) or _GENERATOR in text
-
-
-def looks_secret(text: str) -> bool:
-    """Guess whether possibly invalid YAML contains secrets that span lines."""
-    plain = _unescape_text(text)
-    return any(
-        re.search(*pair)
-        for pair in ((_LOOKS_SECRET, plain), (_expand_name_pattern(_LONG_PASSWORD), plain.lower()))
-    )
-
-
-def _unescape_text(text: str) -> str:
-    """Return the text as it reads with the escapes of quoted strings resolved."""
-
-    def unescape_match(match: re.Match[str]) -> str:
-        code = match[1] or match[2] or match[3]
-        return chr(int(code, 16)) if code else (match[4] or "").replace("n", "\n")
-
-    return re.sub(_ESCAPE, unescape_match, text) if "\\" in text else text
+    return ("Secret" in text and "kind" in text) or GENERATOR in text

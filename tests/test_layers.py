@@ -10,14 +10,16 @@ import pytest
 
 PROGRAM = Path(__file__).parents[1] / "pkgupdate"
 LAYERS = (
-    ("errors", "lines", "locks", "preload", "regex", "repository"),
+    ("errors", "lines", "locks", "preload", "regex", "repository", "scratch"),
     ("paths",),
     ("profiles",),
     ("credentials",),
     ("limits", "printable", "user_folders"),
     ("upstream", "schema"),
     ("document",),
+    ("secret_lines",),
     ("secrets",),
+    ("secret_words",),
     ("matching", "references"),
     ("merge",),
     ("kptfile", "settings"),

@@ -7,9 +7,7 @@ import os
 import re
 import shutil
 import subprocess
-import tempfile
 import time
-from base64 import b64encode
 from collections.abc import Sequence
 from functools import lru_cache
 from pathlib import Path
@@ -17,10 +15,9 @@ from typing import Final, NamedTuple
 
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.usage import RepositoryFile
-from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.printable import sanitize_lines
+from pkgupdate.printable import sanitize_program_output
 from pkgupdate.regex import regex
-from pkgupdate.secrets import Mask
+from pkgupdate.scratch import scratch_folder
 
 SECONDS_PER_BUILD: Final = 60
 SECONDS_IN_TOTAL: Final = 300
@@ -28,11 +25,22 @@ _MAX_MESSAGE: Final = 500
 _COPY: Final = "repository"
 _ENVIRONMENT: Final = {"GIT_ALLOW_PROTOCOL": "none", "KUBERC": "off"}
 """No clone can start, and kubectl's preferences cannot add flags such as `--enable-helm`."""
+_DEAD_PROXY: Final = "http://127.0.0.1:99999"
+"""The port is out of range, so Go gives up before it opens a socket."""
+_WITHOUT_HTTP: Final = {
+    **dict.fromkeys(("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"), _DEAD_PROXY),
+    **dict.fromkeys(("NO_PROXY", "no_proxy"), ""),
+    # Go bypasses proxies for loopback addresses. But in what looks like a CGI program, it
+    # refuses every `http` request first, and without root certificates no `https` one is sent.
+    "REQUEST_METHOD": "GET",
+    **dict.fromkeys(("SSL_CERT_FILE", "SSL_CERT_DIR"), os.devnull),
+}
+"""Stops the downloads that the scan for remote addresses misses. It needs no privileges."""
+_DENIED: Final = regex(r"HTTP_PROXY value in CGI|proxyconnect tcp|\bGet \\*.https://")
 _WRAPPED: Final = regex(r"(?s).*(?:recursed accumulation of path '[^']*'|Error|error): ")
 _NEEDS_MORE: Final = regex(r"--enable-helm|external plugins disabled")
 _GENERATOR_INPUT: Final = regex(r"(?s)literal sources \[.*|line \[[\d ]*\] has invalid utf8.*")
 """Errors that quote a generator's input, in full or as decimal bytes."""
-_WORD: Final = regex(r"""[^\s"',=:\[\]{}]{4,}""")
 
 
 class BuildSkipped(Exception):
@@ -75,6 +83,8 @@ class Builder:
             raise BuildSkipped(f"takes more than {SECONDS_PER_BUILD} seconds") from None
         except OSError as error:
             raise BuildSkipped(f"cannot be run: {error.strerror}") from error
+        if _DENIED.search(output.error):
+            raise BuildSkipped("references a remote address")
         return BuildOutput(error=_error_message(output.error, inputs)) if output.error else output
 
 
@@ -82,7 +92,7 @@ class Builder:
 def _run_kustomize(
     command: Sequence[str], folder: str, files: Sequence[tuple[str, RepositoryFile]]
 ) -> BuildOutput:
-    with tempfile.TemporaryDirectory(prefix="pkgupdate-") as name:
+    with scratch_folder() as name:
         scratch = Path(name).resolve()
         for path, file in sorted(files, key=lambda pair: pair[1].is_link):
             target = scratch / _COPY / path
@@ -100,7 +110,7 @@ def _run_kustomize(
             stdin=subprocess.DEVNULL,
             capture_output=True,
             timeout=SECONDS_PER_BUILD,
-            env=os.environ | _ENVIRONMENT,
+            env=os.environ | _ENVIRONMENT | _WITHOUT_HTTP,
         )
     if not done.returncode:
         return BuildOutput(done.stdout.decode(errors="replace"))
@@ -117,17 +127,14 @@ def origin_path(annotated: str) -> str:
 
 def _error_message(error: str, inputs: BuildInputs) -> str:
     """Return the innermost cause on one line. Kustomize quotes its input, so secrets are masked."""
-    secrets: set[str] = set()
-    for path, file in inputs.files.items():
-        text = decode_lenient(file.content)
-        shown = "" if path in inputs.secrets else Mask().mask_text(text)
-        if shown != text:
-            secrets |= set(_WORD.findall(text)) - set(_WORD.findall(shown))
-    secrets |= {b64encode(word.encode(errors="replace")).decode() for word in secrets}
+    from pkgupdate.secret_words import secret_words
+
+    contents = {path: file.content for path, file in inputs.files.items()}
+    secrets = secret_words(contents.values(), [contents[path] for path in inputs.secrets])
     error = _GENERATOR_INPUT.sub(
         lambda found: "invalid UTF-8" if found[0].startswith("line") else "invalid literal source",
         error,
     )
     cause = error[found.end() :] if (found := _WRAPPED.match(error)) else error
-    message = " ".join(sanitize_lines(cause, [word for word in secrets if word in cause]).split())
+    message = " ".join(sanitize_program_output(cause, secrets).split())
     return message if len(message) <= _MAX_MESSAGE else f"{message[:150]} … {message[-340:]}"

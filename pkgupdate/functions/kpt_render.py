@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 import shutil
 import subprocess
-import tempfile
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -16,6 +15,7 @@ from pkgupdate.functions.rendering import Rendering, render
 from pkgupdate.package.tree import DiskTree, Tree, write_tree
 from pkgupdate.printable import sanitize_program_output
 from pkgupdate.regex import regex
+from pkgupdate.scratch import scratch_folder
 from pkgupdate.settings.config import Config
 
 _SECONDS: Final = 600
@@ -54,6 +54,14 @@ def run_pipelines(tree: Tree, settings: RenderSettings, pipelines: Tree | None =
     )
 
 
+def _failure_message(output: str, tree: Tree) -> str:
+    """Sanitize kpt's output, in which a function may quote the resources that it received."""
+    from pkgupdate.secret_words import secret_words
+
+    files = (tree.read(path) for path, entry in tree.entries.items() if entry.kind.is_file)
+    return sanitize_program_output(output, secret_words(files))
+
+
 def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
     """Return a renderer that runs kpt on a temporary copy, or None if kpt is not installed.
 
@@ -65,7 +73,7 @@ def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
     options = ["--allow-exec"] if allow_exec else []
 
     def run_kpt_render(tree: Tree, name: str) -> Mapping[str, bytes | None]:
-        with tempfile.TemporaryDirectory(prefix="pkgupdate-") as folder:
+        with scratch_folder() as folder:
             copy = Path(folder) / "package"
             write_tree(tree, copy)
             try:
@@ -77,7 +85,7 @@ def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
                     check=False,
                     timeout=_SECONDS,
                 )
-                failure = sanitize_program_output(done.stderr) if done.returncode else ""
+                failure = _failure_message(done.stderr, tree) if done.returncode else ""
                 has_run = bool(_RAN.search(failure))
             except subprocess.TimeoutExpired:
                 failure, has_run = f"timed out after {_SECONDS} seconds", True

@@ -7,7 +7,6 @@ modified.
 from __future__ import annotations
 
 import subprocess
-import tempfile
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
@@ -20,6 +19,7 @@ from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.package.tree import DiskTree, write_tree
 from pkgupdate.planning.plan import plan_update
 from pkgupdate.planning.trees import changed_tree
+from pkgupdate.scratch import scratch_folder
 
 if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
@@ -96,7 +96,7 @@ class _Bisector:
         step = self.history.steps[number - 1] if number else None
         options = self.options._replace(ref=step.commit.commit if step else ref, build=None)
         plan = plan_update(self.root, options, self.repositories)
-        with tempfile.TemporaryDirectory(prefix="pkgupdate-") as folder:
+        with scratch_folder() as folder:
             copy = Path(folder) / self.root.resolve().name
             write_tree(changed_tree(DiskTree(self.root), plan.changes), copy)
             code = _run_test_command(self.command, copy)

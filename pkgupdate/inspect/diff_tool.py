@@ -5,7 +5,6 @@ from __future__ import annotations
 import shlex
 import shutil
 import subprocess
-import tempfile
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -13,6 +12,7 @@ from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.inspect.compared_versions import ComparedVersions, DiffType, Side
 from pkgupdate.inspect.text_trees import trees_for_text_diff
 from pkgupdate.package.tree import write_tree
+from pkgupdate.scratch import scratch_folder
 
 TOOL_VARIABLE = "KPT_EXTERNAL_DIFF"
 OPTIONS_VARIABLE = "KPT_EXTERNAL_DIFF_OPTS"
@@ -44,7 +44,7 @@ def run_diff_tool(versions: ComparedVersions, kind: DiffType, tool: str, options
     except ValueError as e:
         raise UsageError("usage", "cannot read --diff-tool-opts", why=str(e)) from e
     trees = trees_for_text_diff(versions.trees)
-    with tempfile.TemporaryDirectory(prefix="pkgupdate-diff-") as folder:
+    with scratch_folder() as folder:
         directories = []
         for side in _ORDER[kind]:
             directory = Path(folder) / _directory_name(side, versions)

@@ -10,7 +10,6 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import Any, Final
 
 from pkgupdate.credentials import password_name_pattern
@@ -22,6 +21,7 @@ from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.printable import printable
+from pkgupdate.scratch import scratch_folder
 from pkgupdate.secrets import hide_secrets
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.content import DEFAULT_NAME
@@ -121,7 +121,7 @@ class HelmSource:
 
     def versions(self) -> list[str]:
         """List the chart's versions. Helm cannot list a registry, so that takes `oras`."""
-        with TemporaryDirectory(prefix="pkgupdate-") as folder:
+        with scratch_folder() as folder:
             chart, *flags = self._chart_reference(folder)
             if self.note:
                 with suppress(UpstreamError):
@@ -150,7 +150,7 @@ class HelmSource:
         options["helmVersion"] = (
             self._run_helm("version", "--template={{.Version}}").decode().split(".")[0]
         )
-        with TemporaryDirectory(prefix="pkgupdate-") as folder:
+        with scratch_folder() as folder:
             archive = self._pull_chart(folder, version)
             options["kubeVersion"] = options.get("kubeVersion") or self._default_kube_version(
                 folder
@@ -263,7 +263,7 @@ class HelmSource:
         return self._run_helm("template", str(chart)).split()[-1].decode()
 
     def _run_helm(self, *words: str) -> bytes:
-        return run_program("helm", *words, timeout=self.timeout)
+        return run_program("helm", *words, timeout=self.timeout, inputs=self.values.values())
 
 
 def _missing_apis(chart: Chart, options: Mapping[str, Any], trials: TrialRenders) -> list[str]:

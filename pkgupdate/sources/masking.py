@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from typing import Any, Final
 
-from pkgupdate.credentials import find_credentials
+from pkgupdate.credentials import find_passwords
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
@@ -22,7 +22,15 @@ from pkgupdate.document.values import NULL
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import FileState, Tree, read_file_state
-from pkgupdate.secrets import HIDDEN, hide_secrets, may_be_redacted, secret_spans
+from pkgupdate.secret_lines import Span
+from pkgupdate.secrets import (
+    HIDDEN,
+    credential_spans,
+    hide_secrets,
+    may_be_redacted,
+    replace_spans,
+    secret_spans,
+)
 from pkgupdate.sources.scalars import (
     decode_base64_text,
     replace_scalars,
@@ -33,11 +41,9 @@ from pkgupdate.sources.scalars import (
 )
 from pkgupdate.sources.secret_copies import (
     candidates_for_masked_gaps,
-    find_passwords,
     plain_and_base64_forms,
     secret_copy_regex,
 )
-from pkgupdate.sources.secret_lines import secret_lines
 from pkgupdate.sources.source import Files
 
 PLACEHOLDER: Final = re.compile(r"pkgupdate-secret-[0-9a-f]{32}")
@@ -55,6 +61,7 @@ class Masker:
         self._secrets: set[str] = set()
         self._restored: set[str] = set()
         self._found: set[str] = set()
+        self._inner: set[str] = set()
 
     def mask_secrets(self, files: Files, inputs: Iterable[str] = ()) -> Files:
         """Replace secret values by placeholders, and remember the values for `restore_secrets`.
@@ -83,7 +90,7 @@ class Masker:
             if path.endswith((".yaml", ".yml", ".json")):
                 texts = [self._mask_document(part) for part in parts]
             elif path.endswith(".md"):
-                texts = [self._mask_lines(part.text) for part in parts]
+                texts = [self._mask_secret_spans(part.text, is_example=True) for part in parts]
             else:
                 texts = [self._mask_text(part.text, path.endswith(".env")) for part in parts]
             if texts != [part.text for part in parts]:
@@ -102,6 +109,11 @@ class Masker:
             ):
                 if needed - self._known.keys() and (state := read_file_state(tree, path)):
                     self._collect_local_secrets(path, state, wanted.get(path, set()))
+        # A stored base may have a digest for only a part of what is masked now.
+        for value in sorted(self._inner):
+            if needed <= self._known.keys():
+                break
+            self._raw_text_placeholder(value)
         for word in (
             self._candidate_values(texts.values(), trees) if needed - self._known.keys() else ()
         ):
@@ -143,11 +155,8 @@ class Masker:
 
     def _mask_document(self, part: Part) -> str:
         text = part.text
-        if _CRD in text:  # too large to parse, and its `password` keys are schemas
-            text = self._replace_with_placeholders(
-                text, [each[:2] for each in find_credentials(text)]
-            )
-            return self._replace_with_placeholders(text, secret_lines(text, is_crd=True))
+        if _CRD in text:
+            return self._replace_with_placeholders(text, secret_spans(text, is_crd=True) or ())
         if not may_be_redacted(text):
             return text
         try:
@@ -160,10 +169,12 @@ class Masker:
         for _, scalar in walk_scalars(document.root):
             if "\n" in scalar.text and may_be_redacted(scalar.text):
                 self._found.update(find_passwords(scalar.text))
-                if scalar not in found and (source := self._mask_config(document, scalar)):
+                if scalar in found:
+                    self._remember_inner_values(scalar.text, secret_spans(scalar.text) or ())
+                elif source := self._mask_config(document, scalar):
                     sources[scalar] = source
         text = replace_scalars(document, sources)
-        return self._mask_secret_spans(text) if "#" in text or find_credentials(text) else text
+        return self._mask_secret_spans(text) if "#" in text or credential_spans(text) else text
 
     def _mask_config(self, document: Document, scalar: nodes.Scalar) -> str:
         """Return the source of an embedded file with its secrets masked; empty if it has none."""
@@ -172,6 +183,7 @@ class Masker:
         if spans == []:
             return ""
         values = {text[start:end] for start, end in spans or ()}
+        self._remember_inner_values(text, spans or ())
         # Escapes or folding can keep a value from appearing literally in the source.
         if not spans or scalar.anchor or any(text.count(v) != source.count(v) for v in values):
             return self._make_placeholder(text, scalar_source(document, scalar))
@@ -187,32 +199,33 @@ class Masker:
         is_template = "{{" in text
         if is_secret or _PRIVATE_KEY in text or (_SENSITIVE.search(text) and not is_template):
             return self._raw_text_placeholder(text)
-        return self._mask_lines(text) if is_template else self._mask_secret_spans(text)
-
-    def _mask_lines(self, text: str) -> str:
-        """Mask only the secret lines of a template or Markdown, so that the rest still merges."""
-        text = self._mask_secret_spans(text, is_example=True)
-        return self._replace_with_placeholders(text, secret_lines(text))
+        return self._mask_secret_spans(text, is_example=is_template)
 
     def _mask_secret_spans(self, text: str, *, is_example: bool = False) -> str:
         """Mask the parts of a text that reports hide, such as comments, keys and config values."""
         spans = secret_spans(text, is_example=is_example)
         if spans is None and PLACEHOLDER.search(text):  # a digest must not cover a different digest
-            spans = [each[:2] for each in find_credentials(text)]
+            spans = credential_spans(text)
         return (
             self._raw_text_placeholder(text)
             if spans is None
             else self._replace_with_placeholders(text, spans)
         )
 
-    def _replace_with_placeholders(self, text: str, spans: Iterable[tuple[int, int]]) -> str:
-        pieces, position = list[str](), 0
-        for start, end in sorted(spans):
-            if position <= start < end and not PLACEHOLDER.search(text, start, end):
-                self._found.add(text[start:end])
-                pieces += (text[position:start], self._raw_text_placeholder(text[start:end]))
-                position = end
-        return "".join([*pieces, text[position:]])
+    def _replace_with_placeholders(self, text: str, spans: Iterable[Span]) -> str:
+        unmasked = [
+            (start, end) for start, end in spans if not PLACEHOLDER.search(text, start, end)
+        ]
+        self._found.update(text[start:end] for start, end in unmasked)
+        self._remember_inner_values(text, unmasked)
+        return replace_spans(text, unmasked, self._raw_text_placeholder)
+
+    def _remember_inner_values(self, text: str, spans: Iterable[Span]) -> None:
+        """Keep secrets for `restore_secrets` that may get no placeholder of their own."""
+        for start, end in spans:
+            value = text[start:end]
+            self._inner.add(value)
+            self._inner.update(value[first:last] for first, last in credential_spans(value))
 
     def _raw_text_placeholder(self, text: str) -> str:
         """Return a placeholder for raw text, distinct from that of a scalar with this value."""

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import subprocess
+from collections.abc import Iterable
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.limits import LOCAL_SECONDS, check_size_limit
-from pkgupdate.printable import sanitize_lines
+from pkgupdate.printable import sanitize_program_output
 
 
-def run_program(*words: str, timeout: float | None) -> bytes:
-    """Return a program's output. Raises UpstreamError `program-missing` or `source-failed`."""
+def run_program(*words: str, timeout: float | None, inputs: Iterable[bytes] = ()) -> bytes:
+    """Return a program's output. Raises UpstreamError `program-missing` or `source-failed`.
+
+    inputs: the files that it reads, whose secrets its errors must not show.
+    """
     command = " ".join(words[:2])
     try:
         done = subprocess.run(
@@ -30,7 +34,10 @@ def run_program(*words: str, timeout: float | None) -> bytes:
             hint="check the connection, or raise --timeout",
         ) from None
     if done.returncode:
-        why = sanitize_lines(done.stderr.decode(errors="replace").strip())
+        from pkgupdate.secret_words import secret_words
+
+        output = done.stderr.decode(errors="replace").strip()
+        why = sanitize_program_output(output, secret_words(inputs))
         hint = "check the address, the version and your login"
         raise UpstreamError("source-failed", f"`{command}` failed", why=why, hint=hint)
     check_size_limit(len(done.stdout), command)

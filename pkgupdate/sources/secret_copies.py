@@ -7,11 +7,9 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from pkgupdate.credentials import REFERENCE, password_name_pattern
+from pkgupdate.credentials import WORD, find_passwords
 from pkgupdate.sources.scalars import decode_base64_text
 
-# Without spaces, quotes and escapes, a value has the same source in every scalar style.
-_WORD: Final = r"""[^\s'"\\]{8,}"""
 _NAME = re.compile(r"""\bname(?:space)?"?: *["']?([\w.-]+)""")
 MAX_GUESSES: Final = 8
 """Distinct values tried per masked line; each costs a slow hash."""
@@ -29,17 +27,8 @@ def plain_and_base64_forms(value: str) -> set[str]:
     return {
         form
         for form in forms | find_passwords(plain)
-        if re.fullmatch(_WORD, form) and not (form.isalpha() and form.islower())
+        if re.fullmatch(WORD, form) and not (form.isalpha() and form.islower())
     }
-
-
-def find_passwords(text: str) -> set[str]:
-    """Find the passwords in the assignments and URLs of a config file."""
-    assigned = (
-        rf"""(?i){password_name_pattern()}['"]?[ \t]*[:=][ \t]*['"]?(?!{REFERENCE})({_WORD})"""
-        r"""|://[^\s/:@]*:([^\s/@]+)@"""
-    )
-    return {match[1] or match[2] for match in re.finditer(assigned, text)}
 
 
 def secret_copy_regex(values: Iterable[str], text: str) -> re.Pattern[str] | None:
@@ -54,7 +43,7 @@ def candidates_for_masked_gaps(pieces: list[str], text: str) -> Iterator[str]:
     """Yield the words of `text` that could fill the gaps between the pieces of a masked line."""
     first, *middle, last = map(re.escape, pieces)
     # Atomic groups keep a line with many gaps from backtracking.
-    pattern = first + "".join(rf"(?>({_WORD}?){piece})" for piece in middle) + f"({_WORD}){last}"
+    pattern = first + "".join(rf"(?>({WORD}?){piece})" for piece in middle) + f"({WORD}){last}"
     found = dict.fromkeys(m.groups() for m in re.finditer(rf"(?m)^[ \t]*{pattern}\s*?$", text))
     for values in list(found)[:MAX_GUESSES]:
         yield from values

@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.lines import plain_lines
-from pkgupdate.printable import printable, redact, sanitize_lines
+from pkgupdate.printable import printable, redact, sanitize_program_output
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.upstream.objects import ObjectReader
 
@@ -161,6 +161,6 @@ def _verify_signature(gateway: Gateway, command: str, oid: str, what: str) -> No
         raise UpstreamError(
             "signature-bad",
             f"the signature of {what} is not trusted",
-            why=sanitize_lines(failure.stderr),
+            why=sanitize_program_output(failure.stderr, shows_object_ids=True),
             hint=_HINT,
         ) from failure

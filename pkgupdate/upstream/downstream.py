@@ -274,9 +274,7 @@ class Downstream(Upstream):
         return refused
 
     def _push_option_failure_reason(self, answer: str) -> str:
-        lines = _REMOTE_LINE.findall(
-            sanitize_program_output(sanitize_lines(answer, self._remote.secrets))
-        )
+        lines = _REMOTE_LINE.findall(sanitize_program_output(answer, self._remote.secrets))
         found = _OPTIONS_FAILED.search(" ".join(line.strip() for line in lines))
         return f"{NOT_ASKED}{found[1]}" if found else ""
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import sanitize_lines
+from pkgupdate.printable import sanitize_program_output
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.remote import Remote
 
@@ -133,7 +133,7 @@ def classify_failure(failure: GitFailure, remote: Remote) -> UpstreamError | Non
             return UpstreamError(
                 code,
                 what.format(repo=repo),
-                why=sanitize_lines(failure.stderr, remote.secrets),
+                why=sanitize_program_output(failure.stderr, remote.secrets, shows_object_ids=True),
                 hint=hint.format(repo=repo),
             )
     return None
@@ -144,7 +144,7 @@ def unknown_failure_error(failure: GitFailure, remote: Remote) -> UpstreamError:
     return UpstreamError(
         "git-failed",
         f"git {failure.command} failed for {remote.public_url}",
-        why=sanitize_lines(failure.stderr, remote.secrets)
+        why=sanitize_program_output(failure.stderr, remote.secrets, shows_object_ids=True)
         or f"it exited with status {failure.status}",
     )
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
@@ -266,7 +266,7 @@ class FileMerger:
         if verdicts:
             unmarked = merge_texts(additions=TextAdditions(file.path)) if has_markers else merge
             applied = clean_change_decisions(Place(file.paths.local), texts.local, unmarked.text)
-            decisions += _hunk_decisions(verdicts, note, has_markers)
+            decisions += _mark_secret_hunks(_hunk_decisions(verdicts, note, has_markers), texts)
             decisions += (d._replace(is_secret=hides_values, text=()) for d in applied)
         else:
             decisions.append(whole.decision(result=fingerprint(merge.text), note=note))
@@ -278,6 +278,20 @@ def _hunk_decisions(verdicts: list[Verdict], first_note: str, has_markers: bool)
     note = "conflict markers were written" if has_markers else ""
     first, *rest = (verdict.decision(note=note)._replace(text=()) for verdict in verdicts)
     return [first._replace(note="; ".join(filter(None, (first_note, note)))), *rest]
+
+
+def _mark_secret_hunks(decisions: list[Decision], texts: Sides[str]) -> Iterator[Decision]:
+    """Mark the hunks whose secrets a report would miss, because it sees them without context."""
+    from pkgupdate.secrets import excerpt_reveals_secret, secrets_by_line
+
+    secrets = texts.map(secrets_by_line)
+    for decision in decisions:
+        hunks = (decision.original, decision.upstream, decision.local)
+        is_secret = any(
+            isinstance(hunk, str) and excerpt_reveals_secret(hunk, known)
+            for hunk, known in zip(hunks, secrets, strict=True)
+        )
+        yield decision._replace(is_secret=True) if is_secret else decision
 
 
 def _broken_syntax_note(file: _File, texts: Sides[str], merged: str) -> str:
