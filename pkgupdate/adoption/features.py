@@ -1,6 +1,6 @@
 """Reduce files to multisets of normalized lines, one per document.
 
-The default reader never parses YAML, so it is fast and also works on templates.
+The default reader compares lines and not values, so it is fast and also works on templates.
 """
 
 from __future__ import annotations
@@ -14,17 +14,13 @@ from functools import cache
 
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Part, Stream, strip_start_marker
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
+from pkgupdate.package.model.identity import identity_in_template
 from pkgupdate.package.tree import Tree
 
-_SEPARATOR = re.compile(r"\n---[^\n]*")
-_KIND = re.compile(r"""\nkind:[ \t]*["']?(\w+)""")
-_NAME = re.compile(
-    r"\nmetadata:.*\n(?:[ \t]*(?:#.*)?\n)*+"
-    r"""( +)(?:\S.*\n(?:\1 .*\n|\n)*+\1)*?name: *["']?([^\s"']+)"""
-)
 _COMMENT = re.compile(r"(?:^|\s)#.*")
 _VERSION = re.compile(r"(?<=image: ).*|(?<![\d.])v?\d+(?:\.\d+)+(?:-[\w.]+)?|sha256:\w+")
 _QUOTES = str.maketrans("", "", "\"'")
@@ -79,15 +75,17 @@ class FeatureReader:
 
 
 def split_documents(content: bytes) -> list[str]:
-    """Split a file at `---`; each document starts with a line break."""
+    """Return the texts of a file's documents, with line feeds only."""
     text = (decode(content) or "").removeprefix(BOM).replace("\r", "")
-    return _SEPARATOR.split(f"\n{text}")
+    return [strip_start_marker(part.text) for part in Stream(text).parts]
 
 
 def kind_and_name(document: str) -> Key:
-    """Read the kind and name of a block-style resource."""
-    kind, name = _KIND.search(document), _NAME.search(document)
-    return (kind[1], name[2]) if kind and name else ("", "")
+    """Return the key of a document, which may be a template."""
+    identity = identity_in_template(Part(document, "", 1))
+    if identity and identity.name:
+        return identity.kind, identity.name
+    return "", ""
 
 
 def resource_keys(tree: Tree, paths: Iterable[str]) -> set[Key]:

@@ -20,6 +20,7 @@ from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.paths import Path
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest
+from pkgupdate.schema import schema_of_data
 
 _RESOURCE_CHECKS: Final = rules_enabling_only(
     "immutable-field",
@@ -82,7 +83,7 @@ class BuildComparison:
         yield from self._report_undeleted_resources()
 
     def _lost_override_warnings(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
-        versions = (
+        versions = FieldVersions(
             self.before.bases.find_source_resource(old),
             self.after.bases.find_source_resource(new),
             old,
@@ -110,9 +111,8 @@ class BuildComparison:
         original = match_previous_resources(self.unedited(local.file), [local]).get(local)
         if original and original.text == local.text:
             return
-        for path, field in self._changed_fields(
-            (local, self.after.files.find_source_resource(new), old, new), original
-        ):
+        versions = FieldVersions(local, self.after.files.find_source_resource(new), old, new)
+        for path, field in self._changed_fields(versions, original):
             is_edited = field.unedited != field.old_source
             if is_edited and field.starts_overriding and not _only_adds_affix(field, path):
                 message = f"the build of {self.name} now overrides this local value"
@@ -175,12 +175,18 @@ class BuildComparison:
                 yield warning
 
     def _changed_fields(
-        self, versions: Sequence[Manifest | None], unedited: Manifest | None = None
+        self, versions: FieldVersions, unedited: Manifest | None = None
     ) -> Iterator[tuple[Path, FieldVersions]]:
-        texts = [version.text for version in versions if version]
-        if len(texts) == 4 and texts[:2] != texts[2:] and texts[::2] != texts[1::2]:
-            data = (m and _resource_data(m, self.may_patch_schemas) for m in (*versions, unedited))
-            yield from overridden_fields(FieldVersions(*data))
+        """Compare the versions of a resource. Equal texts spare most of them the parser."""
+        if not (versions.old_source and versions.new_source):
+            return
+        texts = versions.map(lambda resource: resource and resource.text)
+        if not texts.is_changed_by_build_and_update:
+            return
+        data = versions._replace(unedited=unedited).map(
+            lambda resource: resource and _resource_data(resource, self.may_patch_schemas)
+        )
+        yield from overridden_fields(data, schema_of_data(data.new_built))
 
     def _make_warning(self, check: str, built: Manifest, path: Path, message: str) -> MergeWarning:
         source = self.after.files.find_source_resource(built) or built

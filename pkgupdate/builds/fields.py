@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
-from typing import Any, Final, NamedTuple
+from collections.abc import Callable, Iterator
+from typing import Any, NamedTuple
 
-from pkgupdate.matching.scores import Features, similarity
+from pkgupdate.merge.match.two_way import match_plain_positions
 from pkgupdate.paths import Keyed, Path, Segment
-from pkgupdate.references.fields import find_fields, value_at_path
-
-_MAX_SIMILAR_PAIRS: Final = 10_000
-"""Skip matching by similarity if the unmatched items of two lists form more pairs than this."""
-_MIN_SIMILARITY: Final = 0.3
+from pkgupdate.references.fields import value_at_path
+from pkgupdate.schema import Schema
 
 
 class FieldVersions(NamedTuple):
@@ -27,14 +23,25 @@ class FieldVersions(NamedTuple):
     new_built: Any
     unedited: Any = None
 
+    def map(self, change: Callable[[Any], Any]) -> FieldVersions:
+        """Apply a function to every version."""
+        return FieldVersions(*map(change, self))
+
+    @property
+    def is_changed_by_build_and_update(self) -> bool:
+        """Whether an override and the update meet in this field."""
+        build_changes_it = self.old_source != self.old_built or self.new_source != self.new_built
+        update_changes_it = self.old_source != self.new_source or self.old_built != self.new_built
+        return bool(build_changes_it and update_changes_it)
+
     @property
     def stops_overriding(self) -> bool:
         """Whether the build used to change the field, and now passes the input through."""
         is_dropped_upstream = self.new_source is None and self.old_source is not None
-        return (
-            self.old_source != self.old_built != self.new_built == self.new_source
-            and not is_dropped_upstream
-        )
+        was_overridden = self.old_source != self.old_built
+        output_changes = self.old_built != self.new_built
+        passes_through = self.new_built == self.new_source
+        return was_overridden and output_changes and passes_through and not is_dropped_upstream
 
     @property
     def starts_overriding(self) -> bool:
@@ -47,109 +54,81 @@ class FieldVersions(NamedTuple):
         return bool(self.old_source != self.new_source != self.new_built == self.old_built)
 
 
-def overridden_fields(field: FieldVersions, at: Path = ()) -> Iterator[tuple[Path, FieldVersions]]:
+def overridden_fields(
+    field: FieldVersions, schema: Schema, at: Path = ()
+) -> Iterator[tuple[Path, FieldVersions]]:
     """Yield the fields that changed in the update, and that either version of the build changes."""
-    old_source, new_source, old_built, new_built, _ = field
-    if field[:2] == field[2:4] or (old_source == new_source and old_built == new_built):
+    if not field.is_changed_by_build_and_update:
         return
-    if isinstance(new_built, dict) and old_built is not None:
-        maps = [value if isinstance(value, dict) else {} for value in field]
-        for key in {key: None for each in maps[:4] for key in each}:
-            yield from overridden_fields(FieldVersions(*(m.get(key) for m in maps)), (*at, key))
-    elif isinstance(new_built, list) and old_built is not None:
-        for segment, item in _track_list_items([v if isinstance(v, list) else [] for v in field]):
-            yield from overridden_fields(item, (*at, segment))
-    else:
+    if field.old_built is None or not isinstance(field.new_built, dict | list):
         yield at, field
+    elif isinstance(field.new_built, dict):
+        maps = field.map(lambda value: value if isinstance(value, dict) else {})
+        for key in maps.old_source | maps.new_source | maps.old_built | maps.new_built:
+            child = FieldVersions(*(version.get(key) for version in maps))
+            yield from overridden_fields(child, schema.field(key), (*at, key))
+    else:
+        lists = field.map(lambda value: value if isinstance(value, list) else [])
+        for positions in _track_list_items(lists, schema):
+            item = _items_at(lists, positions)
+            yield from overridden_fields(item, schema.items(), (*at, _segment(item, positions)))
 
 
-def _track_list_items(lists: Sequence[list[Any]]) -> Iterator[tuple[Segment, FieldVersions]]:
-    """Follow each item through the four lists by content, since positions are what shifts."""
-    old_source, new_source, old_built, new_built, unedited = lists
-    updated, old_use = (
-        _align_items(old_source, new_source, renames=True),
-        _align_items(old_source, old_built),
-    )
-    new_use = _align_items(new_source, new_built)
-    rows: list[tuple[int | None, ...]] = [
-        (n, updated.get(n), old_use.get(n), new_use.get(updated.get(n, -1)))
-        for n in range(len(old_source))
-    ]
-    own = _align_items(old_built, new_built)
-    sources = {built: source for source, built in new_use.items()}
-    for n in sorted({*range(len(old_built))} - {*old_use.values()}):
-        rows.append((None, sources.get(own.get(n, -1)), n, own.get(n)))
-    added = {*range(len(new_source))} - {row[1] for row in rows}
-    rows += ((None, n, None, new_use.get(n)) for n in sorted(added))
-    of_source, of_built = _align_items(old_source, unedited), _align_items(old_built, unedited)
-    for row in rows:
-        twins, position = (of_built, row[2]) if row[0] is None else (of_source, row[0])
-        row += (None if position is None else twins.get(position),)
-        items = [None if n is None else each[n] for each, n in zip(lists, row, strict=True)]
-        side = next(side for side in (1, 3, 2, 0) if row[side] is not None)
-        name = value_at_path(items[side], "name")
-        segment = Keyed((("name", name),)) if isinstance(name, str) else row[side] or 0
-        yield segment, FieldVersions(*items)
+def _track_list_items(lists: FieldVersions, schema: Schema) -> Iterator[FieldVersions]:
+    """Yield each item's positions in the five lists. A JSON patch breaks when those shift."""
+
+    def match(old: list[Any], new: list[Any]) -> dict[int | None, int]:
+        return dict(match_plain_positions(old, new, schema.list_rule).items())
+
+    source_update = match(lists.old_source, lists.new_source)
+    old_build = match(lists.old_source, lists.old_built)
+    new_build = match(lists.new_source, lists.new_built)
+    unedited_source = match(lists.old_source, lists.unedited)
+    for old_source in range(len(lists.old_source)):
+        new_source = source_update.get(old_source)
+        yield FieldVersions(
+            old_source,
+            new_source,
+            old_build.get(old_source),
+            new_build.get(new_source),
+            unedited_source.get(old_source),
+        )
+
+    # Items that the old build added.
+    tracked_sources: set[int | None] = set(source_update.values())
+    added_by_build = sorted(set(range(len(lists.old_built))) - set(old_build.values()))
+    if added_by_build:
+        build_update = match(lists.old_built, lists.new_built)
+        unedited_build = match(lists.old_built, lists.unedited)
+        source_of: dict[int | None, int | None] = {b: source for source, b in new_build.items()}
+        for old_built in added_by_build:
+            new_built = build_update.get(old_built)
+            source = source_of.get(new_built)
+            tracked_sources.add(source)
+            yield FieldVersions(None, source, old_built, new_built, unedited_build.get(old_built))
+
+    # Items that the update added.
+    for position in range(len(lists.new_source)):
+        if position not in tracked_sources:
+            yield FieldVersions(None, position, None, new_build.get(position))
 
 
-def _item_identifier(item: Any) -> object:
-    """Return the name of a list item, or the option of `--option=value`."""
-    if isinstance(item, str) and "=" in item:
-        return item.partition("=")[0]
-    return name if isinstance(name := value_at_path(item, "name"), str) else None
+def _items_at(lists: FieldVersions, positions: FieldVersions) -> FieldVersions:
+    items = []
+    for version, position in zip(lists, positions, strict=True):
+        items.append(None if position is None else version[position])
+    return FieldVersions(*items)
 
 
-def _align_items(left: list[Any], right: list[Any], *, renames: bool = False) -> dict[int, int]:
-    """Match positions: equal items, then equal names, then the most similar maps.
-
-    renames: items with different names may match. Upstream renames items; a patch replaces them.
-    """
-    found: dict[int, int] = {}
-    free = dict(enumerate(right))
-    keys: tuple[Callable[[Any], object], ...] = (_canonical_form, _item_identifier)
-    for key in keys:
-        candidates: dict[object, list[int]] = {}
-        for position, item in reversed(free.items()):
-            candidates.setdefault(key(item), []).append(position)
-        for position, item in enumerate(left):
-            if position not in found and (name := key(item)) and candidates.get(name):
-                found[position] = candidates[name].pop()
-                del free[found[position]]
-    rest = {
-        n: item
-        for n, item in enumerate(left)
-        if n not in found and (renames or not _item_identifier(item))
-    }
-    return found | _match_similar_items(rest, free)
-
-
-def _match_similar_items(left: dict[int, Any], right: dict[int, Any]) -> dict[int, int]:
-    """Heuristic: match maps that share enough values, or that are the only ones left."""
-    ours, theirs = (
-        {n: _item_features(item) for n, item in side.items() if isinstance(item, dict)}
-        for side in (left, right)
-    )
-    if len(ours) * len(theirs) > _MAX_SIMILAR_PAIRS:
-        return {}
-    found: dict[int, int] = {}
-    scores = [(-similarity(ours[a], theirs[b]), abs(a - b), a, b) for a in ours for b in theirs]
-    for score, _, a, b in sorted(scores):
-        is_only = len(scores) == 1 and not _item_identifier(left[a])
-        if (is_only or -score >= _MIN_SIMILARITY) and a not in found and b not in found.values():
-            found[a] = b
-    return found
-
-
-def _item_features(item: Any) -> Features:
-    return Counter(
-        (tuple(step for step in path if isinstance(step, str)), str(value))
-        for path, value in find_fields(item, "**")
-        if not isinstance(value, dict | list)
-    )
-
-
-def _canonical_form(item: Any) -> object:
-    """Return a hashable form that ignores the order of keys, which kustomize sorts."""
-    if isinstance(item, dict):
-        return frozenset((key, _canonical_form(value)) for key, value in item.items())
-    return tuple(map(_canonical_form, item)) if isinstance(item, list) else (item,)
+def _segment(item: FieldVersions, positions: FieldVersions) -> Segment:
+    """Address an item as the newest file that has it does: by name, else by position."""
+    for value, position in (
+        (item.new_source, positions.new_source),
+        (item.new_built, positions.new_built),
+        (item.old_built, positions.old_built),
+        (item.old_source, positions.old_source),
+    ):
+        if position is not None:
+            name = value_at_path(value, "name")
+            return Keyed((("name", name),)) if isinstance(name, str) else int(position)
+    raise AssertionError("every tracked item is in some version")

@@ -4,24 +4,25 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, Final
 
-from pkgupdate import profiles
 from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.package.checks.context import split_manifests
-from pkgupdate.package.model.file_types import KUSTOMIZATIONS
-from pkgupdate.package.model.sources import is_below, path_in
+from pkgupdate.package.model.kustomization import (
+    Kustomization,
+    PathReference,
+    kustomization_paths,
+    path_references,
+)
+from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest
-from pkgupdate.regex import regex
 
-_REMOTE: Final = regex(r"(?i)\s*(?:[a-z][\w+.-]*:(?://|:)|[\w.-]+@[\w.-]+[:/]|github\.com[:/])")
-"""The addresses that kustomize downloads or clones: URLs, scp syntax and bare GitHub paths."""
 _MAX_LINKS: Final = 40
 _ONLY_LISTS: Final = {"apiVersion", "kind", "metadata", "resources", "bases"}
 
@@ -73,42 +74,45 @@ class _InputCollector:
         if (folder, user) in self._seen:
             return
         self._seen.add((folder, user))
-        for path in (path_in(folder, name) for name in KUSTOMIZATIONS):
+        for path in kustomization_paths(folder):
             if (text := self._add_file(self._resolve_symlinks(path))) is None:
                 continue
             self.inputs.folders.add(folder)
             for data in self._read_mappings(text):
                 if folder == self.inputs.folder:
-                    self.inputs.is_component = value_at_path(data, "kind") == "Component"
+                    self.inputs.is_component = Kustomization(path, data).is_component
                 if user is not None and data.keys() - _ONLY_LISTS:  # could compose an address
                     self.inputs.obstacle = "generates the configuration of a plugin"
                 self._add_references(data, folder, user)
             self.inputs.kustomization = path  # the outermost call comes last
 
     def _add_references(self, data: Any, folder: str, user: str | None) -> None:
-        for keys, name in _referenced_paths(data, ()):
-            is_plugin = keys[-1] in profiles.names("file_references", "plugin_field")
-            if is_plugin and "kind" in name and ("\n" in name or name.startswith("{")):
+        for reference in path_references(data):
+            name = reference.name
+            is_inline = "kind" in name and ("\n" in name or name.startswith("{"))
+            if reference.is_plugin and is_inline:
                 self._add_plugins(name, folder)
-            if _REMOTE.match(name):
+            if reference.is_remote:
                 self.inputs.obstacle = "references a remote address"
             else:  # kustomize also tries an inline patch as a path, if it cannot parse it
-                self._add_path(keys, name, folder, folder if is_plugin else user)
+                self._add_path(reference, folder, folder if reference.is_plugin else user)
 
-    def _add_path(self, keys: tuple[str, ...], name: str, folder: str, user: str | None) -> None:
-        path = self._resolve_symlinks(join_path(folder, name))
+    def _add_path(self, reference: PathReference, folder: str, user: str | None) -> None:
+        path = self._resolve_symlinks(join_path(folder, reference.name))
         if path is None:
             return
         self.inputs.named.add(path)
-        if (text := self._add_file(path)) is None:
+        text = self._add_file(path)
+        if text is None:
             self.add_folder(path, user)
             return
-        self.inputs.is_unrestricted |= not is_below(path, folder)
+        if not is_below(path, folder):
+            self.inputs.is_unrestricted = True
         if user is not None:
             self._add_plugins(text, user)
-        elif keys[-1] in profiles.names("file_references", "resource_field"):
+        elif reference.is_resource:
             self.inputs.resources.add(path)
-        elif "secretgenerator" in keys:
+        elif "secretgenerator" in reference.keys:
             self.inputs.secrets.add(path)
 
     def _add_plugins(self, text: str, folder: str) -> None:
@@ -149,31 +153,3 @@ class _InputCollector:
 @lru_cache(maxsize=1024)  # overlays share their bases, and most are the same in all versions
 def _parse_documents(text: str) -> Sequence[Manifest]:
     return split_manifests("", text)
-
-
-def _referenced_paths(data: Any, keys: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], str]]:
-    """Yield each path with the keys that lead to it, in lower case: kustomize ignores case."""
-    if isinstance(data, dict):
-        for key, value in data.items():
-            yield from _referenced_paths(value, (*keys, str(key).casefold()))
-    elif isinstance(data, list):
-        for item in data:
-            yield from _referenced_paths(item, keys)
-    elif (
-        isinstance(data, str)
-        and keys[-1] in _path_field_names()
-        and _inline_data_fields().isdisjoint(keys)
-    ):
-        has_key = keys[-1] in profiles.names("file_references", "keyed_field")
-        yield keys, data.split("=", 1)[-1] if has_key and not _REMOTE.match(data) else data
-
-
-@lru_cache(maxsize=1)
-def _path_field_names() -> set[str]:
-    tables = (profiles.names("file_references", table) for table in ("field", "build_field"))
-    return {name.lower() for names in tables for name in names}
-
-
-@lru_cache(maxsize=1)
-def _inline_data_fields() -> set[str]:
-    return {name.lower() for name in profiles.names("file_references", "data_field")}

@@ -11,6 +11,7 @@ from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.kustomize import origin_path
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part, Stream
+from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
 from pkgupdate.package.checks.context import split_manifests
 from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.package.model.identity import document_identity
@@ -77,35 +78,29 @@ def _name_without_hash(resource: Manifest) -> str:
     return _HASH.sub("", resource.name) if resource.file == GENERATED else resource.name
 
 
-_KEYS: Final[Sequence[Callable[[Manifest], object]]] = (
-    lambda m: (m.file, m.namespace, _name_without_hash(m)),
-    lambda m: (m.namespace, _name_without_hash(m)),
-    lambda m: (m.file, _name_without_hash(m)),
-    _name_without_hash,
-    lambda m: m.file,
-    lambda m: None,
+def _same(key: Key[Manifest]) -> Callable[[Matcher[Manifest]], Pairs[Manifest]]:
+    """Make a pass that proposes the resources of one kind which alone share a key."""
+    return lambda matcher: matcher.propose_pairs_by_key(lambda m: (m.kind, key(m)))
+
+
+# The guesses exist because a rename is what disables most patches: the renamed resource must be
+# compared with its earlier build to see what it lost.
+_PASSES: Final[Sequence[Pass[Matcher[Manifest], Manifest]]] = (
+    Pass("identity", "exact", _same(lambda m: (m.file, m.namespace, _name_without_hash(m)))),
+    Pass("other-file", "exact", _same(lambda m: (m.namespace, _name_without_hash(m)))),
+    Pass("other-namespace", "heuristic", _same(lambda m: (m.file, _name_without_hash(m)))),
+    Pass("name", "heuristic", _same(_name_without_hash)),
+    Pass("only-one-in-file", "heuristic", _same(lambda m: m.file)),
+    Pass("only-one", "heuristic", _same(lambda m: None)),
 )
 
 
 def match_previous_resources(
     before: Iterable[Manifest], after: Iterable[Manifest]
 ) -> dict[Manifest, Manifest]:
-    """Map resources to their earlier versions.
-
-    Heuristic: among the unmatched resources of a kind, a unique name, else a unique file, else
-    being the only one left identifies a resource. A rename is what disables most patches.
-    """
-    found: dict[Manifest, Manifest] = {}
-    sides = [list(before), list(after)]
-    for key in _KEYS:
-        groups: dict[object, tuple[list[Manifest], list[Manifest]]] = defaultdict(lambda: ([], []))
-        for number, side in enumerate(sides):
-            for resource in side:
-                groups[resource.kind, key(resource)][number].append(resource)
-        found |= {new[0]: old[0] for old, new in groups.values() if len(old) == len(new) == 1}
-        matched = set(found.values())
-        sides = [[m for m in sides[0] if m not in matched], [m for m in sides[1] if m not in found]]
-    return found
+    """Map resources to their earlier versions."""
+    matcher = Matcher(before, after).run_passes(_PASSES)
+    return {new: old for old, new in matcher.pairs.items()}
 
 
 class Layers:

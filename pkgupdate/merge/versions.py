@@ -14,6 +14,7 @@ from pkgupdate import profiles
 from pkgupdate.document.values import MaybeValue, key_text
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.paths import Path
+from pkgupdate.profiles.prereleases import PRERELEASE_WORDS
 from pkgupdate.references.image_ref import full_name, image_name, parse_image, split_prefixed_image
 from pkgupdate.regex import regex
 
@@ -24,7 +25,7 @@ _CONTEXT: Final = regex(r"""(?i)(?:(?:version|tag)["']? ?[:=] ?["']?|image: \S+:
 _CONTEXT_LENGTH: Final = 300
 _COMMIT: Final = regex(r"\d{7,}")
 """An abbreviated commit hash may consist of digits."""
-_PRERELEASE: Final = regex(r"-(alpha|beta|rc)[.-]?(\d{0,9})")
+_PRERELEASE: Final = regex(rf"-({PRERELEASE_WORDS})(?![a-z])[.-]?(\d{{0,9}})")
 _DIGEST: Final = regex(r"@sha\d+:[0-9a-f]+")
 
 
@@ -117,8 +118,13 @@ def _compare_version_parts(numbers: tuple[str, str], suffixes: tuple[str, str]) 
     a, b = ([*map(int, number.removeprefix("v").split("."))] for number in numbers)
     if a != b:  # `1.2` floats over `1.2.3`, so only the common components count
         return next((1 if x > y else -1 for x, y in zip(a, b, strict=False) if x != y), 0)
-    one, other = (
-        (found[1], int(found[2] or 0)) if found else ("release", 0)
-        for found in map(_PRERELEASE.match, suffixes)
-    )
+    one, other = map(_prerelease_rank, suffixes)
     return (one > other) - (one < other)
+
+
+def _prerelease_rank(suffix: str) -> tuple[bool, str, int]:
+    """Order prereleases by word and number, and the release after all of them."""
+    prerelease = _PRERELEASE.match(suffix)
+    if prerelease is None:
+        return True, "", 0
+    return False, prerelease[1], int(prerelease[2] or 0)

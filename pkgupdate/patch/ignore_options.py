@@ -10,8 +10,9 @@ from dataclasses import dataclass, replace
 from typing import TypeAlias
 
 from pkgupdate.document.values import MISSING
-from pkgupdate.patch.json_values import Data, Map, key_string
-from pkgupdate.paths import ANY, ANY_DEPTH, Keyed, Pattern, Segment, Wildcard, parse_pattern
+from pkgupdate.patch.json_values import Data, Map
+from pkgupdate.paths import ANY, ANY_DEPTH, Pattern, parse_pattern
+from pkgupdate.references.fields import segment_selects
 from pkgupdate.schema import Schema
 
 
@@ -92,27 +93,14 @@ def without_paths(data: Data, pattern: Pattern) -> Data:
         rest = pattern[1:]
     if isinstance(data, dict):
         pairs = (
-            (key, without_paths(value, rest) if _segment_matches(pattern[0], key, value) else value)
+            (key, without_paths(value, rest) if segment_selects(pattern[0], key, value) else value)
             for key, value in data.items()
         )
         return {key: value for key, value in pairs if value is not MISSING}
     if isinstance(data, list):
         items = (
-            without_paths(item, rest) if _segment_matches(pattern[0], i, item) else item
+            without_paths(item, rest) if segment_selects(pattern[0], i, item) else item
             for i, item in enumerate(data)
         )
         return [item for item in items if item is not MISSING]
     return data
-
-
-def _segment_matches(segment: Segment | Wildcard, key: str | int, value: Data) -> bool:
-    """Return whether a pattern segment matches a field or list item."""
-    if isinstance(segment, Wildcard):
-        return True
-    if isinstance(segment, Keyed):
-        return (
-            isinstance(key, int)
-            and isinstance(value, dict)
-            and all(k in value and key_string(value[k]) == v for k, v in segment.pairs)
-        )
-    return segment == key and type(segment) is type(key)

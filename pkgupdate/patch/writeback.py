@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator
-from difflib import SequenceMatcher
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.kubernetes_values import (
@@ -26,7 +24,8 @@ from pkgupdate.document.write.edits import (
     SetValue,
 )
 from pkgupdate.errors import DocumentError, Location
-from pkgupdate.patch.json_values import Data, Map, json_equal, key_string
+from pkgupdate.merge.match.two_way import match_plain_positions
+from pkgupdate.patch.json_values import Data, Map, json_equal
 from pkgupdate.schema import Schema
 
 
@@ -89,7 +88,12 @@ def _value_edits(
 
 def _list_edits(node: Sequence, data: list[Data], schema: Schema) -> Iterator[Edit]:
     old = [kubernetes_data(entry.value.data) for entry in node.entries]
-    pairs = _match_items(old, data, schema)
+    positions = match_plain_positions(old, data, schema.list_rule)
+    pairs = {new_index: old_index for old_index, new_index in positions.items()}
+    # A new item overwrites a removed one at its index, and so keeps that line's style and comment.
+    for index in range(min(len(old), len(data))):
+        if index not in positions and index not in pairs:
+            pairs[index] = index
     survivors = set(pairs.values())
     for i in range(len(old)):
         if i not in survivors:
@@ -104,34 +108,3 @@ def _list_edits(node: Sequence, data: list[Data], schema: Schema) -> Iterator[Ed
     order = tuple(pairs[index] for index in sorted(pairs))
     if list(order) != sorted(order):
         yield Reorder(node, order)
-
-
-def _match_items(old: list[Data], new: list[Data], schema: Schema) -> dict[int, int]:
-    """Map the index of each new item to the index of the matching old item."""
-    old_keys, new_keys = _item_merge_keys(old, schema), _item_merge_keys(new, schema)
-    if old_keys is not None and new_keys is not None:
-        indexes = {key: i for i, key in enumerate(old_keys)}
-        return {i: indexes[key] for i, key in enumerate(new_keys) if key in indexes}
-    pairs: dict[int, int] = {}
-    matcher = SequenceMatcher(None, _serialize_items(old), _serialize_items(new), autojunk=False)
-    for tag, old_start, old_end, new_start, new_end in matcher.get_opcodes():
-        if tag in ("equal", "replace"):
-            count = min(old_end - old_start, new_end - new_start)
-            pairs |= {new_start + i: old_start + i for i in range(count)}
-    return pairs
-
-
-def _item_merge_keys(items: list[Data], schema: Schema) -> list[tuple[str, ...]] | None:
-    """Return each item's merge key; None if keys are missing or repeated."""
-    rule = schema.list_rule
-    if rule is None or rule.kind != "map" or not all(isinstance(item, dict) for item in items):
-        return None
-    keys = [
-        tuple(key_string(item.get(key, rule.defaults.get(key))) for key in rule.keys)
-        for item in items
-    ]
-    return keys if len(set(keys)) == len(keys) else None
-
-
-def _serialize_items(items: list[Data]) -> list[str]:
-    return [json.dumps(item, sort_keys=True) for item in items]

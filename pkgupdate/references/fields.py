@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
-from pkgupdate.paths import ANY, ANY_DEPTH, Keyed, Path, Pattern, Segment, parse_pattern
+from pkgupdate.document.values import from_plain, key_text
+from pkgupdate.paths import ANY_DEPTH, Keyed, Path, Pattern, Segment, Wildcard, parse_pattern
 from pkgupdate.profiles import Row
 
 
@@ -60,16 +61,34 @@ def _select_recursively(data: Any, pattern: Pattern, at: Path) -> Iterator[tuple
         return
     if first is ANY_DEPTH:
         yield from _select_recursively(data, rest, at)
-    for segment, child in _child_values(data):
-        if first is ANY or first == segment:
-            yield from _select_recursively(child, rest, (*at, segment))
+    for key, child in _children(data):
+        if first is not ANY_DEPTH and segment_selects(first, key, child):
+            yield from _select_recursively(child, rest, (*at, _address(key, child)))
         elif first is ANY_DEPTH and isinstance(child, dict | list):
-            yield from _select_recursively(child, pattern, (*at, segment))
+            yield from _select_recursively(child, pattern, (*at, _address(key, child)))
 
 
-def _child_values(data: Any) -> Iterator[tuple[Segment, Any]]:
+def segment_selects(segment: Segment | Wildcard, key: str | int, value: Any) -> bool:
+    """Return whether a pattern's segment selects a map's field, or a list's item at an index."""
+    if isinstance(segment, Wildcard):
+        return True
+    if not isinstance(segment, Keyed):
+        return segment == key and type(segment) is type(key)
+    if not isinstance(key, int) or not isinstance(value, dict):
+        return False
+    return all(
+        name in value and key_text(from_plain(value[name])) == wanted
+        for name, wanted in segment.pairs
+    )
+
+
+def _children(data: Any) -> Iterable[tuple[Any, Any]]:
     if isinstance(data, dict):
-        yield from data.items()
-    for position, item in enumerate(data) if isinstance(data, list) else ():
-        name = item.get("name") if isinstance(item, dict) else None
-        yield Keyed((("name", name),)) if isinstance(name, str) else position, item
+        return data.items()
+    return enumerate(data) if isinstance(data, list) else ()
+
+
+def _address(key: str | int, child: Any) -> Segment:
+    """Address a list item by its name if it has one, as reports do."""
+    name = child.get("name") if isinstance(key, int) and isinstance(child, dict) else None
+    return Keyed((("name", name),)) if isinstance(name, str) else key

@@ -7,6 +7,15 @@ a document.
 from pkgupdate.schema.builtin import is_field_name
 from pkgupdate.schema.entries import SchemaEntry
 from pkgupdate.schema.schema import UNKNOWN, ListRule, Schema, Shape
-from pkgupdate.schema.schema_set import SchemaSet
+from pkgupdate.schema.schema_set import SchemaSet, schema_of_data
 
-__all__ = ["UNKNOWN", "ListRule", "Schema", "SchemaEntry", "SchemaSet", "Shape", "is_field_name"]
+__all__ = [
+    "UNKNOWN",
+    "ListRule",
+    "Schema",
+    "SchemaEntry",
+    "SchemaSet",
+    "Shape",
+    "is_field_name",
+    "schema_of_data",
+]

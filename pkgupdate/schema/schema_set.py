@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import Final
 
 from pkgupdate.schema.api_versions import split_api_version, version_priority
 from pkgupdate.schema.builtin import builtin_types
@@ -97,3 +98,14 @@ class SchemaSet:
         return Schema(
             build_children, shape="struct", type_name=kind, is_known=False, is_resource=True
         )
+
+
+_BUILT_IN: Final = SchemaSet()
+
+
+def schema_of_data(resource: object) -> Schema:
+    """Return the built-in schema for the `apiVersion` and `kind` in a resource's plain data."""
+    if not isinstance(resource, dict):
+        return UNKNOWN
+    api_version, kind = resource.get("apiVersion", ""), resource.get("kind", "")
+    return _BUILT_IN.for_resource(str(api_version), str(kind))

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, Final
 
 from pkgupdate.credentials import password_name_pattern
-from pkgupdate.document.stream import Part
+from pkgupdate.document.stream import Part, Stream, strip_start_marker
 from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.limits import check_size_limit
@@ -47,7 +47,6 @@ from pkgupdate.upstream.remote import raise_bad_address
 
 _ADDRESS = re.compile(r"(\w+://[^@/]+(?:/[^@]*)?|\w[^@/:]*)/([^@/]+)(?:@([^/]*))?")
 _EXACT = re.compile(r"sha\d+:|v?\d+\.\d+\.\d")
-_DOCUMENT = re.compile(r"^---[ \t]*\r?\n", re.MULTILINE)
 _SOURCE = re.compile(r"\A\s*# Source: [^/\n]+/(.+)")
 _CONTENT = re.compile(r"^[ \t]*[^#\s]", re.MULTILINE)
 _HOOK = re.compile(rb"""helm\.sh/hook["']?:""")
@@ -309,7 +308,8 @@ def split_render(output: bytes) -> tuple[Files, list[str]]:
     documents: dict[str, list[str]] = defaultdict(list)
     omitted = []
     path = DEFAULT_NAME
-    for text in _DOCUMENT.split(output.decode(errors="surrogateescape")):
+    for part in Stream(output.decode(errors="surrogateescape")).parts:
+        text = strip_start_marker(part.text)
         if source := _SOURCE.match(text):
             path = "/".join(
                 p for p in source[1].strip().split("/") if p not in ("charts", "templates")

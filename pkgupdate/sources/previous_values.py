@@ -2,59 +2,63 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Sequence
+from typing import Final, NamedTuple
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
-from pkgupdate.merge.match.item_names import key_by_name
-from pkgupdate.merge.match.lists import match_by_key
-from pkgupdate.merge.match.positional import match_items
-from pkgupdate.merge.sides import Sides
+from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
+from pkgupdate.merge.match.two_way import match_positions
 from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.sources.scalars import split_into_documents
 from pkgupdate.sources.source import Files
 
-_Located = tuple[str, Identity, Part]
+
+class _Located(NamedTuple):
+    file: str
+    identity: Identity
+    part: Part
 
 
 def list_resources(files: Files) -> list[_Located]:
     """List each document with its file and identity, which is empty for non-KRM YAML."""
     return [
-        (file, document_identity(part) or Identity("", ""), part)
+        _Located(file, document_identity(part) or Identity("", ""), part)
         for file, state in files.items()
         for part in split_into_documents(state)
         if not part.is_empty
     ]
 
 
+def _same(key: Key[_Located]) -> Callable[[Matcher[_Located]], Pairs[_Located]]:
+    return lambda matcher: matcher.propose_pairs_by_key(key)
+
+
+_PASSES: Final[Sequence[Pass[Matcher[_Located], _Located]]] = (
+    Pass("identity", "exact", _same(lambda r: (r.file, r.identity))),
+    Pass("other-file", "exact", _same(lambda r: r.identity)),
+    Pass("other-namespace", "heuristic", _same(lambda r: (r.identity.kind, r.identity.name))),
+    # A chart that renames its Secret must not give it new passwords.
+    Pass("only-one-in-file", "heuristic", _same(lambda r: (r.identity.kind, r.file))),
+)
+
+
 class PreviousResources:
     """The resources of an earlier version, matched to those of a new render."""
 
     def __init__(self, old: Files, new: Files) -> None:
-        self._old, self._new = list_resources(old), list_resources(new)
+        matcher = Matcher(list_resources(old), list_resources(new)).run_passes(_PASSES)
+        self._previous = {(r.file, r.identity): old.part for old, r in matcher.pairs.items()}
 
     def find_counterpart(self, file: str, identity: Identity) -> Document | None:
-        """Match by identity, by name, or as the only renamed resource of its kind in the file."""
-        old, new = (
-            [r for r in side if r[1].kind == identity.kind] for side in (self._old, self._new)
-        )
-        gone, added = (
-            [r for r in one if r[0] == file and all(r[1] != s[1] for s in other)]
-            for one, other in ((old, new), (new, old))
-        )
-        for found in (
-            [r for r in old if r[:2] == (file, identity)],
-            [r for r in old if r[1] == identity],
-            [r for r in old if r[1].name == identity.name],
-            gone if len(added) == 1 else [],
-        ):
-            if len(found) == 1:
-                with suppress(DocumentError):
-                    return found[0][2].document
-        return None
+        """Return the earlier version of a resource of the new render, if it is valid YAML."""
+        part = self._previous.get((file, identity))
+        try:
+            return part.document if part else None
+        except DocumentError:
+            return None
 
 
 def matching_scalars(
@@ -92,16 +96,12 @@ def _matching_entries(new: nodes.Collection, old: nodes.Collection) -> dict[int,
         return {j: i for j, i in found if i is not None}
     if not (isinstance(new.data, list) and isinstance(old.data, list)):
         return {}
-    items = Sides(old.data, new.data, old.data)
-    rows = (match_by_key(items, key_by_name) or match_items(items)).rows
-    return {
-        j: i
-        for i, j, _ in rows
+    pairs = {}
+    for old_index, new_index in match_positions(old.data, new.data).items():
         # A generated word that replaces a flag is not an edit of that flag.
-        if i is not None
-        and j is not None
-        and _is_cli_flag(old.data[i]) <= _is_cli_flag(new.data[j])
-    }
+        if _is_cli_flag(new.data[new_index]) or not _is_cli_flag(old.data[old_index]):
+            pairs[new_index] = old_index
+    return pairs
 
 
 def _is_cli_flag(item: object) -> bool:

@@ -22,17 +22,18 @@ from functools import cmp_to_key
 from typing import Any, NamedTuple
 
 from pkgupdate.errors import UpstreamError
+from pkgupdate.profiles.prereleases import PRERELEASE_WORDS
 from pkgupdate.regex import regex
 
 LATEST = "latest"
 _FIRST_YEAR = 1970
 
 # Any suffix of a three-part version is a prerelease. After `v1` or `2026`, only known words are.
-_VERSION = r"""
-    (?:(?P<date>\d{4}-\d\d-\d\d)
+_VERSION = rf"""
+    (?:(?P<date>\d{{4}}-\d\d-\d\d)
     |(?P<whole>\d+\.\d+\.\d+)(?:-(?P<any>[0-9A-Za-z.-]+))?
     |(?P<short>\d+(?:\.\d+)?))
-    (?:[-.]?(?P<named>(?:alpha|beta|dev|pre|preview|rc|snapshot)[0-9A-Za-z.-]*))?
+    (?:[-.]?(?P<named>(?:{PRERELEASE_WORDS})[0-9A-Za-z.-]*))?
     (?:\+(?P<build>[0-9A-Za-z-][0-9A-Za-z.-]*))?
 """
 # The version starts at the last `v` before a digit, or else at the first number that parses.

@@ -133,6 +133,16 @@ def test_override_that_stops_matching_is_reported(site, upstream, text, path):
     assert ("stale-override", "web.yaml", path) in [w[:3] for w in site.warnings()]
 
 
+def test_patch_by_index_that_reaches_an_inserted_port_is_reported(site):
+    old = {"web.yaml": f"{WEB}        ports: [{{containerPort: 80}}]\n"}
+    ports = "[{containerPort: 9090}, {containerPort: 80, name: http}]"
+    path = "/spec/template/spec/containers/0/ports/0/hostPort"
+    text = patch("Deployment", "web", {"op": "add", "path": path, "value": 80})
+    site.prepare(BASE | old, {"web.yaml": f"{WEB}        ports: {ports}\n"}, overlay(text))
+    field = "spec.template.spec.containers[name=web].ports[name=http].hostPort"
+    assert ("stale-override", "web.yaml", field) in [w[:3] for w in site.warnings()]
+
+
 def test_working_overrides_do_not_warn(site):
     generator = "configMapGenerator: [{name: settings, literals: [a=%s]}]\n"
     site.prepare(
@@ -451,7 +461,12 @@ BLOCK_SCHEMA = "\n        properties:\n          spec:\n            required: [{
 def test_crd_schemas_are_not_compared_if_no_patch_refers_to_them(site, monkeypatch, schema):
     compared = []
     compare = comparison.overridden_fields
-    monkeypatch.setattr(comparison, "overridden_fields", lambda f: compared.append(f) or compare(f))
+
+    def record(field, schema):
+        compared.append(field)
+        return compare(field, schema)
+
+    monkeypatch.setattr(comparison, "overridden_fields", record)
     old, new = ({"crd.yaml": CRD(schema.format(fields))} for fields in ("size", "mode, size"))
     site.prepare(old | {"kustomization.yaml": "resources: [crd.yaml]\n"}, new, overlay())
     assert site.warnings() == []

@@ -367,11 +367,15 @@ def test_random_templates_keep_every_tag_and_render_as_intended(seed):
 @pytest.mark.parametrize(
     ("upstream", "local", "warns"),
     [
-        (BUMPED, within(WEB) + within(SCALED, "y"), True),
-        (BUMPED, within(WEB) + "---\n" + within(SCALED, "y"), True),
-        (BUMPED, within(WEB) + "---\n" + within(account("web"), "y"), False),
-        (edit(WEB, "value: b", "value: c"), edit(WEB, B, within(B) + within(B, "y")), True),
-        (edit(WEB, "value: b", "value: c"), edit(WEB, B, within(B) + within(C, "y")), False),
+        (BUMPED, within(WEB) + within(SCALED, "y"), ["local-template"]),
+        (BUMPED, within(WEB) + "---\n" + within(SCALED, "y"), ["local-template"]),
+        (BUMPED, within(WEB) + "---\n" + within(account("web"), "y"), []),
+        (
+            edit(WEB, "value: b", "value: c"),
+            edit(WEB, B, within(B) + within(B, "y")),
+            ["possible-duplicate", "local-template"],
+        ),
+        (edit(WEB, "value: b", "value: c"), edit(WEB, B, within(B) + within(C, "y")), []),
     ],
     ids=["resource", "document", "other-resource", "item", "other-item"],
 )
@@ -379,7 +383,7 @@ def test_change_that_reaches_one_of_two_conditional_copies_warns(name, upstream,
     original, new = ({"web.yaml": text.encode()} for text in (WEB, upstream))
     result = merge_package(original, new, {name: local.encode()})
     assert [change.path for change in result.changes] == [name]
-    assert [warning.check for warning in result.warnings] == ["local-template"] * warns
+    assert [warning.check for warning in result.warnings] == warns
 
 
 def test_change_to_a_map_that_two_conditions_set_warns():

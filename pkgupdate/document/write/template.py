@@ -7,10 +7,10 @@ surviving nodes as before, and each block is kept as narrow as its entries allow
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections import defaultdict, deque
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
 from itertools import accumulate, filterfalse, pairwise, takewhile
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.document import nodes
 from pkgupdate.document.alignment import align
@@ -36,13 +36,8 @@ from pkgupdate.regex import regex
 _INDENT: Final = regex(r"indent\b\D{1,9}(\d{1,3})")
 """The filters `indent 8`, `nindent 8` and `indent(width=8)`."""
 _PLAIN: Final = regex(r"[\w./:@=+-]*")
-_ITEM_KEYS: Final[tuple[Callable[[Value], Hashable], ...]] = (
-    repr,
-    lambda item: isinstance(item, dict) and "name" in item and repr(item["name"]),
-    lambda item: tuple(count_tags(item)),
-    lambda item: isinstance(item, str) and "=" in item and item.partition("=")[0],
-)
-"""Keys that match list items across the merge, strongest first. False matches nothing."""
+ListMatcher: TypeAlias = Callable[[list[Value], list[Value]], dict[int, int]]
+"""Maps the old positions of a list's items to the new ones."""
 
 
 class _Span(NamedTuple):
@@ -68,15 +63,20 @@ class Restored(NamedTuple):
 
 
 def rebuild_template(
-    template: Template, header: str, kept: Sequence[str | None], added: Sequence[tuple[int, str]]
+    template: Template,
+    header: str,
+    kept: Sequence[str | None],
+    added: Sequence[tuple[int, str]],
+    match_items: ListMatcher,
 ) -> Restored:
     """Rebuild a template from its merged header and documents.
 
     kept: the new text of each document of the template's YAML; None if it was deleted.
     added: the new documents, each with the index of its predecessor, or -1.
+    match_items: the merge's list matcher, which this layer cannot import.
     """
     before, body = split_header(template.yaml.removeprefix(BOM))
-    rebuilt = _TemplateRebuilder(template, before, header.removeprefix(BOM))
+    rebuilt = _TemplateRebuilder(template, before, header.removeprefix(BOM), match_items)
     parts = Stream(body, first_line=before.count("\n"), has_header=False).parts
     starts = [rebuilt.add_document(*pair) for pair in zip(parts, kept, strict=True)]
     positions = rebuilt.hidden_line_positions()
@@ -102,8 +102,11 @@ def rebuild_template(
 class _TemplateRebuilder:
     """The surviving documents of a template, with the new location of each of their nodes."""
 
-    def __init__(self, template: Template, old_header: str, header: str) -> None:
+    def __init__(
+        self, template: Template, old_header: str, header: str, match_items: ListMatcher
+    ) -> None:
         self._template = template
+        self._match_items = match_items
         self._old = lines_of(template.yaml.removeprefix(BOM))
         self._tags = count_tags(template.source).keys()
         self._pinned = set(template.pinned)
@@ -172,7 +175,7 @@ class _TemplateRebuilder:
             self._sources.append((span.new_start, column, column + new.end - new.start, written))
 
     def _match_entries(self, old: nodes.Collection, new: nodes.Collection, parent: _Span) -> None:
-        pairs = _matching_entry_indexes(old, new)
+        pairs = _matching_entry_indexes(old, new, self._match_items)
         for i, j in pairs.items():
             before, after = old.entries[i], new.entries[j]
             if before.key and after.key:
@@ -294,32 +297,16 @@ def _count_leading_trivia(lines: Sequence[str]) -> int:
     return sum(1 for _ in takewhile(is_blank_or_comment, lines))
 
 
-def _matching_entry_indexes(old: nodes.Collection, new: nodes.Collection) -> dict[int, int]:
+def _matching_entry_indexes(
+    old: nodes.Collection, new: nodes.Collection, match_items: ListMatcher
+) -> dict[int, int]:
     """Match the entries of a collection before and after the merge, by index."""
     if isinstance(old, Mapping) and isinstance(new, Mapping):
         found = ((i, new.index(key_data(entry))) for i, entry in enumerate(old.entries))
         return {i: j for i, j in found if j >= 0}
-    before, after = ({i: e.value.data for i, e in enumerate(c.entries)} for c in (old, new))
-    pairs = {}
-    for key_of in _ITEM_KEYS:
-        waiting: dict[Hashable, deque[int]] = defaultdict(deque)
-        for j, item in after.items():
-            waiting[key_of(item)].append(j)
-        for i, item in [*before.items()]:
-            if (key := key_of(item)) and waiting[key]:
-                pairs[i] = waiting[key].popleft()
-                del before[i], after[pairs[i]]
-    for i, item in before.items():
-        if len(similar := [j for j in after if _shares_most_fields(item, after[j])]) == 1:
-            pairs[i] = similar[0]
-            del after[pairs[i]]
-    return pairs
-
-
-def _shares_most_fields(a: Value, b: Value) -> bool:
-    if not isinstance(a, dict) or not isinstance(b, dict) or "name" in a:
-        return False
-    return 2 * sum(b.get(key) == value for key, value in a.items()) > len(a)
+    old_items = [entry.value.data for entry in old.entries]
+    new_items = [entry.value.data for entry in new.entries]
+    return match_items(old_items, new_items)
 
 
 class _Row(NamedTuple):

@@ -263,13 +263,18 @@ def _follow_changed_keys(
         return matching
     items = sides.map(list_items)
     if options.follows_names:
-        matching = join_matching_rows(matching, items, [NAME])
-        if any(key in rule.keys for key in profile("port_key")):
-            matching = join_matching_rows(
-                join_matching_rows(matching, items, [LONE_PORT]), items, [NAME], _ADDED
-            )
+        matching = follow_names_and_ports(matching, items, rule)
     if options.follows_contents:
         matching = join_renamed_items(matching, items, sides, rule.keys, in_use)
+    return matching
+
+
+def follow_names_and_ports(matching: ListMatching, items: Items, rule: ListRule) -> ListMatching:
+    """Follow items whose merge key changed: those that keep their name, and a list's only port."""
+    matching = join_matching_rows(matching, items, [NAME])
+    if any(key in rule.keys for key in profile("port_key")):
+        matching = join_matching_rows(matching, items, [LONE_PORT])
+        matching = join_matching_rows(matching, items, [NAME], _ADDED)
     return matching
 
 

@@ -13,6 +13,7 @@ from pkgupdate.document.write.template import Restored, rebuild_template
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, note_decision
+from pkgupdate.merge.match.two_way import match_template_positions
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.package.combine.stage import Draft
 from pkgupdate.package.load.resource_index import file_documents
@@ -93,7 +94,7 @@ def _restore_template(path: str, target: str, loaded: Loaded, draft: Draft) -> R
             kept[after := pairs[j]] = part.text
         else:
             added.append((after, part.text))
-    return rebuild_template(template, header, kept, added)
+    return rebuild_template(template, header, kept, added, match_template_positions)
 
 
 def _document_key(part: Part) -> Hashable:

@@ -8,6 +8,7 @@ from typing import Final
 
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.model.kustomization import enclosing_kustomizations
 from pkgupdate.package.model.sources import parent_folders, path_in
 from pkgupdate.references.index import ReferenceIndex
 from pkgupdate.regex import regex
@@ -95,5 +96,5 @@ def _pipeline_sets_namespace(file: str, index: ReferenceIndex) -> bool:
 
 def _kustomization_sets_namespace(file: str, index: ReferenceIndex) -> bool:
     """Return whether an enclosing kustomization sets the namespace."""
-    texts = (index.text(path_in(f, "kustomization.yaml")) for f in parent_folders([file]))
-    return any("\nnamespace:" in f"\n{text}" for text in texts)
+    enclosing = enclosing_kustomizations(index, file, "namespace")
+    return any(kustomization.namespace for kustomization in enclosing)

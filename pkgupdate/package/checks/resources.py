@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final, NamedTuple
 
+from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
 from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
@@ -25,20 +25,31 @@ class ResourceChanges(NamedTuple):
         return [*self.edited, *((None, new) for new in self.added)]
 
 
+def _in_order(key: Key[Manifest]) -> Callable[[Matcher[Manifest]], Pairs[Manifest]]:
+    """Make a pass that matches by a key. Overlays repeat an identity, so order breaks ties."""
+
+    def propose(matcher: Matcher[Manifest]) -> Pairs[Manifest]:
+        for old, new in matcher.group_unmatched_items(key):
+            yield from zip(old, new, strict=False)
+
+    return propose
+
+
+_PASSES: Final[Sequence[Pass[Matcher[Manifest], Manifest]]] = (
+    Pass("identity", "exact", _in_order(lambda m: (m.cluster_key, m.file))),
+    Pass("other-file", "exact", _in_order(lambda m: m.cluster_key)),
+)
+
+
 def resource_changes(before: Iterable[Manifest], after: Iterable[Manifest]) -> ResourceChanges:
     """Match resources by identity, preferring the same file."""
-    old, new = ([m for m in side if is_deployed(m)] for side in (before, after))
-    pairs: dict[Manifest, Manifest] = {}
-    for by_file in (True, False):
-        candidates = defaultdict(list)
-        for manifest in reversed(old):
-            candidates[manifest.cluster_key, manifest.file if by_file else ""].append(manifest)
-        for manifest in new:
-            if found := candidates[manifest.cluster_key, manifest.file if by_file else ""]:
-                pairs[manifest] = found.pop()
-        matched = set(pairs.values())
-        old, new = [m for m in old if m not in matched], [m for m in new if m not in pairs]
-    return ResourceChanges(new, [(a, b) for b, a in pairs.items() if a.text != b.text], old)
+    matcher = Matcher(filter(is_deployed, before), filter(is_deployed, after)).run_passes(_PASSES)
+    previous = {new: old for old, new in matcher.pairs.items()}
+    edited = []
+    for new in matcher.new:
+        if new in previous and previous[new].text != new.text:
+            edited.append((previous[new], new))
+    return ResourceChanges(matcher.added_items(), edited, matcher.removed_items())
 
 
 def is_deployed(manifest: Manifest) -> bool:

@@ -10,8 +10,8 @@ from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index
 from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
+from pkgupdate.package.model.kustomization import kustomizations_in
 from pkgupdate.package.model.sources import ancestors
-from pkgupdate.references.files import referenced_files
 from pkgupdate.references.index import ReferenceIndex
 
 NOT_LISTED: Final = "no local kustomization lists the new file {}, so it is not built"
@@ -19,11 +19,10 @@ NOT_LISTED: Final = "no local kustomization lists the new file {}, so it is not 
 
 def listed_paths(index: ReferenceIndex) -> set[str]:
     """Return the paths that the kustomizations of an index reference."""
-    return {
-        name
-        for p in kustomization_index(index).paths
-        for name in referenced_files(p, index.text(p))
-    }
+    paths: set[str] = set()
+    for kustomization in kustomizations_in(index):
+        paths.update(kustomization.listed_paths())
+    return paths
 
 
 def newly_unlisted_paths(ctx: CheckContext) -> set[str]:

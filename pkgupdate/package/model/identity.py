@@ -9,15 +9,14 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pkgupdate.document.merge_comment import read_merge_comment
+from pkgupdate.document.stream import Part
+from pkgupdate.document.template_tags import TAG, is_statement
 from pkgupdate.document.values import NULL, MaybeValue, parse_plain_scalar, to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.regex import regex
-
-if TYPE_CHECKING:
-    from pkgupdate.document.stream import Part
 
 
 class Identity(NamedTuple):
@@ -95,6 +94,18 @@ def document_identity(part: Part) -> Identity | None:
         return None
 
 
+def identity_in_template(part: Part) -> Identity | None:
+    """Like `document_identity`, for a document that Go or Jinja tags may make invalid YAML."""
+    if "{" not in part.text:
+        return document_identity(part)
+    # An expression may be the whole `apiVersion` or namespace, so a word must take its place.
+    text = TAG.sub(lambda tag: "" if is_statement(tag[0]) else "expression", part.text)
+    if text != part.text:
+        # The lines below may be alternatives, which are not valid YAML once their tags are gone.
+        text = "".join(_IDENTIFYING_BLOCKS.findall(text)) or text
+    return document_identity(Part(text, part.name, part.first_line))
+
+
 def identity_when_fetched(part: Part, current: Identity | None) -> Identity | None:
     """Return the identity in the merge comment, or `current` without one."""
     comment = read_merge_comment(part.text) if current else None
@@ -108,6 +119,7 @@ _SCALAR = r"""(?:"(?P<{0}_d>[^"\\\n]*)"|'(?P<{0}_s>[^'\n]*)'|(?P<{0}_p>[A-Za-z][
 _END = r"[ \t]*(?:[ \t]#[^\n]*)?\r?$"
 _TOP = regex(rf"\n(?P<key>apiVersion|kind):[ \t]+{_SCALAR.format('v')}{_END}", re.MULTILINE)
 _METADATA = regex(rf"\nmetadata:{_END}\n(?P<body>(?:(?:[ \t]+[^\n]*|#[^\n]*|\r?)\n)*+)", re.M)
+_IDENTIFYING_BLOCKS = regex(r"(?m)^(?:apiVersion|kind|metadata):.*\n?(?:(?:[ \t#].*|\r?)\n)*+")
 _ODD_TOP_KEY = regex(r"\n(?:metadata|[\"'?&!*<{,\ufeff])")
 """A top-level line that may define `metadata` in a form that `_METADATA` does not read."""
 _FIELD = regex(rf"(?P<key>name|namespace|generateName):[ \t]+{_SCALAR.format('v')}{_END}")

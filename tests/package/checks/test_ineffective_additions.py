@@ -86,3 +86,16 @@ def test_old_namespace_inside_a_new_value_is_reported(addition):
     assert [w for w in found if w.startswith("stale-namespace")] == [
         "stale-namespace Pod/mine/web: references namespace `shop`, which is `mine` locally"
     ]
+
+
+@pytest.mark.parametrize("name", ["kustomization.yaml", "kustomization.yml", "Kustomization"])
+@pytest.mark.parametrize("text", ["namespace: mine\n", "{namespace: mine}\n"])
+def test_namespace_of_a_kustomization_covers_an_addition_under_each_file_name(name, text):
+    def account(name, namespace):
+        return make_resource("ServiceAccount", name, body=f"  namespace: {namespace}")
+
+    original = {"a.yaml": account("a", "shop")}
+    upstream = original | {"b.yaml": account("b", "shop")}
+    local = {"a.yaml": account("a", "mine")}
+    assert warnings_for(original, upstream, local)[0].startswith("stale-namespace")
+    assert warnings_for(original, upstream, local | {name: text}) == []

@@ -1,0 +1,61 @@
+"""Every feature gives the same answer to the same question."""
+
+import pytest
+
+from pkgupdate.adoption.features import kind_and_name, split_documents
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import MISSING
+from pkgupdate.merge.match.two_way import match_plain_positions
+from pkgupdate.merge.versions import compare_versions
+from pkgupdate.patch.ignore_options import without_paths
+from pkgupdate.paths import parse_pattern
+from pkgupdate.references.fields import field_values
+from pkgupdate.schema import schema_of_data
+from pkgupdate.upstream.versions import higher_version
+
+POD = schema_of_data({"apiVersion": "v1", "kind": "Pod"})
+PORTS = POD.field("spec").field("containers").items().field("ports").list_rule
+
+
+@pytest.mark.parametrize("rule", [PORTS, None])
+def test_a_port_that_gets_a_name_is_not_the_port_inserted_before_it(rule):
+    old = [{"containerPort": 80}]
+    new = [{"containerPort": 9090}, {"containerPort": 80, "name": "http"}]
+    assert match_plain_positions(old, new, rule) == {0: 1}
+
+
+@pytest.mark.parametrize(
+    "document",
+    [
+        "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n",
+        '{"apiVersion": "v1", "kind": "Service", "metadata": {"name": "web"}}',
+        "apiVersion: {{ api }}\nkind: Service\nmetadata:\n  name: web\n",
+        "apiVersion: v1\nkind: Service\nmetadata:\n  namespace: {{ a }}-{{ b }}\n  name: web\n",
+        "{% if a %}\napiVersion: v1\nkind: Service\nmetadata:\n{% if b %}\n  namespace: b\n"
+        "{% endif %}\n  name: web\nspec:\n{{ spec | indent(2) }}\n  type: x\n",
+    ],
+)
+def test_adoption_reads_an_identity_in_any_style_and_in_a_template(document):
+    assert kind_and_name(document) == ("Service", "web")
+
+
+def test_adoption_cuts_documents_where_yaml_does():
+    text = "a: 1\n--- # two\nb: 2\n---foo: 3\n"
+    assert len(split_documents(text.encode())) == len(Stream(text).parts) == 2
+
+
+@pytest.mark.parametrize("item", ["[port=80]", "[name=http]", "[port=80,name=http]", "[1]"])
+def test_finding_and_ignoring_select_the_same_item(item):
+    data = {"ports": [{"port": 53, "name": "dns"}, {"port": 80, "name": "http"}]}
+    assert field_values(data, f"ports{item}.name") == ["http"]
+    rest = without_paths(data, parse_pattern(f"ports{item}.name"))
+    assert rest is not MISSING
+    assert rest["ports"] == [{"port": 53, "name": "dns"}, {"port": 80}]
+
+
+@pytest.mark.parametrize("word", ["alpha", "beta", "dev", "pre", "preview", "rc", "snapshot"])
+@pytest.mark.parametrize("release", ["v1.3.0", "v1.2.0"])
+def test_tags_and_values_agree_on_prereleases(word, release):
+    prerelease = f"v1.2.0-{word}.1"
+    assert higher_version(prerelease, release) == release
+    assert compare_versions(prerelease, release) == -1
