@@ -218,6 +218,7 @@ class _FunctionRun:
     def _merge_supplied_versions(self, settings: Config, dry_run: bool) -> _Merged:
         from pkgupdate.package.package_merge import merge_trees
         from pkgupdate.planning.policy_guard import keep_local_policy
+        from pkgupdate.planning.policy_notes import merge_policy_notes
 
         original, upstream = (
             ItemPackage(self._items, self._sets[side], is_required=False)
@@ -231,8 +232,14 @@ class _FunctionRun:
             merge_comments=settings["merge_comments"],
         )
         merge = keep_local_policy(merge, self._local, has_policy=bool(settings.policies))
+        notes = merge_policy_notes(self._local, merge, settings)
         report = make_report(
-            "fn", merge.decisions, merge.changes, dry_run=dry_run, warnings=merge.warnings
+            "fn",
+            merge.decisions,
+            merge.changes,
+            dry_run=dry_run,
+            notes=notes,
+            warnings=merge.warnings,
         )
         return _Merged(report, merge.changes, [])
 

@@ -44,7 +44,8 @@ class OnConflict(StrEnum):
 class Target(NamedTuple):
     """The resources and fields that a protection or a scope selects.
 
-    resource: a glob on ``group/Kind/namespace/name``, ``Kind/name`` or the file path.
+    resource: a glob on ``group/Kind/namespace/name``, ``Kind/name`` or the file path; or
+        kubectl's ``deploy/web``, without wildcards, because ``deploy/*`` means a folder.
     path: a pattern of `pkgupdate.paths`; empty selects the entire resource.
     directory: limits the target to this directory, to which file paths are then relative.
     """
@@ -64,7 +65,10 @@ class Target(NamedTuple):
                 return False
             file = file.removeprefix(self.directory + "/")
         names = resource, short_name(resource), file
-        return any(fnmatchcase(name, self.resource) for name in names)
+        if any(fnmatchcase(name, self.resource) for name in names):
+            return True
+        kind, _, name = self.resource.partition("/")
+        return bool(name) and resource.endswith(f"/{name}") and _has_kubectl_kind(resource, kind)
 
     def inside(self, directory: str) -> Target | None:
         """Rebase the target onto a subdirectory; None if it selects nothing there."""
@@ -74,6 +78,14 @@ class Target(NamedTuple):
         if not f"{self.directory}/".startswith(directory + "/"):
             return None
         return self._replace(directory=self.directory[len(directory) + 1 :])
+
+
+def _has_kubectl_kind(resource: str, spelling: str) -> bool:
+    from pkgupdate.merge.kind_spellings import is_spelling_of_kind
+
+    kind = short_name(resource).partition("/")[0]
+    first = resource.partition("/")[0]
+    return is_spelling_of_kind(spelling, kind, group="" if first == kind else first)
 
 
 def short_name(resource: str) -> str:

@@ -44,7 +44,9 @@ def plan_packages(
         config = ui.load_config(root)
 
         def update_options(choices: Choices | None = None) -> UpdateOptions:
-            return ui.update_options(config, ref, choices)._replace(planned=planned)
+            return ui.update_options(config, ref, choices)._replace(
+                planned=planned, is_one_of_several=targets.are_many
+            )
 
         def plan_with_choices(choices: Choices) -> Plan:
             return (
@@ -78,12 +80,13 @@ def plan_packages(
             stored.append(serialize_plan(root, report, output))
         return PackageReport(str(root), report, error, config.policy())
 
-    done = for_each_package(
-        ui,
-        targets,
-        plan_package,
-        lambda t: None if edit else ui.update_options(ui.load_config(t.root), t.ref),
-    )
+    def options_without_choices(target: PackageTarget) -> UpdateOptions | None:
+        if edit:
+            return None
+        options = ui.update_options(ui.load_config(target.root), target.ref)
+        return options._replace(is_one_of_several=targets.are_many)
+
+    done = for_each_package(ui, targets, plan_package, options_without_choices)
     if stored:
         store_plans(output, stored, are_many=targets.are_many)
     steps = [apply_plan_command(output)] if any(plan["files"] for plan in stored) else []

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
@@ -11,12 +11,10 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.journal.stopped_walk import save_walk_progress
-from pkgupdate.merge.decisions import Choices, Rule
-from pkgupdate.merge.policy import Target
+from pkgupdate.merge.decisions import Choices
 from pkgupdate.operations.batch import Planned, for_each_package
 from pkgupdate.operations.next_steps import keep_functions_hint, next_steps
 from pkgupdate.operations.target import PackageTarget, Targets
-from pkgupdate.paths import covers_path
 from pkgupdate.planning.plan import Plan, plan_update
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.repositories import Repositories
@@ -25,7 +23,6 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.report.report import Item, PackageReport, Report, report_plan
 from pkgupdate.repository import find_repository
 from pkgupdate.settings.config import Config
-from pkgupdate.settings.policy_file import read_policy_file
 
 if TYPE_CHECKING:
     from pkgupdate.operations.frontend import Frontend
@@ -82,6 +79,7 @@ class PackageUpdates:
         """Return the planner options, or None if the package is walked."""
         config = config or self.ui.load_config(target.root)
         options = self.ui.update_options(config, target.ref)
+        options = options._replace(is_one_of_several=self.targets.are_many)
         walks = config["walk"] != "false" and not (options.accept_upstream or self.one_commit)
         return None if walks or self.resume else options
 
@@ -115,7 +113,11 @@ class PackageUpdates:
                 return ready
             ui.show_task(f"updating {root}")
             return plan_update(
-                root, ui.update_options(config, ref, choices)._replace(planned=planned), opened
+                root,
+                ui.update_options(config, ref, choices)._replace(
+                    planned=planned, is_one_of_several=self.targets.are_many
+                ),
+                opened,
             )
 
         items: tuple[Item, ...] = ()  # the commit message and the report share them
@@ -137,9 +139,6 @@ class PackageUpdates:
         plan, error, _ = run_update(
             root, config, plan_with_choices, ask=ask, commit=commit_result, dry_run=self.dry_run
         )
-        # With several packages, a target of `--protect` may belong to a different package.
-        given = () if self.targets.are_many else config.protected_by_flag
-        plan.notes += _unused_protections(plan, given)
         self.plans[root] = plan
         if plan.is_empty and plan.packages[0].newer:
             self._outdated.append(root)
@@ -158,32 +157,6 @@ class PackageUpdates:
         return PackageReport(
             str(root), ui.add_upstream_data(report, plan, options), error, config.policy()
         )
-
-
-def _unused_protections(plan: Plan, given: Sequence[Target]) -> Iterator[str]:
-    """Report protections that match nothing, except those that just withheld an addition.
-
-    given: the targets of `--protect`.
-    """
-    policy = read_policy_file(plan.root) if plan.changes else None
-    if not plan.changes or not (given or (policy and policy.protected)):
-        return
-    from pkgupdate.operations.named_places import NamedPlaces, unmatched_protection_notes
-
-    kept_out = [d for d in plan.decisions if d.rule is Rule.PROTECTED]
-
-    def is_unused(target: Target) -> bool:
-        return not any(
-            target.names(d.resource, d.file) and covers_path(target.path, d.path) for d in kept_out
-        )
-
-    if policy:
-        unused = tuple(filter(is_unused, policy.protected))
-        for hint in unmatched_protection_notes(policy._replace(protected=unused)):
-            yield f"a protection in {policy.path} has no effect: {hint}"
-    if unused := tuple(filter(is_unused, given)):
-        hints = filter(None, map(NamedPlaces(plan.root).explain_no_match, unused))
-        yield from (f"--protect has no effect: {hint}" for hint in hints)
 
 
 def _check_commit(root: Path, settings: UpdateOptions) -> None:

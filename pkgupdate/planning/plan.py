@@ -221,6 +221,10 @@ def plan_tree(
         plan.changes = workspace.changes()
         _withhold_policy_changes(plan, tree, has_policy=options.has_policy)
         plan.notes += lfs_notes(plan.changes)
+        if plan.changes:
+            from pkgupdate.planning.policy_notes import ineffective_policy_notes
+
+            plan.notes += ineffective_policy_notes(tree, plan.changes, plan.decisions, options)
         if _changes_content(plan):
             from pkgupdate.planning.deployment import render_warnings
 

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from pkgupdate.schema.entries import SchemaEntry
     from pkgupdate.settings.config import Config
     from pkgupdate.settings.customization import Customization
+    from pkgupdate.settings.policy_file import SettingsFile
     from pkgupdate.sources.source import Download
     from pkgupdate.upstream.refs import ResolvedRef
 
@@ -78,6 +79,8 @@ class UpdateOptions(NamedTuple):
     customize: the rules of the package's policy and its parents. None means that the parents are
         unknown, so the rules that the Kptfile records take their place.
     remember: infer further rules from the copy, and store them in its policy file.
+    policy_files: where the protections come from, for notes about those that match nothing.
+    is_one_of_several: the run has other packages, to which a protection may belong.
     """
 
     ref: str | None = None
@@ -117,6 +120,8 @@ class UpdateOptions(NamedTuple):
     range: str | None = None
     customize: Customization | None = None
     remember: bool = False
+    policy_files: Sequence[SettingsFile] = ()
+    is_one_of_several: bool = False
 
     @classmethod
     def from_config(
@@ -147,6 +152,7 @@ class UpdateOptions(NamedTuple):
             replay_images=config["replay_images"],
             require_signed=config["require_signed"],
             has_policy=bool(config.policies),
+            policy_files=config.policies,
             build=config["build"],
             customize=config.customize,
         )

@@ -11,7 +11,7 @@ from pkgupdate.document.nodes import Mapping, Sequence
 from pkgupdate.document.values import NULL, Value
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, InsertEntry, SetValue
-from pkgupdate.errors import PkgUpdateError
+from pkgupdate.errors import PackageError, PkgUpdateError
 from pkgupdate.merge.policy import Target
 from pkgupdate.paths import format_path
 from pkgupdate.settings.policy_file import (
@@ -22,6 +22,7 @@ from pkgupdate.settings.policy_file import (
     parse_policy,
     policy_path,
     policy_schema_path,
+    read_hidden_policy,
 )
 
 _NEW: Final = f"""\
@@ -36,6 +37,13 @@ protect:
 
 
 def _new_policy(folder: Path) -> str:
+    hidden = None if policy_path(folder).exists() else read_hidden_policy(folder)
+    if hidden:  # Git would take the new file for an edit that deletes all other protections
+        raise PackageError(
+            "sparse-checkout",
+            f"a sparse checkout hides {hidden.path}",
+            hint="check it out first: git sparse-checkout add FOLDER",
+        )
     if policy_path(folder).name == UNDEPLOYED_POLICY:
         return _NEW
     place = os.path.relpath(policy_schema_path(folder).absolute(), folder.absolute())

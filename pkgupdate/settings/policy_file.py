@@ -18,6 +18,7 @@ from pkgupdate.limits import read_limited
 from pkgupdate.locks import open_file
 from pkgupdate.merge.policy import Target, WarningRule, rules_for_subdirectory
 from pkgupdate.paths import parse_pattern
+from pkgupdate.repository import find_repository
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization, read_customization
 from pkgupdate.settings.field_reader import FieldReader, settings_text
 from pkgupdate.settings.table import BY_KEY, Where, did_you_mean, validate_setting
@@ -136,7 +137,19 @@ def read_policy_file(package: Path) -> SettingsFile | None:
 
     Raises PolicyError or DocumentError with file, line and near match.
     """
-    return read_policy(policy_path(package))
+    return read_policy(policy_path(package)) or read_hidden_policy(package)
+
+
+def read_hidden_policy(folder: Path) -> SettingsFile | None:
+    """Read a folder's policy from Git's index, if a sparse checkout hides it."""
+    repository = find_repository(folder)
+    if repository is None or not (repository[1] / "info/sparse-checkout").exists():
+        return None
+    from pkgupdate.settings.sparse_checkout import read_hidden_files
+
+    files = read_hidden_files(repository[0], folder, POLICY_FILES)
+    name = find_policy_file(files)
+    return parse_policy(files[name], str(folder / name)) if name else None
 
 
 def read_policy(path: Path) -> SettingsFile | None:
@@ -151,7 +164,7 @@ def read_policy_files(package: Path) -> list[SettingsFile]:
     """
     found = []
     for folder, below in folder_and_parents(package):
-        if file := _read_settings_file(policy_path(folder), "policy"):
+        if file := read_policy_file(folder):
             found.append(file.relative_to_directory(below) if below else file)
     return found
 

@@ -102,7 +102,7 @@ def validate(
     ] = None,
 ) -> int:
     """Validate policy files, and report protections that match nothing."""
-    from pkgupdate.operations.named_places import unmatched_protection_notes
+    from pkgupdate.planning.unused_protections import unmatched_protection_notes
     from pkgupdate.settings.policy_file import applicable_policy_files, read_policy
 
     files = dict.fromkeys(

@@ -17,6 +17,7 @@ from pkgupdate.operations.three_sides import ThreeSides
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.planning.policy_guard import keep_local_policy
+from pkgupdate.planning.policy_notes import merge_policy_notes
 from pkgupdate.planning.update import refusal_error
 from pkgupdate.report.report import make_report
 
@@ -79,7 +80,7 @@ def merge(
         "merge",
         merged.decisions,
         merged.changes,
-        notes=sides.notes,
+        notes=[*sides.notes, *merge_policy_notes(sides.trees.local, merged, config)],
         warnings=merged.warnings,
         dry_run=bool(refused) or output is None,
     )

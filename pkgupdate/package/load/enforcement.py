@@ -8,6 +8,7 @@ from fnmatch import fnmatchcase
 from pkgupdate.document.encoding import decode_lenient, decoding_problem
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Then
+from pkgupdate.merge.kind_spellings import is_spelling_of_kind
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.policy_rules import KEEP_LOCAL
 from pkgupdate.package.load.resource_index import file_documents
@@ -56,6 +57,9 @@ def _target_may_select_file(target: Target, path: str, kinds: set[str], names: s
     if target.directory and not path.startswith(f"{target.directory}/"):
         return False
     *before, name = target.resource.split("/")
+    is_kubectl_name = len(before) == 1 and any(is_spelling_of_kind(before[0], k) for k in kinds)
+    if is_kubectl_name and any("{" in value or value == name for value in names):
+        return True
     kind = next((part for part in before if part[:1].isupper()), "*")
     if kind == "*" and "*" not in target.resource:  # the name of a file
         return False

@@ -1,0 +1,106 @@
+"""Tell the user when a policy does not do what it says. Every kind of merge calls this."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.limits import read_limited
+from pkgupdate.locks import open_file
+from pkgupdate.printable import printable
+from pkgupdate.regex import regex
+from pkgupdate.settings.policy_file import KIND, POLICY_FILE, POLICY_FILES, folder_and_parents
+
+if TYPE_CHECKING:
+    from pkgupdate.merge.decisions import Decision
+    from pkgupdate.package.changes import FileChange, PackageMerge
+    from pkgupdate.package.tree import Tree
+    from pkgupdate.planning.update_options import UpdateOptions
+    from pkgupdate.settings.config import Config
+
+MAX_FILES: Final = 50
+"""The most files of a package's top folder that are searched for a policy under another name."""
+_API_VERSION: Final = regex(r"""(?m)^["']?apiVersion["']?: *["']?pkgupdate\.dev/""")
+_KIND: Final = regex(rf"""(?m)^["']?kind["']?: *["']?{KIND}\b""")
+_LIKELY_NAME: Final = regex(r"(?i)pkg[-_.]?update|update[-_.]?policy")
+
+
+def ineffective_policy_notes(
+    local: Tree,
+    changes: Sequence[FileChange],
+    decisions: Sequence[Decision],
+    options: UpdateOptions,
+) -> Iterator[str]:
+    """Yield a note for each policy that is not read, and each protection that matches nothing."""
+    yield from _misnamed_policies_in_package(local)
+    if options.root:
+        _, *parents = (folder for folder, _ in folder_and_parents(options.root))
+        yield from misnamed_policies_on_disk(parents)
+    if options.policy.protected:
+        from pkgupdate.planning.trees import changed_tree
+        from pkgupdate.planning.unused_protections import unused_protection_notes
+
+        yield from unused_protection_notes(
+            options.policy.protected,
+            options.policy_files,
+            changed_tree(local, changes),
+            decisions,
+            is_on_disk=options.root is not None,
+            is_one_of_several=options.is_one_of_several,
+        )
+
+
+def merge_policy_notes(local: Tree, merge: PackageMerge, config: Config) -> list[str]:
+    """Return the `ineffective_policy_notes` of a merge of three given trees."""
+    from pkgupdate.planning.update_options import UpdateOptions
+
+    if not merge.changes:
+        return []
+    options = UpdateOptions(policy=config.policy(), policy_files=config.policies)
+    return list(ineffective_policy_notes(local, merge.changes, merge.decisions, options))
+
+
+def misnamed_policies_on_disk(folders: Sequence[Path]) -> Iterator[str]:
+    """Search folders for a policy whose name is nearly right, such as `.pkgupdate.yaml`."""
+    for folder in folders:
+        names: list[str] = []
+        with suppress(OSError):  # a sparse checkout may hide the folder
+            names = sorted(filter(_is_likely_policy, (path.name for path in folder.iterdir())))
+        for name in names:
+            with suppress(OSError, PkgUpdateError), open_file(folder / name) as file:
+                if _is_policy(read_limited(file, name)):
+                    yield _misnamed_note(str(folder / name))
+
+
+def _misnamed_policies_in_package(tree: Tree) -> Iterator[str]:
+    candidates = []
+    for path, entry in tree.entries.items():
+        if "/" in path or path in POLICY_FILES or not entry.kind.is_file:
+            continue
+        if _is_likely_policy(path) or path.endswith((".yaml", ".yml")):
+            candidates.append(path)
+    candidates.sort(key=lambda name: (not _is_likely_policy(name), name))
+    for name in candidates[:MAX_FILES]:
+        with suppress(OSError, PkgUpdateError):  # the merge reports such a file if it needs it
+            if _is_policy(tree.read(name)):
+                yield _misnamed_note(name)
+
+
+def _is_likely_policy(name: str) -> bool:
+    is_backup = name.endswith(("~", ".bak", ".orig", ".swp"))
+    is_known = name in (*POLICY_FILES, BASE_FILE)
+    return bool(_LIKELY_NAME.search(name)) and not is_known and not is_backup
+
+
+def _is_policy(content: bytes) -> bool:
+    text = decode_lenient(content)
+    return KIND in text and bool(_KIND.search(text) and _API_VERSION.search(text))
+
+
+def _misnamed_note(path: str) -> str:
+    return f"{printable(path)} is an {KIND}, but it has no effect: rename it to {POLICY_FILE}"

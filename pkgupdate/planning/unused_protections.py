@@ -1,0 +1,106 @@
+"""Report protections that match nothing, because the values that they mean are not protected."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
+
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.merge.decisions import Decision, Rule
+from pkgupdate.merge.policy import Target
+from pkgupdate.package.tree import Tree
+from pkgupdate.paths import covers_path
+from pkgupdate.planning.package_places import PackagePlaces
+from pkgupdate.planning.packages import find_updatable_packages
+from pkgupdate.printable import printable
+from pkgupdate.settings.policy_file import SettingsFile, find_policy_file, parse_policy, read_policy
+
+
+def unused_protection_notes(
+    protected: Iterable[Target],
+    policies: Sequence[SettingsFile],
+    result: Tree,
+    decisions: Iterable[Decision],
+    *,
+    is_on_disk: bool = False,
+    is_one_of_several: bool = False,
+) -> Iterator[str]:
+    """Yield a note for each protection without effect in a merged package.
+
+    policies: the files that the protections come from; the others come from `--protect`.
+    is_on_disk: the other packages that a parent's policy applies to can be read.
+    is_one_of_several: a target of `--protect` may belong to a different package.
+    """
+    own_name = find_policy_file(result.entries)
+    own = parse_policy(result.read(own_name), own_name) if own_name else None
+    places = PackagePlaces(Path(), result, own.schema if own else ())
+    withheld = [decision for decision in decisions if decision.rule is Rule.PROTECTED]
+    inherited: list[SettingsFile] = []
+    for target in dict.fromkeys(protected):
+        if _has_withheld_addition(target, withheld) or not (why := places.explain_no_match(target)):
+            continue
+        policy = next((policy for policy in policies if target in policy.protected), None)
+        if target.directory:
+            yield _note(f"the policy of {target.directory}", why)
+        elif own and target in own.protected:
+            yield _note((policy or own).path, why)
+        elif policy is None:
+            if not is_one_of_several or places.has_impossible_path(target):
+                yield f"--protect has no effect: {why}"
+        elif not is_on_disk:
+            if places.has_impossible_path(target):
+                yield _note(policy.path, why)
+        elif places.is_near_miss(target) and policy not in inherited:
+            inherited.append(policy)
+    # Reading every package below a parent's policy is slow, so only a likely typo causes it.
+    for policy in inherited:
+        stored = read_policy(policy.path) or policy
+        for why in unmatched_protection_notes(stored):
+            yield _note(policy.path, why)
+
+
+def file_protection_notes(protected: Iterable[Target], versions: Sequence[Tree]) -> Iterator[str]:
+    """Yield a note for each protection that seems meant for one merged file, but matches nothing.
+
+    The paths of `versions` and the targets' directories start at the working directory.
+    """
+    indexes = [PackagePlaces(Path(), version) for version in versions]
+    for target in protected:
+        explanations = [places.explain_no_match(target) for places in indexes]
+        if not all(explanations) or not indexes[0].is_near_miss(target):
+            continue
+        folder = Path(target.directory)
+        in_folder = target._replace(directory="")
+        # Another file may have what it means. A sparse checkout may hide the whole folder.
+        if not folder.is_dir() or PackagePlaces(folder).explain_no_match(in_folder):
+            yield _note(f"the policy of {folder}", explanations[0])
+
+
+def unmatched_protection_notes(policy: SettingsFile) -> Iterator[str]:
+    """Yield a message for each protection that matches nothing in any package."""
+    folder = policy.path.parent
+    packages = [folder] if (folder / KPTFILE).is_file() else find_updatable_packages(folder)
+    places = {package: PackagePlaces(package) for package in packages if policy.protected}
+    for target in policy.protected:
+        hints = []
+        for package in packages:
+            below = package.relative_to(folder).as_posix()
+            if here := target if package == folder else target.inside(below):
+                hints.append(places[package].explain_no_match(here))
+            if hints and not hints[-1]:
+                break
+        else:
+            if packages:
+                alone = hints[0] if len(packages) == 1 and hints else ""
+                yield alone or f"no package has {target}"
+
+
+def _has_withheld_addition(target: Target, withheld: Iterable[Decision]) -> bool:
+    return any(
+        target.names(decision.resource, decision.file) and covers_path(target.path, decision.path)
+        for decision in withheld
+    )
+
+
+def _note(policy: Path | str, why: str) -> str:
+    return f"a protection in {printable(str(policy))} has no effect: {why}"
