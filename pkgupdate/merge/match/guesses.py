@@ -6,17 +6,27 @@ under exact matching, and if the two items are different principals or tenants.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import NamedTuple
+from collections.abc import Callable, Hashable, Iterable
+from typing import Final, NamedTuple
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.matching.engine import Evidence
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Rule
-from pkgupdate.merge.match.item_names import key_by_identity, profile, scalar_fields_key
+from pkgupdate.merge.match.item_names import (
+    key_by_identity,
+    key_by_name,
+    profile,
+    scalar_fields_key,
+)
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.slots import to_hashable
 from pkgupdate.paths import Foreign, Path
+from pkgupdate.references.image_ref import image_name
+
+_PIPELINES: Final = (("pipeline", "mutators"), ("pipeline", "validators"))
+"""The function lists of a Kptfile, and of a resource that embeds one, such as a PackageVariant."""
 
 
 class HeuristicMatches(NamedTuple):
@@ -34,6 +44,8 @@ class HeuristicMatches(NamedTuple):
                 (*path, segment, f) for f in _lists_differing_in_additions(matching, items, row)
             )
             if not (guessed := heuristic_matches_of_row(matching, items, row)):
+                continue
+            if _is_same_function(guessed, items, row, path):
                 continue
             old = items.original[row.original or 0]
             new = {side: items[side][row[side] or 0] for side in guessed}
@@ -96,6 +108,38 @@ class HeuristicMatches(NamedTuple):
             if match := self.followed.get(decision.path[:end]):
                 return attach_match([decision], match._replace(path=decision.path[:end]))[0]
         return decision
+
+
+def _is_same_function(guessed: dict[int, Evidence], items: Items, row: Row, path: Path) -> bool:
+    """Return whether a pipeline's function is identified by its program, in whichever registry.
+
+    If the pipeline runs that program twice, the config must be unchanged as well.
+    """
+    if path[-2:] not in _PIPELINES or any(e.name == "function-replaced" for e in guessed.values()):
+        return False
+
+    def is_only_match(key: Callable[[Value], Hashable], side: int) -> bool:
+        wanted = key(items.original[row.original or 0])
+        counts = ([*map(key, version)].count(wanted) for version in (items.original, items[side]))
+        return key(items[side][row[side] or 0]) == wanted and {*counts} == {1}
+
+    for side in guessed:
+        old, new = items.original[row.original or 0], items[side][row[side] or 0]
+        if not _program(old) or key_by_name(old) != key_by_name(new):
+            return False
+        if not (is_only_match(_program, side) or is_only_match(_program_and_config, side)):
+            return False
+    return True
+
+
+def _program(function: Value) -> str:
+    image = function.get("image") if isinstance(function, dict) else None
+    return image_name(image).rpartition("/")[2] if isinstance(image, str) else ""
+
+
+def _program_and_config(function: Value) -> Hashable:
+    fields = function if isinstance(function, dict) else {}
+    return to_hashable({**fields, "image": _program(function), "tag": ""})
 
 
 def _lists_differing_in_additions(matching: ListMatching, items: Items, row: Row) -> list[str]:

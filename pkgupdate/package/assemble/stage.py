@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode_lenient, encode_like_previous
+from pkgupdate.document.merge_comment import strip_merge_comment
+from pkgupdate.document.stream import Part, Stream
+from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import FreeValue, Rule
 from pkgupdate.merge.sides import Sides
@@ -37,6 +41,8 @@ def assemble_package(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
         _follow_directory_renames(loaded, draft)
         if writes:
             _update_file_references(loaded, matched, draft)
+    for path, model in loaded.new_lists.items():
+        _restore_list(path, model, draft)
     kptfiles = {path_in(folder, KPTFILE) for folder in parent_folders(loaded.changed)}
     for path in sorted(kptfiles & local.paths):
         _merge_moved_setters(path, loaded, draft)
@@ -55,6 +61,19 @@ def assemble_package(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
         ):
             draft.decisions[i] = d._replace(matched_by=guess)
     return draft
+
+
+def _restore_list(path: str, model: Part, draft: Draft) -> None:
+    """Give a new file the List form that it has upstream."""
+    from pkgupdate.package.load.resource_lists import wrap_in_list
+
+    if state := draft.files.get(path):
+        # A merge comment is read only from the top level of a document.
+        merged = strip_merge_comment(decode_lenient(state.content), count=0)
+        parts = [part for part in Stream(merged, name=path).parts if not part.is_empty]
+        with suppress(DocumentError):  # the separate documents are still a valid result
+            if text := wrap_in_list(parts, model):
+                draft.files[path] = FileState.whole(state.kind, text.encode())
 
 
 def _update_file_references(loaded: Loaded, matched: Matched, draft: Draft) -> None:

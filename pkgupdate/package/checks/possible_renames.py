@@ -15,7 +15,7 @@ from pkgupdate.merge.match.same_item import shares_words
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.similarity import line_features, similarity_after_rename
-from pkgupdate.references.index import is_built_in_group
+from pkgupdate.references.index import Manifest, is_built_in_group
 
 MAX_NEW_IN_FILE: Final = 3
 """A shared file is no evidence of a rename if it gained more resources of the kind than this."""
@@ -81,6 +81,31 @@ def readded_deleted_resources(ctx: CheckContext) -> Iterator[Finding]:
                     Place(resource.path, str(resource.identity)),
                     f"is added, and resembles `{_resource_name(old)}`, which was deleted locally",
                 )
+
+
+def partly_restored_files(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a locally deleted file that returns with only what upstream added to it.
+
+    If local moved any of its resources elsewhere, the file was split, and additions are wanted.
+    """
+    returning = (ctx.result.paths - ctx.local.paths) & ctx.original.paths
+    has_additions = set()
+    for original, upstream, _ in (merged.unit for merged in ctx.merged if merged.text is not None):
+        if original:
+            returning = returning - {original.path}
+        elif upstream:
+            has_additions.add(upstream.path)
+    reported = {file for detector, file in ctx.reported if detector is readded_deleted_resources}
+    for path in sorted((returning & has_additions) - reported):
+        if not any(_exists_locally(ctx, old) for old in ctx.original.documents(path)):
+            yield Finding(Place(path), "was deleted locally, and returns with upstream's additions")
+
+
+def _exists_locally(ctx: CheckContext, old: Manifest) -> bool:
+    """Return whether local has a resource in a file that the original did not have it in."""
+    found = ctx.local.find_by_name(old.kind, old.name) if old.name else ()
+    before = {manifest.file for manifest in ctx.original.find_by_name(old.kind, old.name)}
+    return any(manifest.file not in before for manifest in found)
 
 
 def _unmatched_resources(ctx: CheckContext, side: str) -> list[Resource]:

@@ -168,3 +168,8 @@ def has_large_crds(ctx: CheckContext) -> bool:
     """Require enough text in changed files with CRD schemas to be worth a worker."""
     texts = (ctx.full_text(change.path) for change in ctx.changes)
     return sum(len(text) for text in texts if "openAPIV3Schema" in text) >= MIN_PARALLEL_CHARACTERS
+
+
+def has_mutators(ctx: CheckContext) -> bool:
+    """Require a Kptfile with mutators."""
+    return any("mutators" in ctx.result.text(p) for p in filter(is_kptfile, ctx.result.paths))

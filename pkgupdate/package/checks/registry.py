@@ -7,6 +7,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.merge.decisions import Rule, Subject
 from pkgupdate.package.checks import (
+    cloud_resources,
     combinations,
     conditions,
     dangling,
@@ -60,7 +61,7 @@ class Probe(NamedTuple):
     is_slow: Precondition | None = None
 
 
-# Few merges need these two modules, so they load on first use.
+# Few merges need these modules, so they load on first use.
 def _check_schemas(ctx: CheckContext) -> Iterator[Finding]:
     from pkgupdate.package.checks import crds
 
@@ -71,6 +72,12 @@ def _check_function_targets(ctx: CheckContext) -> Iterator[Finding]:
     from pkgupdate.package.checks import function_targets
 
     return function_targets.unmatched_functions(ctx)
+
+
+def _check_generators(ctx: CheckContext) -> Iterator[Finding]:
+    from pkgupdate.package.checks import generators
+
+    return generators.unapplied_generators(ctx)
 
 
 _ACCESS = Note("follows_contents", Rule.EXCLUSIVE)
@@ -92,11 +99,12 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     ],
     "destructive-removal": [
         Probe(lifecycle.destructive_removals, when.removes_resources_or_generators),
+        Probe(cloud_resources.removed_cloud_resources, when.removes_resources),
         Probe(lifecycle.dropped_crd_versions, when.edits_kind("CustomResourceDefinition")),
         Probe(kustomize_output.unlisted_resources, when.changes_kustomization),
     ],
     "invalid-combination": [
-        Probe(combinations.invalid_combinations, when.mixes_both_sides_of_resource)
+        Probe(combinations.invalid_combinations, when.mixes_both_sides_of_resource),
     ],
     "schema-violation": [Probe(_check_schemas, when.involves_crds, is_slow=when.has_large_crds)],
     "removed-api": [Probe(refusals.removed_apis, when.changes_file_with_word("beta"))],
@@ -139,6 +147,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "deleted-returns": [
         Probe(possible_renames.readded_deleted_files, when.has_unmatched_resources, _RENAME),
         Probe(possible_renames.readded_deleted_resources, when.has_unmatched_resources),
+        Probe(possible_renames.partly_restored_files, when.adds_files),
     ],
     "broken-file": [
         Probe(syntax.duplicate_keys, when.changes_files),
@@ -165,6 +174,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "render-pending": [
         Probe(functions.unapplied_setters, when.changes_files, _SETTERS),
         Probe(functions.unapplied_namespace, when.changes_file_with_word("name"), _NAMESPACE),
+        Probe(_check_generators, when.has_mutators),
         Probe(namespaces.placeholder_namespaces, when.adds_word_to_customized_package("namespace")),
     ],
 }

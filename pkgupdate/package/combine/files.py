@@ -27,7 +27,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
 from pkgupdate.package.load.normalize import has_fetch_metadata, is_file_unchanged
 from pkgupdate.package.model.file_types import Content, Route, content_type, file_type
-from pkgupdate.package.model.sources import PackageVersions
+from pkgupdate.package.model.sources import PackageVersion, PackageVersions, has_same_lines
 from pkgupdate.package.tree import FileEntry, FileKind, FileState, fingerprint
 
 if TYPE_CHECKING:
@@ -61,6 +61,15 @@ class FileMerger:
         original, upstream, local = (entry or MISSING for entry in file.entries)
         if self._is_unedited(file):
             local = original
+        # Against a deletion, new line ends are no edit. Otherwise the line merge keeps them.
+        if upstream is MISSING and self._has_original_lines(
+            self._sources.local, paths, paths.local
+        ):
+            local = original
+        if local is MISSING and self._has_original_lines(
+            self._sources.upstream, paths, paths.upstream
+        ):
+            upstream = original
         outcome = decide_three_way(original, upstream, local)
         if outcome is None or outcome.kind is Kind.KEPT:
             return FileMerge(file.path, before)
@@ -109,6 +118,9 @@ class FileMerger:
                 file.paths, "a key is protected, and the file was not merged by key"
             )
         return None
+
+    def _has_original_lines(self, side: PackageVersion, paths: Sides[str], path: str) -> bool:
+        return has_same_lines(self._sources.original, side, paths.original, path)
 
     def _is_unedited(self, file: _File) -> bool:
         """Return whether the local file differs only by kpt's fetch marks."""

@@ -17,7 +17,7 @@ A resource that only one side changed is taken as text, without parsing.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Sequence, Set
+from collections.abc import Hashable, Mapping, Sequence, Set
 from copy import copy
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
@@ -28,6 +28,8 @@ from pkgupdate.document.stream import Part, strip_start_marker
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Value
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.errors import DocumentError
+from pkgupdate.matching.scores import similarity
+from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.comments.headers import align_header_boundaries
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, MatchedBy, Place, Rule
 from pkgupdate.merge.judge import (
@@ -48,6 +50,10 @@ from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
 from pkgupdate.merge.walk import DocumentMerge
 from pkgupdate.package.combine.apply import apply_decisions
+from pkgupdate.package.combine.descriptions import (
+    descriptive_fields,
+    settle_descriptive_fields,
+)
 from pkgupdate.package.combine.resource_changes import (
     extend_targets,
     is_renamed_file,
@@ -78,6 +84,7 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import unfollowed_move_note
 from pkgupdate.package.match.resources import Unit
+from pkgupdate.package.match.surroundings import group_resources
 from pkgupdate.package.model.file_types import (
     NotMergeable,
     Reason,
@@ -130,6 +137,21 @@ class UnitMerger:
                 if resource:
                     resource.part.forget_document()
 
+    def record_followed_match(self, merged: Merged, match: MatchedBy) -> Merged:
+        """Write upstream's identity into the merge comment, so that later updates need no guess."""
+        _, upstream, local = merged.unit
+        text = merged.text
+        if text is None or not (upstream and upstream.identity and local and local.identity):
+            return merged
+        if not self._loaded.options.merge_comments or not upstream.is_named or is_encrypted(text):
+            return merged
+        # A guess about upstream is not repeated, since upstream becomes the original.
+        is_renamed = local.identity.merge_comment != upstream.identity.merge_comment
+        is_updated = any(decision.kind is Kind.APPLIED for decision in merged.decisions)
+        if match.side != "local" or not is_renamed or not is_updated:
+            return merged
+        return replace(merged, text=add_merge_comment(text, *upstream.identity.merge_comment))
+
     def collide_whole_resource(self, merged: Merged, match: MatchedBy) -> Merged:
         """Replace a result that depends on a refused match by a collision of the whole resource."""
         _, upstream, local = unit = merged.unit
@@ -181,9 +203,37 @@ class UnitMerger:
     def _merge_addition(self, unit: Unit, upstream: Resource) -> Merged:
         if upstream.path in self._loaded.blocked:
             return Merged(unit, None, "")
-        merged = self._add_if_upstream_wins(unit, upstream, self._judge_whole_resource(unit))
+        verdict = self._judge_whole_resource(unit)
+        if verdict.rule is Rule.UPSTREAM_ONLY and (twin := self._twin_in_kept_file(upstream)):
+            verdict = verdict._replace(kind=Kind.WITHHELD, winner="local")
+            note = f"its file was deleted locally, and {twin} has it too"
+            return Merged(unit, None, "", [verdict.decision(note=note)])
+        merged = self._add_if_upstream_wins(unit, upstream, verdict)
         is_blank = merged.text is not None and not upstream.bare_text.strip()
         return replace(merged, decisions=[]) if is_blank else merged
+
+    def _twin_in_kept_file(self, new: Resource) -> str:
+        """Return another file with a resource that upstream adds to a locally deleted file.
+
+        Upstreams ship single manifests and an all-in-one file, of which owners delete one.
+        """
+        if not new.is_named or not self._is_deleted_locally(new.path):
+            return ""
+        for other in self._upstream_by_identity[new.identity]:
+            # A patch has the same identity, but little of the content.
+            is_similar = similarity(new.features, other.features) >= SIMILAR_CONTENT
+            is_copy = is_similar or new.bare_text == other.bare_text
+            if is_copy and not self._is_deleted_locally(other.path):
+                return other.path
+        return ""
+
+    def _is_deleted_locally(self, path: str) -> bool:
+        original, _, local = self._loaded.sources
+        return path in original.paths and path not in local.paths
+
+    @cached_property
+    def _upstream_by_identity(self) -> Mapping[Hashable, list[Resource]]:
+        return group_resources(self._loaded.finder.upstream_resources(), lambda r: r.identity)
 
     def _add_if_upstream_wins(self, unit: Unit, upstream: Resource, verdict: Verdict) -> Merged:
         """Add a resource that is absent locally, if upstream wins."""
@@ -449,13 +499,16 @@ class UnitMerger:
             setters=self._setters.get(local.path, ()),
             ignored=marks.ignored,
             emptied=marks.emptied,
-            as_fetched=marks.as_fetched,
+            as_fetched=marks.as_fetched.union(
+                descriptive_fields(self._loaded, local.path, "upstream")
+            ),
             lacks_nulls=marks.lacks_nulls,
             ignoring=partial(self._without_pipeline_edits, local.path),
         )
         try:
             found = walk.merge_document_tree(schemas.for_resource(api_version, kind))
-            decisions = [decision for decision in found if not is_kept_fetch_annotation(decision)]
+            settled = settle_descriptive_fields(self._loaded, local.path, found)
+            decisions = [decision for decision in settled if not is_kept_fetch_annotation(decision)]
             if not any(decision.edits for decision in decisions):
                 return local.part.text, decisions
             if not self._loaded.options.writes:

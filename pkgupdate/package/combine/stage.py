@@ -70,7 +70,8 @@ def _merge_resources(loaded: Loaded, matched: Matched, draft: Draft) -> list[Mer
     results = merge_all_resources(units, merger, loaded.schemas)
     for i, match in matched.unit_guesses.items():
         if loaded.policy.guesses:
-            results[i] = replace(results[i], decisions=attach_match(results[i].decisions, match))
+            followed = merger.record_followed_match(results[i], match)
+            results[i] = replace(followed, decisions=attach_match(followed.decisions, match))
         else:
             results[i] = merger.collide_whole_resource(results[i], match)
     return results
@@ -90,7 +91,12 @@ def _merge_file(path: str, merger: FileMerger, loaded: Loaded) -> FileMerge:
     if not reason.as_text and path in loaded.sources.local.paths:
         note = f"the merge cannot be written: {reason.note}"
         return merger.take_whole_file(path, forced_collision(Rule.NOT_YAML, "local"), note)
-    return merger.merge_file(paths, note=reason.note)
+    merge = merger.merge_file(paths, note=reason.note)
+    if any(decision.kind is Kind.COLLISION for decision in merge.decisions):
+        from pkgupdate.package.combine.descriptions import settle_documentation
+
+        return merge._replace(decisions=[*settle_documentation(loaded, path, merge.decisions)])
+    return merge
 
 
 def _merge_renamed_file(paths: Sides[str], merger: FileMerger, loaded: Loaded) -> list[FileMerge]:

@@ -33,6 +33,7 @@ from pkgupdate.merge.rules.setters import Setters, revert_setter_changes
 from pkgupdate.merge.slots import Slot, root_slot
 from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.sources import has_same_lines
 from pkgupdate.paths import Path
 from pkgupdate.regex import regex
 from pkgupdate.secrets import may_hold_secret
@@ -182,7 +183,7 @@ def is_file_unchanged(
     original, local = sources.original.entry(path), sources.local.entry(path)
     if original is None or local is None or original.kind is not local.kind:
         return False
-    if original == local:
+    if has_same_lines(sources.original, sources.local, path):
         return True
     route = file_type(path)
     one, other = sources.original.document_stream(path), sources.local.document_stream(path)

@@ -7,7 +7,7 @@ data exactly, which rules out flow-style items and anchors shared between items.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
 from pkgupdate.document.stream import Part, Stream, split_header, strip_start_marker
@@ -25,9 +25,13 @@ _ITEMS = regex(
 _COMMENT = regex(r"(?<!\S)#(?! kpt-merge:).*\n")
 
 
-def align_lists(sources: PackageVersions, paths: Iterable[str]) -> None:
-    """Give the resources of these files one form in all versions, preferably the local one."""
+def align_lists(sources: PackageVersions, paths: Iterable[str]) -> dict[str, Part]:
+    """Give the resources of these files one form in all versions, preferably the local one.
+
+    Returns upstream's new Lists that were split, for `wrap_in_list` after the merge.
+    """
     original, upstream, local = sources
+    new_lists = {}
     for path in paths:
         with suppress(DocumentError):
             items = (
@@ -44,12 +48,19 @@ def align_lists(sources: PackageVersions, paths: Iterable[str]) -> None:
             own = _nonempty_documents(local, path)
             if files == {path} and len(own) == 1 and _list_items(own[0]):
                 for source in (original, upstream):
-                    _wrap_in_list(source, path, own[0])
+                    if wrapped := wrap_in_list(_nonempty_documents(source, path), own[0]):
+                        source.replace_text(path, wrapped)
             else:
                 texts = [(source, _unwrap_lists(source, path)) for source in sources]
-                for source, text in texts if all(t is not None for _, t in texts) else ():
+                if any(text is None for _, text in texts):
+                    continue
+                arriving = _nonempty_documents(upstream, path)
+                if path not in local.paths and len(arriving) == 1 and _list_items(arriving[0]):
+                    new_lists[path] = arriving[0]
+                for source, text in texts:
                     if text:
                         source.replace_text(path, text)
+    return new_lists
 
 
 def _nonempty_documents(source: PackageVersion, path: str) -> list[Part]:
@@ -87,14 +98,11 @@ def _with_final_newline(text: str) -> str:
     return text if text.endswith("\n") else text + "\n"
 
 
-def _wrap_in_list(source: PackageVersion, path: str, model: Part) -> None:
-    """Put a file's documents into a List that is laid out like `model`."""
-    parts, frame = (
-        _nonempty_documents(source, path),
-        _with_final_newline(split_header(model.text)[1]),
-    )
+def wrap_in_list(parts: Sequence[Part], model: Part) -> str:
+    """Return documents as a List that is laid out like `model`; empty if that changes the data."""
+    frame = _with_final_newline(split_header(model.text)[1])
     if not parts or any(map(_list_items, parts)) or not (block := _ITEMS.search(frame)):
-        return
+        return ""
     header, first = split_header(parts[0].text)
     dash, items = block[2], ""
     for text in (first, *(part.text for part in parts[1:])):
@@ -105,8 +113,8 @@ def _wrap_in_list(source: PackageVersion, path: str, model: Part) -> None:
             + _indent_text(body, len(dash)).lstrip(" ")
         )
     text = header + frame[: block.start(1)] + items + frame[block.end(1) :]
-    if _list_items(Stream(text).parts[0]) == [part.document.data for part in parts]:
-        source.replace_text(path, text)
+    is_same = _list_items(Stream(text).parts[0]) == [part.document.data for part in parts]
+    return text if is_same else ""
 
 
 def _indent_text(text: str, width: int) -> str:

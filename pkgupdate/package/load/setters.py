@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
+from itertools import accumulate
 from posixpath import normpath
 from typing import Final, NamedTuple
 
@@ -29,7 +30,7 @@ from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.judge import Case, Verdict, pick_winner
 from pkgupdate.merge.match.item_names import key_by_name
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.rules.setter_patterns import MARK
+from pkgupdate.merge.rules.setter_patterns import MARK, substitutable_slots
 from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import InsertionPoint, Slot, edits_to_set_value
@@ -42,6 +43,7 @@ from pkgupdate.package.model.sources import (
     PackageVersion,
     PackageVersions,
     ancestors,
+    is_below,
     parent_folders,
     path_in,
 )
@@ -260,6 +262,7 @@ class PackageSetters:
         self._found: dict[str, Setters | None] = {}
         self._files: dict[str, str] = {}  # by the directories of the packages
         self._left: set[str] = set()
+        self._shown: dict[tuple[str, frozenset[tuple[str, str]]], bool | None] = {}
 
     def setter_files_by_side(self, paths: Iterable[str]) -> Sides[Mapping[str, str]]:
         """Map the original setter files of the packages around `paths` to each side's."""
@@ -308,16 +311,75 @@ class PackageSetters:
         """Return the setters of each package that contains a file, as any may have rendered it."""
         if not self._policy.refinements.fills_setters:
             return []
-        runs: list[Setters] = []
+        layers = []
         for directory in (*ancestors(path), ""):
-            if directory not in self._found:
-                self._found[directory] = self._merge_package_setters(directory)
-            outer = self._found[directory]
-            if outer and path != self._files.get(directory):  # setters skip their own config
-                runs.append(runs[-1].with_parent_setters(outer) if runs else outer)
+            own = self._package_setters(directory)
+            if own and path != self._files.get(directory):  # setters skip their own config
+                layers.append(own)
         if self._around:
-            runs.append(runs[-1].with_parent_setters(self._around) if runs else self._around)
+            layers.append(self._around)
+        runs = list(accumulate(layers, Setters.with_parent_setters))
+        package = owning_package_directory(path, self._sources.local.paths)
+        if package or self._around:
+            runs = self._without_unapplied_values(package, runs)
         return runs[::-1]
+
+    def has_rendered_values(self, package: str) -> bool | None:
+        """Return whether local files have the customized setter values; None if none is used."""
+        run = self._package_setters(package)
+        return self._shows_values(package, run.local, run.original) if run else None
+
+    def _without_unapplied_values(self, package: str, runs: list[Setters]) -> list[Setters]:
+        """Let a run that never reached a subpackage substitute nothing new. Innermost come first.
+
+        Otherwise upstream's additions would get the parent's value of a setter, next to fields
+        that still have the subpackage's value or upstream's placeholder.
+        """
+        result: list[Setters] = []
+        for index, run in enumerate(runs):
+            without_run = runs[index - 1].local if index else run.original
+            if self._shows_values(package, run.local, without_run) is not False:
+                result.append(run)
+            elif result:
+                result.append(run._replace(merged=result[-1].merged, upstream=result[-1].upstream))
+            else:
+                result.append(run._replace(merged=run.upstream))
+        return result
+
+    def _shows_values(
+        self, package: str, values: Mapping[str, str], otherwise: Mapping[str, str]
+    ) -> bool | None:
+        """Return whether a local field has one of the values that differ from `otherwise`.
+
+        Returns None if no field uses one of those setters.
+        """
+        distinct = {name: value for name, value in values.items() if otherwise.get(name) != value}
+        question = package, frozenset(distinct.items())
+        if distinct and question not in self._shown:
+            self._shown[question] = None
+            for has_value in self._fields_using_setters(package, distinct):
+                self._shown[question] = has_value
+                if has_value:
+                    break
+        return self._shown.get(question)
+
+    def _fields_using_setters(self, package: str, values: Mapping[str, str]) -> Iterator[bool]:
+        """Yield for each local field that uses one of these setters whether it has that value."""
+        local = self._sources.local
+        for path in sorted(local.paths):
+            if not is_below(path, package) or file_type(path) is not Route.RESOURCES:
+                continue
+            if MARK not in (local.text(path) or ""):
+                continue
+            for resource in file_documents(local, path):
+                with suppress(DocumentError):
+                    for slot, value, _ in substitutable_slots(resource.part.document, values):
+                        yield value == slot.node.data
+
+    def _package_setters(self, directory: str) -> Setters | None:
+        if directory not in self._found:
+            self._found[directory] = self._merge_package_setters(directory)
+        return self._found[directory]
 
     def _merge_package_setters(self, directory: str) -> Setters | None:
         """Merge one package's setters; None if it has none or they cannot be compared."""

@@ -26,6 +26,7 @@ from pkgupdate.package.tree import FileKind, Tree
 from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
+    from pkgupdate.document.stream import Part
     from pkgupdate.merge.rules.setters import Setters
     from pkgupdate.package.load.crds import PackageSchemas
     from pkgupdate.package.load.pipeline_edits import Edits
@@ -58,6 +59,7 @@ class Loaded:
     """The input of the later stages. Between attempts, the merge adds to the last four fields.
 
     changed: the paths to merge. Other files are read only on demand.
+    new_lists: upstream's new `kind: List` files, which the merge sees as separate documents.
     as_text: YAML and JSON files that cannot be merged as data.
     blocked: upstream paths at which no file can be created.
     deleted, decisions: local files and questions that are settled before matching.
@@ -76,6 +78,7 @@ class Loaded:
         self.ignore = Ignore(trees.upstream, trees.local)
         self.finder = LocalFinder(self.sources, self.ignore)
         self.changed: list[str] = []
+        self.new_lists: dict[str, Part] = {}
         self.as_text: dict[str, Reason] = {}
         self.blocked: set[str] = set()
         self.deleted: list[str] = []
@@ -162,7 +165,7 @@ def load_package(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> L
     ]:
         from pkgupdate.package.load.resource_lists import align_lists
 
-        align_lists(sources, converted)
+        loaded.new_lists = align_lists(sources, converted)
     align_headers(
         sources, (p for p in loaded.changed if sources.local.file_type(p) is Route.RESOURCES)
     )

@@ -34,6 +34,7 @@ from pkgupdate.package.model.sources import (
     PackageVersions,
     ancestors,
     files_by_directory,
+    has_same_lines,
     is_below,
 )
 from pkgupdate.package.model.subpackages import find_kptfile, kptfile_dirs
@@ -204,7 +205,7 @@ def _decide_local_deletion(
     directory: str, files: Sides[set[str]], sources: PackageVersions, policy: Policy
 ) -> _Decided:
     original, upstream = sources.original, sources.upstream
-    if all(original.entry(p) == upstream.entry(p) for p in files.original | files.upstream):
+    if all(has_same_lines(original, upstream, p) for p in files.original | files.upstream):
         return _Decided()
     outcome = decide_three_way("as fetched", "changed", MISSING)
     assert outcome is not None

@@ -27,9 +27,11 @@ from pkgupdate.package.match.paths import (
 from pkgupdate.package.model.sources import (
     PackageVersion,
     PackageVersions,
+    has_same_lines,
+    with_unix_line_ends,
 )
 from pkgupdate.package.similarity import line_features
-from pkgupdate.package.tree import FileKind
+from pkgupdate.package.tree import FileKind, blob_id
 
 
 class Move(NamedTuple):
@@ -62,7 +64,7 @@ def find_moves(
     original, upstream, local = sources
 
     def edited_paths(side: PackageVersion, paths: Set[str]) -> set[str]:
-        return {p for p in paths if is_plain(p) and side.entry(p) != original.entry(p)}
+        return {p for p in paths if is_plain(p) and not has_same_lines(original, side, p)}
 
     def make_file_matcher(
         side: PackageVersion, old: Set[str], known: Set[str], edits: Set[str] | None = None
@@ -148,6 +150,11 @@ class FileMatcher(Matcher[str]):
             self.blob_id, lambda p: None if p in reserved else self.blob_id(p)
         )
 
+    def lines_id(self, path: str) -> str:
+        """Return an id of a file's content that ignores its line ends."""
+        source = self._source.get(path, self.sources[1])
+        return blob_id(with_unix_line_ends(source.read(path)))
+
     def file_features(self, path: str) -> Features:
         """Return the lines of a text file, or the tree entry of any other file."""
         source = self._source.get(path, self.sources[1])
@@ -179,6 +186,28 @@ def _match_by_content_and_path(m: FileMatcher) -> Pairs[str]:
 
 def _match_by_content(m: FileMatcher) -> Pairs[str]:
     return ((old[0], new[0]) for old, new in m.group_by_content() if len(old) == len(new) == 1)
+
+
+def _match_by_lines(m: FileMatcher) -> Pairs[str]:
+    """Match a moved file whose line ends changed. Reading is limited to files of the same type."""
+    olds, news = set(m.removed_items()), set(m.added_items())
+    suffixes = {*map(_suffix, olds)} & {*map(_suffix, news)}
+    reserved = set(m.related.values())
+
+    def key(path: str) -> str | None:
+        return m.lines_id(path) if _suffix(path) in suffixes else None
+
+    for old, new in m.related.items():
+        if old in olds and new in news and has_same_lines(*m.sources, old, new):
+            yield old, new
+    for old_paths, new_paths in m.group_unmatched_items(key):
+        is_unique = len(old_paths) == len(new_paths) == 1 and new_paths[0] not in reserved
+        if is_unique and m.blob_id(old_paths[0]) != m.blob_id(new_paths[0]):
+            yield old_paths[0], new_paths[0]
+
+
+def _suffix(path: str) -> str:
+    return posixpath.splitext(path)[1]
 
 
 def _match_by_content_and_words(m: FileMatcher) -> Pairs[str]:
@@ -215,6 +244,7 @@ def _break_tie_by_related_path(m: FileMatcher) -> Pairs[str]:
 FILE_PASSES: Final[tuple[Pass[FileMatcher, str], ...]] = (
     Pass("file-content", "exact", _match_by_content_and_path),
     Pass("file-content", "exact", _match_by_content),
+    Pass("file-content", "exact", _match_by_lines),
     Pass("file-path-words", "heuristic", _match_by_content_and_words),
     Pass("file-similar", "heuristic", _match_by_similar_lines),
     Pass("file-similar", "heuristic", _break_tie_by_related_path),

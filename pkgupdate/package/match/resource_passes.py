@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
-from functools import partial
+from functools import cached_property, partial
 from itertools import product
 from operator import attrgetter
 from types import MappingProxyType
 from typing import Final, Literal, Self, TypeAlias
 
+from pkgupdate.document.merge_comment import read_merge_comment
 from pkgupdate.matching import thresholds
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
 from pkgupdate.matching.scores import (
@@ -30,6 +31,7 @@ from pkgupdate.package.match.surroundings import (
     group_resources,
 )
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.similarity import common_strings, has_same_values, line_features
 from pkgupdate.references.files import referenced_files
@@ -86,9 +88,28 @@ class ResourceMatcher(Matcher[Resource]):
             is_moved = self.evidence[old].name == "resource-namespace"
             if is_moved and self.around.moved_with_namespace(old, new):
                 return True
+            if self._has_own_merge_comment(old, new):
+                return True
             return (is_same and self.around.is_unique(old, new)) or self.have_unique_text(old, new)
 
         return [old for old in super().heuristic_matches() if not is_certain(old, self.pairs[old])]
+
+    def _has_own_merge_comment(self, old: Resource, new: Resource) -> bool:
+        """Return whether the merge comment of a renamed resource identifies only this original.
+
+        Upstream's files may have comments of their own, which the local copy then keeps.
+        """
+        comment = new.fetched_identity
+        if old.identity == new.identity or read_merge_comment(new.part.text) is None:
+            return False
+        if comment not in (old.identity, old.fetched_identity):
+            return False
+        is_shared = any(count[comment] > 1 for count in self._merge_comment_counts)
+        return not is_shared and self.around.is_unique(old, new)
+
+    @cached_property
+    def _merge_comment_counts(self) -> list[Counter[Identity | None]]:
+        return [Counter(r.fetched_identity for r in side) for side in (self.old, self.new)]
 
     def duplicate_counts(self, resource: Resource) -> set[int]:
         """Count the documents with this identity in its file, in each version."""

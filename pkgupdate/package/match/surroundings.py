@@ -141,14 +141,32 @@ class MatchContext:
     def moved_with_namespace(self, old: Resource, new: Resource) -> bool:
         """Return whether a change of namespace needs no guess.
 
-        Either a cluster-scoped object gained or lost the field, or the whole namespace moved.
+        A cluster-scoped object gained or lost the field, the field only spells out the package's
+        own namespace, as a chart does with `.Release.Namespace`, or the whole namespace moved.
         """
         assert old.identity and new.identity
         is_dropped = not (old.identity.namespace and new.identity.namespace)
         if is_dropped and old.identity.kind in profiles.names("functions", "cluster_scoped"):
             return True
+        if is_dropped and not self.is_per_tenant(old):
+            before, after = self._main_namespaces
+            is_gained = not old.identity.namespace and new.identity.namespace == after
+            is_lost = not new.identity.namespace and old.identity.namespace == before
+            if is_gained or is_lost:
+                return True
         is_consistent = self._namespace_moves.get(old.identity.namespace) == new.identity.namespace
         return is_consistent and not self.is_per_tenant(old)
+
+    @cached_property
+    def _main_namespaces(self) -> list[str]:
+        """For each version, the namespace of most objects that state one; empty if none has."""
+        main = []
+        for version in self._versions:
+            counts = Counter(chain(*_namespaces_by_object(version).values()))
+            del counts[""]
+            leading = (name for name, count in counts.items() if count > MAJORITY * counts.total())
+            main.append(next(leading, ""))
+        return main
 
     @cached_property
     def _namespace_moves(self) -> Mapping[str, str]:

@@ -136,6 +136,25 @@ class PackageVersion:
         return self._bodies[path]
 
 
+def has_same_lines(
+    one: PackageVersion, other: PackageVersion, path: str, other_path: str = ""
+) -> bool:
+    """Return whether two versions of a file differ at most in their line ends."""
+    other_path = other_path or path
+    entry, other_entry = one.entry(path), other.entry(other_path)
+    if entry == other_entry:
+        return True
+    if not (entry and other_entry and entry.kind is other_entry.kind and entry.kind.is_file):
+        return False
+    return with_unix_line_ends(one.read(path)) == with_unix_line_ends(other.read(other_path))
+
+
+def with_unix_line_ends(content: bytes) -> bytes:
+    """Replace each CRLF by LF, unless the content is binary."""
+    is_text = b"\r\n" in content and decode(content) is not None
+    return content.replace(b"\r\n", b"\n") if is_text else content
+
+
 def is_below(path: str, directory: str) -> bool:
     """Return whether a path is inside a directory, at any depth. The root is empty."""
     return not directory or path.startswith(directory + "/")

@@ -1,0 +1,54 @@
+"""Decide whether pruning a custom resource deletes data in a cloud."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from pkgupdate import profiles
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.profiles import Row
+from pkgupdate.references.fields import evaluate_condition
+from pkgupdate.references.index import Manifest, ReferenceIndex
+
+
+def removed_cloud_resources(ctx: CheckContext) -> Iterator[Finding]:
+    """Report removed or renamed resources whose controller then deletes data."""
+    for old in ctx.changed_resources.removed:
+        finding = pruning_finding(old, ctx.local, "the update removes or renames it")
+        if finding and not _is_still_defined(old, ctx.result):
+            yield finding
+
+
+def pruning_finding(old: Manifest, deployed: ReferenceIndex, cause: str) -> Finding | None:
+    """Describe what pruning a resource deletes in the cloud; None if it deletes no data."""
+    for row in () if old.is_built_in else profiles.rows("cloud_resources", "controller"):
+        is_stateful = old.kind in row["kinds"] or old.kind in row["containers"]
+        if not is_stateful or not re.fullmatch(row["group"], old.group):
+            continue
+        if is_patch(old, deployed) or _keeps_cloud_resource(old, row, deployed):
+            return None
+        content = "everything in it" if old.kind in row["containers"] else "its data"
+        message = f"{cause}; pruning it deletes the cloud resource and {content}"
+        return Finding(place_of(old), message, hint=row["hint"])
+    return None
+
+
+def _keeps_cloud_resource(old: Manifest, row: Row, deployed: ReferenceIndex) -> bool:
+    """Return whether the deployed version tells its controller to leave the cloud resource."""
+    for conditions in row["kept_if"]:
+        if all(evaluate_condition(old.data, condition) for condition in conditions):
+            return True
+    if "namespace_policy" not in row or evaluate_condition(old.data, row["policy"]):
+        return False
+    condition = row["namespace_policy"].format(service=old.group.partition(".")[0])
+    namespaces = deployed.find_by_name("Namespace", old.namespace) if old.namespace else ()
+    return any(evaluate_condition(namespace.data, condition) for namespace in namespaces)
+
+
+def _is_still_defined(old: Manifest, result: ReferenceIndex) -> bool:
+    for manifest in result.find_by_name(old.kind, old.name, old.namespace):
+        if manifest.group == old.group and not is_patch(manifest, result):
+            return True
+    return result.template_may_define(old.kind, old.name)
