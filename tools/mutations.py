@@ -42,6 +42,7 @@ MATCH = (
 )
 JOURNAL = "tests/journal/test_journal.py"
 SPLICE = "tests/document/test_edits.py tests/document/test_properties.py tests/merge/test_cases.py"
+CONFINED = "tests/builds/test_confinement.py"
 SERVERS = "tests/upstream/test_upstream_failures.py tests/upstream/test_upstream_settings.py"
 
 # (file, tests): (old text, new text), …
@@ -237,6 +238,18 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
             '        "fetch-interrupted",\n        _INTERRUPTED,',
             '        "git-failed",\n        "x{99}",',
         ),
+    ),
+    ("builds/check.py", CONFINED): (
+        ("(before if before.folders else after).is_unrestricted", "after.is_unrestricted"),
+    ),
+    ("builds/kustomize.py", CONFINED): (
+        ("sanitize_program_output(cause, secrets)", "sanitize_program_output(cause)"),
+        (
+            "BuildOutput(error=_error_message(output.error, inputs)) if output.error else output",
+            "output",
+        ),
+        ('"REQUEST_METHOD": "GET",', ""),
+        ('**dict.fromkeys(("SSL_CERT_FILE", "SSL_CERT_DIR"), os.devnull),', ""),
     ),
 }
 

@@ -22,7 +22,9 @@ from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest
+from pkgupdate.regex import regex
 
+_BINARY_TAG: Final = regex(r"!(?:\w*!|<tag:yaml\.org,2002:)binary\b")
 _MAX_LINKS: Final = 40
 _ONLY_LISTS: Final = {"apiVersion", "kind", "metadata", "resources", "bases"}
 
@@ -89,7 +91,7 @@ class _InputCollector:
     def _add_references(self, data: Any, folder: str, user: str | None) -> None:
         for reference in path_references(data):
             name = reference.name
-            is_inline = "kind" in name and ("\n" in name or name.startswith("{"))
+            is_inline = "kind" in name and ":" in name
             if reference.is_plugin and is_inline:
                 self._add_plugins(name, folder)
             if reference.is_remote:
@@ -125,6 +127,8 @@ class _InputCollector:
         documents = _parse_documents(text)
         if any(m.data is None and not m.part.is_empty and "://" in m.text for m in documents):
             self.inputs.obstacle = "cannot be parsed, and may reference a remote address"
+        if _BINARY_TAG.search(text):  # kustomize decodes such a path, and this scan does not
+            self.inputs.obstacle = "has a `!!binary` value, which may be a remote address"
         return [m.data for m in documents if isinstance(m.data, dict)]
 
     def _add_file(self, path: str | None) -> str | None:

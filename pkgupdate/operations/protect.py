@@ -184,7 +184,7 @@ def suggest_policy_commit(package: Path, title: str, note: Note, *, is_moved: bo
 def _inherited_protections(package: Path) -> Iterator[tuple[Target, Path]]:
     """Yield the protections from policy files in enclosing folders."""
     for policy in read_policy_files(package):
-        if policy.path != policy_path(package):
+        if policy.path.parent != package:
             yield from ((target, policy.path) for target in policy.protected)
 
 
@@ -216,6 +216,12 @@ def _remove_schema(package: Path) -> None:
 
 
 def _read_policy_text(package: Path) -> str:
+    if not policy_path(package).exists():  # it was read from Git's index
+        raise PackageError(
+            "sparse-checkout",
+            f"a sparse checkout hides the policy of {package}",
+            hint="check it out first: git sparse-checkout add FOLDER",
+        )
     return decode_lenient(policy_path(package).read_bytes())
 
 

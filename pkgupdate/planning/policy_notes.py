@@ -14,6 +14,7 @@ from pkgupdate.limits import read_limited
 from pkgupdate.locks import open_file
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
+from pkgupdate.repository import find_repository
 from pkgupdate.settings.policy_file import KIND, POLICY_FILE, POLICY_FILES, folder_and_parents
 
 if TYPE_CHECKING:
@@ -68,13 +69,25 @@ def merge_policy_notes(local: Tree, merge: PackageMerge, config: Config) -> list
 def misnamed_policies_on_disk(folders: Sequence[Path]) -> Iterator[str]:
     """Search folders for a policy whose name is nearly right, such as `.pkgupdate.yaml`."""
     for folder in folders:
+        if not folder.is_dir():
+            yield from _misnamed_hidden_policies(folder)
         names: list[str] = []
-        with suppress(OSError):  # a sparse checkout may hide the folder
+        with suppress(OSError):
             names = sorted(filter(_is_likely_policy, (path.name for path in folder.iterdir())))
         for name in names:
             with suppress(OSError, PkgUpdateError), open_file(folder / name) as file:
                 if _is_policy(read_limited(file, name)):
                     yield _misnamed_note(str(folder / name))
+
+
+def _misnamed_hidden_policies(folder: Path) -> Iterator[str]:
+    """Search a folder that a sparse checkout hides, by the names that people try first."""
+    from pkgupdate.settings.sparse_checkout import read_hidden_files
+
+    if repository := find_repository(folder):
+        with suppress(PkgUpdateError):
+            files = read_hidden_files(repository[0], folder, [f".{name}" for name in POLICY_FILES])
+            yield from (_misnamed_note(str(folder / n)) for n in files if _is_policy(files[n]))
 
 
 def _misnamed_policies_in_package(tree: Tree) -> Iterator[str]:

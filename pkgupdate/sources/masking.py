@@ -61,7 +61,7 @@ class Masker:
         self._secrets: set[str] = set()
         self._restored: set[str] = set()
         self._found: set[str] = set()
-        self._inner: set[str] = set()
+        self._other_extents: set[str] = set()
 
     def mask_secrets(self, files: Files, inputs: Iterable[str] = ()) -> Files:
         """Replace secret values by placeholders, and remember the values for `restore_secrets`.
@@ -109,8 +109,8 @@ class Masker:
             ):
                 if needed - self._known.keys() and (state := read_file_state(tree, path)):
                     self._collect_local_secrets(path, state, wanted.get(path, set()))
-        # A stored base may have a digest for only a part of what is masked now.
-        for value in sorted(self._inner):
+        # An earlier release may have masked less or more of a value than this one does.
+        for value in sorted(self._other_extents):
             if needed <= self._known.keys():
                 break
             self._raw_text_placeholder(value)
@@ -170,7 +170,7 @@ class Masker:
             if "\n" in scalar.text and may_be_redacted(scalar.text):
                 self._found.update(find_passwords(scalar.text))
                 if scalar in found:
-                    self._remember_inner_values(scalar.text, secret_spans(scalar.text) or ())
+                    self._remember_parts(scalar.text, secret_spans(scalar.text) or ())
                 elif source := self._mask_config(document, scalar):
                     sources[scalar] = source
         text = replace_scalars(document, sources)
@@ -183,7 +183,7 @@ class Masker:
         if spans == []:
             return ""
         values = {text[start:end] for start, end in spans or ()}
-        self._remember_inner_values(text, spans or ())
+        self._remember_parts(text, spans or ())
         # Escapes or folding can keep a value from appearing literally in the source.
         if not spans or scalar.anchor or any(text.count(v) != source.count(v) for v in values):
             return self._make_placeholder(text, scalar_source(document, scalar))
@@ -204,6 +204,8 @@ class Masker:
     def _mask_secret_spans(self, text: str, *, is_example: bool = False) -> str:
         """Mask the parts of a text that reports hide, such as comments, keys and config values."""
         spans = secret_spans(text, is_example=is_example)
+        if spans:
+            self._other_extents.add(text)
         if spans is None and PLACEHOLDER.search(text):  # a digest must not cover a different digest
             spans = credential_spans(text)
         return (
@@ -217,15 +219,15 @@ class Masker:
             (start, end) for start, end in spans if not PLACEHOLDER.search(text, start, end)
         ]
         self._found.update(text[start:end] for start, end in unmasked)
-        self._remember_inner_values(text, unmasked)
+        self._remember_parts(text, unmasked)
         return replace_spans(text, unmasked, self._raw_text_placeholder)
 
-    def _remember_inner_values(self, text: str, spans: Iterable[Span]) -> None:
+    def _remember_parts(self, text: str, spans: Iterable[Span]) -> None:
         """Keep secrets for `restore_secrets` that may get no placeholder of their own."""
         for start, end in spans:
             value = text[start:end]
-            self._inner.add(value)
-            self._inner.update(value[first:last] for first, last in credential_spans(value))
+            self._other_extents.add(value)
+            self._other_extents.update(value[first:last] for first, last in credential_spans(value))
 
     def _raw_text_placeholder(self, text: str) -> str:
         """Return a placeholder for raw text, distinct from that of a scalar with this value."""

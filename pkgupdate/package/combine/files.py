@@ -248,6 +248,7 @@ class FileMerger:
         """
         from pkgupdate.merge.text.additions import TextAdditions
         from pkgupdate.merge.text.diff3 import merge_lines
+        from pkgupdate.secret_lines import looks_secret
         from pkgupdate.secrets import holds_secret
 
         policy = self._policy
@@ -265,7 +266,9 @@ class FileMerger:
         if whole.rule is not Rule.TEXT:
             decisions.append(whole.decision())
             return upstream if whole.winner == "upstream" else local
-        hides_values = bool(merge.collisions) and any(map(holds_secret, texts))
+        hides_values = bool(merge.collisions) and any(
+            looks_secret(text) and holds_secret(text) for text in texts
+        )
         verdicts = [_judge_hunk(file, hunk, policy, hides_values) for hunk in merge.collisions]
         text = merge.text
         if not has_markers:
