@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Value
@@ -38,11 +38,14 @@ from pkgupdate.references.image_ref import (
     split_prefixed_image,
 )
 
+_OTHER_REPOSITORY: Final = "check that the local repository has this version"
+
 
 def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combined | None:
     """Merge three references to one image by their parts; None if they do not combine.
 
-    Colliding names never combine: upstream's tag may not exist under the local name.
+    Colliding names never combine: upstream's tag may not exist under the local name. If only local
+    chose a different image, it stays and gets upstream's tag, as a collision.
     """
     original, upstream, local = map(parse_image, values)
     if original is None or upstream is None or local is None:
@@ -52,6 +55,10 @@ def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combin
             return None  # a kustomization may set the version, keyed by the old name
     name = _merge_image_name(original.name, upstream.name, local.name)
     if name is None:
+        is_one_part_each = original.name == upstream.name and original.version == local.version
+        if is_one_part_each and on_conflict is OnConflict.RULES:
+            merged = local.name + "".join(upstream.version)
+            return Combined(merged, Rule.IMAGE_PARTS, True, _OTHER_REPOSITORY)
         return None
     tag = _merge_image_part(original.tag, upstream.tag, local.tag)
     digest = _merge_image_part(original.digest, upstream.digest, local.digest)
@@ -82,12 +89,14 @@ class ImageFields(NamedTuple):
     winner: that side, if the fields do not collide.
     about: upstream's image, if local selects a different one through a field outside the group.
     result: the local image name, rewritten into upstream's new field layout.
+    proposal: the local name with upstream's version, for a collision that nobody decides.
     """
 
     names: frozenset[str] = frozenset()
     winner: Winner | None = None
     about: str = ""
     result: Mapping[Value, Value] | None = None
+    proposal: Mapping[Value, Value] | None = None
 
 
 def image_field_groups(maps: Sides[dict[Value, Value]]) -> tuple[ImageFields, ...]:
@@ -145,7 +154,14 @@ def _field_groups(
         group = ImageFields(frozenset({REGISTRY}), "local")
     else:
         fields -= {REGISTRY} if _only_registry_changed(maps, name) else set()
-        return (_image_field_group(maps, (*fields, *version), about),)
+        group = _image_field_group(maps, (*fields, *version), about)
+        versions: Sides[dict[Value, Value]]
+        versions = maps.map(lambda side: {key: side[key] for key in version if key in side})
+        is_one_part_each = names.original == names.upstream and versions.original == versions.local
+        if is_one_part_each and not about:
+            local_name = {key: value for key, value in maps.local.items() if key in fields}
+            group = group._replace(proposal={**local_name, **versions.upstream})
+        return (group,)
     return group, _image_field_group(maps, version)
 
 

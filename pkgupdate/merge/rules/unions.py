@@ -26,6 +26,7 @@ from pkgupdate.merge.decisions import FreeValue, Kind, Rule
 from pkgupdate.merge.judge import ASKED, Restriction
 from pkgupdate.merge.match.cli_flags import has_shell_script
 from pkgupdate.merge.match.maps import Fields
+from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.images import image_field_groups, merge_function_image
 from pkgupdate.merge.rules.partial_policy import split_by_policy
@@ -49,6 +50,7 @@ class FieldGroup(NamedTuple):
     winner: the side to take without a collision.
     about: what the fields describe. If set, even an upstream-only change collides.
     result: the value to write in place of upstream's.
+    proposal: the value to write if the default rules, and no policy or answer, end the collision.
     """
 
     fields: frozenset[str] = frozenset()
@@ -58,6 +60,7 @@ class FieldGroup(NamedTuple):
     winner: Winner | None = None
     about: str = ""
     result: Mapping[Value, Value] | None = None
+    proposal: Mapping[Value, Value] | None = None
 
     def has_field(self, key: Value) -> bool:
         """Return whether the field belongs to the group."""
@@ -109,11 +112,17 @@ def merge_exclusive_fields(
         result, is_custom = verdict.result, isinstance(verdict.winner, FreeValue)
         if group.result is not None and verdict.winner == "upstream":
             result, is_custom = dict(group.result), True
+        elif group.proposal and verdict.winner == "upstream" and _is_left_to_rules(record, path):
+            result, is_custom = dict(group.proposal), True
         record.add_verdict(
             verdict, _field_group_edits(fields, group, result, is_custom), result=result, note=note
         )
         decided.update(filter(group.has_field, fields.keys))
     return decided
+
+
+def _is_left_to_rules(record: Record, path: Path) -> bool:
+    return record.policy.on_conflict is OnConflict.RULES and record.user_choice(path) is None
 
 
 def _field_groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
@@ -130,8 +139,10 @@ def _field_groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
     if schema.shape == "struct":
         return program + exclusive_field_groups(schema.type_name)
     return program + tuple(
-        FieldGroup(present, together=True, winner=winner, about=about, result=result)
-        for names, winner, about, result in image_field_groups(fields.data)
+        FieldGroup(
+            present, together=True, winner=winner, about=about, result=result, proposal=proposal
+        )
+        for names, winner, about, result, proposal in image_field_groups(fields.data)
         if (present := names.intersection(fields.keys)) and (len(present) > 1 or winner or about)
     )
 
@@ -140,8 +151,10 @@ def _join_tag_to_image(group: FieldGroup, functions: Sides[dict[Value, Value]]) 
     """Join `tag` to `image` if a side changed the version in `image`, which `tag` overrides."""
     versions = {image.version for f in functions if (image := parse_image(f.get("image")))}
     if group.has_field("image") and len(versions) > 1 and any("tag" in f for f in functions):
-        _, winner, _, result = merge_function_image(functions)
-        return FieldGroup(group.fields | {"tag"}, together=True, winner=winner, result=result)
+        merged = merge_function_image(functions)
+        return FieldGroup(
+            group.fields | {"tag"}, together=True, winner=merged.winner, result=merged.result
+        )
     return group
 
 

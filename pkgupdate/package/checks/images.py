@@ -126,7 +126,8 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
         [_effective_images(side, route, referenced) for side in sides] for route in _ROUTES
     )
     collided = {*_images_in_collisions(ctx.decisions)}
-    for image, reason in _find_unmirrored_images(pods, functions):
+    upstreams = {image for path in paths for image in referenced(path, ctx.upstream.text(path))}
+    for image, reason in _find_unmirrored_images(pods, functions, files.keys() - upstreams):
         if users := [
             path for path in files[image] if (path, _image_base_name(image)) not in collided
         ]:
@@ -146,9 +147,12 @@ def _may_rename_images(
 
 
 def _find_unmirrored_images(
-    pods: list[Set[str]], functions: list[Set[str]]
+    pods: list[Set[str]], functions: list[Set[str]], composed: Set[str]
 ) -> Iterator[tuple[str, str]]:
-    """Yield images with reasons, given the images of the original, local and result."""
+    """Yield images with reasons, given the images of the original, local and result.
+
+    composed: the new images that upstream does not name, so the merge put their names together.
+    """
     original, local, result = (a | b for a, b in zip(pods, functions, strict=True))
     of_pods, of_functions = (
         _RegistryMirror.from_images(*(kind[:2] if kind[0] else (original, local)))
@@ -159,6 +163,8 @@ def _find_unmirrored_images(
         mirror = of_pods if image in pods[-1] else of_functions
         if image in original and (replacement := _closest_image(image, local - original)):
             yield image, f"upstream's image; the local package used {replacement}"
+        elif image in composed and _registry_host(image) in mirror.registries:
+            yield image, "a guess: upstream moved the image, and the mirror may not have this path"
         elif _image_base_name(image) not in moved and mirror.mirrors_registry(
             _registry_host(image)
         ):

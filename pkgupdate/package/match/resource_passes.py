@@ -10,7 +10,7 @@ from operator import attrgetter
 from types import MappingProxyType
 from typing import Final, Literal, Self, TypeAlias
 
-from pkgupdate.document.merge_comment import read_merge_comment
+from pkgupdate.document.merge_comment import MERGE_MARK, read_merge_comment
 from pkgupdate.matching import thresholds
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
 from pkgupdate.matching.scores import (
@@ -334,6 +334,36 @@ def _match_in_renamed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
         yield from m.propose_pairs_by_key(renamed_identity, lambda r: (r.path, r.identity))
 
 
+def _match_in_relocated_namespace(m: ResourceMatcher) -> Pairs[Resource]:
+    """Match the resources that changed both their namespace and their file."""
+
+    def relocated_identity(r: Resource) -> Hashable:
+        if not r.identity or not r.identity.namespace:
+            return None
+        name = m.around.relocated_namespaces.get(r.identity.namespace)
+        return None if name is None else r.identity._replace(namespace=name)
+
+    if any(r.identity and r.identity.namespace for r in m.added_items()):
+        yield from m.propose_pairs_by_key(relocated_identity, _identity, m.is_moved)
+
+
+def _match_by_fetched_name(m: ResourceMatcher) -> Pairs[Resource]:
+    """Match by a merge comment whose namespace a `customize` rule has replaced in the original."""
+    if m.is_upstream:
+        return
+    originals = {r.identity for r in m.old}
+
+    def fetched_name(r: Resource) -> Hashable:
+        fetched = r.fetched_identity
+        if MERGE_MARK not in r.part.text or not fetched or fetched in originals:
+            return None
+        return r.path, fetched._replace(namespace="")
+
+    yield from m.propose_pairs_by_key(
+        lambda r: (r.path, _identity_without_namespace(r)) if r.is_named else None, fetched_name
+    )
+
+
 def _match_across_api_groups(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     return m.propose_pairs_by_key(partial(_identity_without_field, "group", scope), when=m.is_moved)
 
@@ -471,6 +501,7 @@ ADDITION_PASSES: Final = (*_EQUAL, _LONE, _SAME_DIRECTORY)
 """For resources that both sides added."""
 NAME_PASSES: Final[tuple[ResourcePass, ...]] = (
     *_EQUAL,
+    Pass("resource-merge-comment", "declared", _match_by_fetched_name),
     Pass("resource-name-pattern", "declared", _match_by_name_pattern),
     Pass("resource-name-pattern", "declared", _match_by_literal_name),
     Pass("resource-extended-pattern", "heuristic", _match_extended_name_pattern),
@@ -494,6 +525,7 @@ MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
     Pass("resource-retired-group", "declared", _match_retired_api_group),
     Pass("resource-group", "heuristic", partial(_match_across_api_groups, _file)),
     Pass("resource-namespace", "heuristic", _match_across_namespaces),
+    Pass("resource-namespace", "heuristic", _match_in_relocated_namespace),
     Pass("resource-references", "heuristic", partial(_match_confirmed_renames, _file)),
     Pass("resource-listed-files", "heuristic", _match_by_listed_files),
     Pass("resource-similar", "heuristic", partial(_match_similar_unnamed, _file, by_lines=True)),

@@ -128,7 +128,7 @@ def _search_for_moved_resource(local: ResourceMatcher, old: Resource) -> None:
     """Look in all local files for a resource that seems to have been deleted."""
     assert old.identity
     searches, namespace = [(_FOUND, old.identity)], old.identity.namespace
-    if renamed := namespace and local.around.renamed_namespaces.get(namespace):
+    if renamed := namespace and local.around.relocated_namespaces.get(namespace):
         searches.append((_FOUND_IN_NAMESPACE, old.identity._replace(namespace=renamed)))
     for step, identity in searches:
         found = local.finder.find_by_identity(identity)

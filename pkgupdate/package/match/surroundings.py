@@ -138,6 +138,26 @@ class MatchContext:
             self._namespaced_objects, {r.identity.namespace for r in self._after if r.identity}
         )
 
+    @cached_property
+    def relocated_namespaces(self) -> Mapping[str, str]:
+        """Like `renamed_namespaces`, but some resources may remain in the old namespace.
+
+        Heuristic: all objects that left it reappear in one namespace that the original lacks. An
+        update writes its additions into upstream's namespace, which must not hide a local move.
+        """
+        before, after = map(_namespaces_by_object, self._versions)
+        known = {*chain(*before.values())}
+        destinations = defaultdict(set)
+        for name, spaces in before.items():
+            now = after.get(name, set())
+            for space in spaces - now if len(spaces) == 1 else ():
+                destinations[space] |= now
+        moves = {}
+        for space, targets in destinations.items():
+            if len(targets) == 1 and targets.isdisjoint(known):
+                moves[space] = targets.pop()
+        return {**moves, **self.renamed_namespaces}
+
     def moved_with_namespace(self, old: Resource, new: Resource) -> bool:
         """Return whether a change of namespace needs no guess.
 
