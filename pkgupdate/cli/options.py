@@ -385,6 +385,13 @@ AcceptUpstreamOption = Annotated[
         help="If the merge base is unknown, let upstream win wherever files differ.",
     ),
 ]
+RememberOption = Annotated[
+    bool,
+    typer.Option(
+        "--remember",
+        help="Infer namespace, mirror and label rules from your changes, and store them.",
+    ),
+]
 MovedOption = Annotated[
     list[str] | None,
     typer.Option(
@@ -451,6 +458,7 @@ def build_update_options(
     accept_upstream: bool = False,
     form: Format = Format.TEXT,
     moved: list[str] | None = None,
+    remember: bool = False,
 ) -> "UpdateOptions":
     """Convert settings to planner options that log to the console.
 
@@ -467,6 +475,7 @@ def build_update_options(
         original=original,
         accept_upstream=accept_upstream,
         moved=parse_moves(moved or ()),
+        remember=remember,
         trace_kept=console.is_verbose(),
         trace_all=form in (Format.MUTATIONS, Format.HTML),
         trace_sources=form is Format.MUTATIONS,

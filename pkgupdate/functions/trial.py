@@ -39,8 +39,8 @@ def unrendered_additions(before: Tree, after: Tree, changes: Iterable[FileChange
             if old
             else []
         )
-        pending = grown & _files_changed_by_render(new, after, grown) if new else set()
-        is_rendered = bool(pending) and not _files_changed_by_render(
+        pending = grown & files_changed_by_render(new, after, grown) if new else set()
+        is_rendered = bool(pending) and not files_changed_by_render(
             old, before, before.entries.keys()
         )
     except PkgUpdateError:  # other checks report a broken pipeline or file
@@ -48,9 +48,7 @@ def unrendered_additions(before: Tree, after: Tree, changes: Iterable[FileChange
     return sorted(pending) if is_rendered else []
 
 
-def _files_changed_by_render(
-    steps: Sequence[PipelineStep], tree: Tree, paths: Set[str]
-) -> set[str]:
+def files_changed_by_render(steps: Sequence[PipelineStep], tree: Tree, paths: Set[str]) -> set[str]:
     """Render some files, or all if a function reads other resources than its config file."""
     if not any(s.name == "apply-replacements" or {"when", "configRef"} & {*s.entry} for s in steps):
         configs = {join_path(s.directory, str(s.entry.get("configPath"))) for s in steps}

@@ -22,7 +22,7 @@ from pkgupdate.package.tree import FileKind, MemoryTree, Tree, read_file_state
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import changed_tree, fetched_trees
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.views import upstream_view
+from pkgupdate.planning.views import customized_view, upstream_view
 from pkgupdate.settings.config import load_config
 
 
@@ -59,16 +59,16 @@ def locked_upstream_trees(
             from pkgupdate.sources.masking import Masker
 
             bases = map(read_base, packages, kptfiles)
-            return Sides(
-                *(MemoryTree(Masker(b.salt).restore_secrets(b.files, *secrets)) for b in bases)
-            )
+            trees = (MemoryTree(Masker(b.salt).restore_secrets(b.files, *secrets)) for b in bases)
+            return Sides(*(customized_view(tree, kptfiles[-1]) for tree in trees))
         locks = [kptfile.require_lock() for kptfile in kptfiles if not kptfile.stores_base]
         options = UpdateOptions.from_config(load_config(None, {"offline": offline or None}))
         with Repositories(options) as repositories:
             found = fetched_trees(repositories, locks)
             if len(found) == len(packages):
                 views = (upstream_view(found[lock], kptfiles[-1].tracking) for lock in locks)
-                return Sides(*map(_copy_to_memory, views))
+                customized = (customized_view(view, kptfiles[-1]) for view in views)
+                return Sides(*map(_copy_to_memory, customized))
     return None
 
 

@@ -10,9 +10,11 @@ from pathlib import Path
 from typing import Literal, TypeAlias
 
 from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.next_version import next_version
+from pkgupdate.planning.package_rules import has_rule_steps
 from pkgupdate.planning.packages import (
     LocalPackage,
     convert_read_errors,
@@ -22,6 +24,7 @@ from pkgupdate.planning.packages import (
 )
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.selected_files import locked_tree
+from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import local_view
 from pkgupdate.upstream.address import check_ref, normalize_directory
@@ -68,6 +71,8 @@ class ComparedVersions:
     target: ResolvedRef | None
     trees: dict[Side, Tree]
     left_out: list[str] = field(default_factory=list)
+    rule_steps: list[str] = field(default_factory=list, kw_only=True)
+    """The pipeline functions that ran on upstream's files, because the package is rendered."""
 
 
 @contextmanager
@@ -103,9 +108,28 @@ def open_versions(
         upstream_tree = trees.get("upstream", EMPTY_TREE)
         local = local_view(local, package.kptfile, trees["original"], upstream_tree)
         local = checkout.tree_in_stored_form(local, trees["original"], upstream_tree)
+        steps: list[str] = []
+        if not options.policy.kpt_compat and has_rule_steps(local):
+            trees, steps = _with_pipeline_rules(trees, local)
+        trees["local"] = local
         yield ComparedVersions(
-            package, lock.ref, lock.commit, target, {**trees, "local": local}, left_out
+            package, lock.ref, lock.commit, target, trees, left_out, rule_steps=steps
         )
+
+
+def _with_pipeline_rules(
+    trees: dict[Side, Tree], local: Tree
+) -> tuple[dict[Side, Tree], list[str]]:
+    """Render upstream's versions as an update does, and name the functions that changed them."""
+    from pkgupdate.customize.pipeline import apply_pipeline_rules
+
+    original = trees["original"]
+    before, after = apply_pipeline_rules(
+        Sides(original, trees.get("upstream", original), local), ()
+    )
+    changes = {"original": before.changes, "upstream": after.changes}
+    rendered = {side: changed_tree(tree, changes[side]) for side, tree in trees.items()}
+    return rendered, list(dict.fromkeys(before.ran)) if before.changes else []
 
 
 def _versions_from_git(

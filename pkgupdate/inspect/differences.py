@@ -21,6 +21,7 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.paths import Foreign
 from pkgupdate.planning.origins import attach_origin, provenance_if_available
+from pkgupdate.planning.package_rules import applied_rules
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.brief import CHANGED, as_multiline_texts, text_changes
@@ -126,6 +127,9 @@ def render_text(
 ) -> str:
     """Format one line per difference, grouped by file and resource."""
     lines = [style(comparison_title(versions, kind), "title"), ""]
+    if rules := _rule_lines(versions):
+        lines += [style("Rules (not listed as differences)", "title")]
+        lines += [*(f"  {rule}" for rule in rules), ""]
     if len(found) == 1:
         (pair,) = found
         lines += _render_two_way(found[pair], style)
@@ -164,6 +168,8 @@ def render_stat(
 def render_markdown(versions: ComparedVersions, kind: DiffType, found: Found) -> str:
     """Format the changes made on both sides, then one table per comparison."""
     blocks = [[f"## {escape(comparison_title(versions, kind))}"], [_summary_line(found)]]
+    if rules := _rule_lines(versions):
+        blocks += [["### Rules"], [f"- {inline_code(rule)}" for rule in rules]]
     if len(found) > 1:
         upstream, local = found.values()
         theirs = {d.key for d in upstream}
@@ -210,6 +216,7 @@ def render_json(versions: ComparedVersions, kind: DiffType, found: Found) -> str
         "upstream": {"ref": target.ref, "commit": target.commit} if target else None,
         "differences": list(_three_way_json(found) if len(found) > 1 else _two_way_json(found)),
         "leftOut": versions.left_out,
+        "customize": applied_rules(versions.package.kptfile).sections,
         "summary": _total_difference_counts(found)._asdict(),
     }
     return json.dumps(data, indent=2) + "\n"
@@ -315,6 +322,13 @@ def comparison_title(versions: ComparedVersions, kind: DiffType) -> str:
             "3way": f"{name}: upstream {compared} and local against {fetched}",
         }[kind.value]
     )
+
+
+def _rule_lines(versions: ComparedVersions) -> list[str]:
+    """Describe the rules that were applied to upstream's files before the comparison."""
+    rules = [*applied_rules(versions.package.kptfile).describe()]
+    rules += (f"function {name}" for name in versions.rule_steps)
+    return [printable(redact(rule)) for rule in rules]
 
 
 def _not_compared_note(directory: str, versions: ComparedVersions) -> str:

@@ -193,7 +193,8 @@ class _FunctionRun:
         from pkgupdate.planning.plan import plan_tree
         from pkgupdate.planning.update_options import UpdateOptions
 
-        options = UpdateOptions.from_config(settings, self._config.ref)
+        # A function cannot see parent folders; the Kptfile records the rules that came from them.
+        options = UpdateOptions.from_config(settings, self._config.ref)._replace(customize=None)
         plan = plan_tree(self._local, options, self._item_trees)
         plan.changes = self._record_skipped_files(plan.changes)
         report = report_plan("fn", plan, dry_run=dry_run)
@@ -225,6 +226,12 @@ class _FunctionRun:
             for side in ("original", "upstream")
         )
         trees: Sides[Tree] = Sides(original, upstream, self._local)
+        if rules := settings.customize:
+            from pkgupdate.customize.trees import customized_tree
+
+            trees = Sides(
+                customized_tree(original, rules), customized_tree(upstream, rules), self._local
+            )
         merge = merge_trees(
             trees,
             policy=settings.policy(),

@@ -49,7 +49,7 @@ def adopt_package(
     Raises PackageError `base-not-found` or `already-tracked`, and UpstreamError.
     """
     with convert_read_errors(path), Repositories(options) as repositories:
-        copy = LocalCopy(path)
+        copy = LocalCopy(path, remembers=options.remember)
         if isinstance(address, str):
             address = parse_source(address) or address
         if copy.kptfile.lock:

@@ -11,11 +11,14 @@ from shlex import quote
 from typing import Final
 
 from pkgupdate.adoption.base import Candidate
+from pkgupdate.customize.inference import infer_rules
+from pkgupdate.customize.trees import customized_tree
 from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import (
     NEW_KPTFILE,
+    Kptfile,
     read_kptfile,
 )
 from pkgupdate.kptfile.rewrite import set_name
@@ -23,13 +26,21 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.package_rules import applied_rules, record_rules
 from pkgupdate.planning.packages import fetched_files, own_files
 from pkgupdate.planning.refusals import check_package
+from pkgupdate.planning.remembering import store_rules
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.views import local_view
 from pkgupdate.printable import printable
 from pkgupdate.repository import find_repository
-from pkgupdate.settings.policy_file import POLICY_FILES, UNDEPLOYED_POLICY, find_policy_file
+from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization, inherited_rules
+from pkgupdate.settings.policy_file import (
+    POLICY_FILES,
+    UNDEPLOYED_POLICY,
+    find_policy_file,
+    read_policy_files,
+)
 from pkgupdate.upstream.versions import parse_version
 
 MIN_EXPLAINED: Final = 0.85
@@ -52,12 +63,18 @@ class Adoption:
     changes: list[FileChange]
     update_command: str
     notes: list[str] = field(default_factory=list)
+    rules: Customization = field(default=NO_CUSTOMIZATION, kw_only=True)
+    """The rules that the copy follows and no policy has yet, or that were just remembered."""
 
 
 class LocalCopy:
-    """The local files. `path` is a folder, or one file in the folder that gets the Kptfile."""
+    """The local files. `path` is a folder, or one file in the folder that gets the Kptfile.
 
-    def __init__(self, path: Path) -> None:
+    remembers: store the `customize` rules that the files follow.
+    """
+
+    def __init__(self, path: Path, *, remembers: bool = False) -> None:
+        self.remembers = remembers
         self.path, self.root = path, path.parent if path.is_file() else path
         self.is_file, self.is_addition = self.path != self.root, False
         if not self.root.is_dir() or os.path.lexists(self.root / KPTFILE):
@@ -117,7 +134,13 @@ class LocalCopy:
         kptfile = read_kptfile(self.workspace.read(KPTFILE))
         original = fetched_files(base, self.left_out, kptfile)
         local = local_view(self.workspace.tree(""), kptfile, original)
+        rules = self._new_rules(kptfile, original, local)
+        if self.remembers and rules:
+            original = customized_tree(original, rules)
         found = diff_trees(original, local)
+        if self.remembers and rules:
+            record_rules(self.workspace, "", applied_rules(kptfile).overridden_by(rules))
+            store_rules(self.workspace, "", rules)
         lock = kptfile.require_lock()
         is_pinned = lock.ref in (lock.commit, candidates[0].tag) or parse_version(lock.ref)
         targets = {"generator": "@LABEL --from -", "url": "@VERSION"}
@@ -132,7 +155,13 @@ class LocalCopy:
             found,
             self.workspace.changes(),
             command,
+            rules=rules,
         )
+
+    def _new_rules(self, kptfile: Kptfile, original: Tree, local: Tree) -> Customization:
+        """Infer the rules that the copy follows, except those that a policy has already."""
+        declared = inherited_rules(policy.customize for policy in read_policy_files(self.root))
+        return infer_rules(original, local, applied_rules(kptfile).overridden_by(declared))
 
 
 def require_good_match(

@@ -11,7 +11,8 @@ from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING
 
-from pkgupdate.errors import ApplyError, PackageError, UpstreamError
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.errors import ApplyError, DocumentError, PackageError, PolicyError, UpstreamError
 from pkgupdate.journal import system_calls
 from pkgupdate.journal.folder import Folder, Found, open_directory
 from pkgupdate.journal.state import lock_package
@@ -19,11 +20,13 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import NEW_KPTFILE, LockSection, UpstreamSection, read_kptfile
 from pkgupdate.kptfile.rewrite import set_name
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.changes import FileChange
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.load.links import keep_links_inside
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.package_rules import record_rules
 from pkgupdate.planning.package_walk import NestedPackages
 from pkgupdate.planning.plan import Plan, lfs_notes
 from pkgupdate.planning.planner import PackagePlan, Planner, ref_to_record
@@ -33,7 +36,9 @@ from pkgupdate.planning.strategies import DEFAULT_STRATEGY, find_strategy
 from pkgupdate.planning.trees import CommitTree, Workspace
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import record_git_upstream, upstream_view
-from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY
+from pkgupdate.printable import printable
+from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization, inherited_rules
+from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY, is_policy_file, read_policy_files
 from pkgupdate.upstream.address import Address, move_path_prefix_into_ref
 
 if TYPE_CHECKING:
@@ -63,13 +68,14 @@ def get_package(
     PackageError `destination-exists`, `destination-unusable`, ApplyError `apply-failed`, and
     UpstreamError as `plan_update` does.
     """
-    options = options or UpdateOptions()
     root = _resolve_destination(address, dest)
+    options = _with_inherited_rules(options or UpdateOptions(), root)
     workspace = Workspace(EMPTY_TREE)
     with _create_parent_folders(root), lock_package(root):
         _check_checkout(root)
         with Repositories(options) as repositories:
             plan = _plan_new_package(address, root, workspace, repositories, options, where)
+        _drop_upstream_rules(workspace, plan)
         _check_filter(workspace, where)
         if for_deployment:
             _set_package_context_name(workspace, root.name)
@@ -100,16 +106,40 @@ def get_snapshot(
         KPTFILE, FileState.whole(FileKind.FILE, set_name(read_kptfile(NEW_KPTFILE), root.name))
     )
     ref = start_tracking(workspace, address, {"policy-file": UNDEPLOYED_POLICY, "where": where})
-    options = options._replace(root=root, accept_upstream=True)
+    options = _with_inherited_rules(options, root)._replace(root=root, accept_upstream=True)
     with _create_parent_folders(root), lock_package(root), Repositories(options) as repositories:
         _check_checkout(root)
         planner = Planner(workspace, repositories, options)
         plan = Plan(root, [planner.plan_package("", ref=ref)], workspace.changes(), planner.notes)
+        _drop_upstream_rules(workspace, plan)
         _check_filter(workspace, where)
         _write_new_package(root, plan.changes)
     if address.userinfo:
         plan.notes.append("the credentials are not stored; for updates, put them in ~/.netrc")
     return plan
+
+
+def _with_inherited_rules(options: UpdateOptions, root: Path) -> UpdateOptions:
+    """Add the `customize` rules of the folders around a new package."""
+    rules = inherited_rules(policy.customize for policy in read_policy_files(root))
+    return options._replace(customize=rules)
+
+
+def _drop_upstream_rules(workspace: Workspace, plan: Plan) -> None:
+    """Remove `customize` from fetched policy files: it could override the repository's mirror."""
+    for path in list(filter(is_policy_file, workspace)):
+        content = workspace.read(path)
+        if not workspace.entry(path).kind.is_file or "customize" not in decode_lenient(content):
+            continue
+        from pkgupdate.settings.customization_edit import without_rules
+
+        with suppress(DocumentError, PolicyError):  # an unreadable policy has no effect
+            if (rest := without_rules(content, path)) != content:
+                workspace.rewrite_file(path, rest)
+                plan.changes[:] = workspace.changes()
+                plan.notes.append(
+                    f"upstream's `customize` rules in {printable(path)} were left out"
+                )
 
 
 def _check_filter(workspace: Workspace, where: str) -> None:
@@ -236,7 +266,7 @@ def _plan_new_package(
     withheld: list[Decision] = []
     if not options.allow_outside_links:
         sides, withheld = keep_links_inside(sides)
-    merged = resource_merge(sides, settings)
+    merged, rule_notes, rule_warnings = _copy_with_rules(sides, settings, options.customize)
     for change in merged.changes:
         workspace.set_file(change.path, change.after)
     if KPTFILE not in workspace:
@@ -256,6 +286,9 @@ def _plan_new_package(
         "", root.name, repo, directory, strategy, "", "", lock.ref, lock.commit, decisions
     )
     planner = Planner(workspace, repositories, options)
+    record_rules(workspace, "", options.customize or NO_CUSTOMIZATION)
+    planner.notes += rule_notes
+    fetched.warnings += rule_warnings
     if where:
         from pkgupdate.planning.resource_filter import unfiltered_notes
 
@@ -273,6 +306,22 @@ def _plan_new_package(
     if options.recurse:
         walk.fetch_subpackages()
     return Plan(root, [fetched, *walk.plans], workspace.changes(), planner.notes)
+
+
+def _copy_with_rules(
+    sides: Sides[Tree], settings: MergeSettings, rules: Customization | None
+) -> tuple[PackageMerge, list[str], list[MergeWarning]]:
+    """Merge upstream into an empty package. Returns notes and warnings about the rules too."""
+    if not rules:
+        return resource_merge(sides, settings), [], []
+    from pkgupdate.planning.customized import customize_sides
+
+    customized = customize_sides(sides, rules, lazily=False)
+    merged = resource_merge(sides._replace(upstream=customized.upstream), settings)
+    merged.changes = customized.finish(merged.changes)
+    warnings = apply_warning_rules(customized.warnings(merged), settings.policy)
+    notes = [f"rule now applied: {printable(rule)}" for rule in rules.describe()]
+    return merged, [*notes, *customized.notes(merged.changes)], warnings
 
 
 def _write_new_package(root: Path, changes: list[FileChange]) -> None:

@@ -22,7 +22,7 @@ from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.selected_files import locked_tree
 from pkgupdate.planning.trees import fetched_trees
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.views import upstream_view
+from pkgupdate.planning.views import customized_view, upstream_view
 from pkgupdate.provenance.lookup import Line, Provenance, trace_package
 from pkgupdate.provenance.steps import package_history
 from pkgupdate.provenance.trace import Tracer
@@ -126,14 +126,18 @@ def locked_trees(
                     | {BASE_FILE: FileState.whole(FileKind.FILE, content)}
                 )
                 trees |= dict.fromkeys(
-                    (lock for lock in locks if lock.commit == base.content_hash), tree
+                    (lock for lock in locks if lock.commit == base.content_hash),
+                    customized_view(tree, kptfile),
                 )
         return trees
     for lock in trees:
         with suppress(UpstreamError):
             if kptfile.source_type == GIT_FILES:
                 trees[lock] = locked_tree(repositories.open(lock.repo), lock, kptfile)
-    return {lock: upstream_view(tree, kptfile.tracking) for lock, tree in trees.items()}
+    return {
+        lock: customized_view(upstream_view(tree, kptfile.tracking), kptfile)
+        for lock, tree in trees.items()
+    }
 
 
 def provenance_if_available(root: Path, files: Collection[str]) -> Provenance | None:

@@ -21,7 +21,7 @@ from pkgupdate.package.model.subpackages import package_dirs, without_directorie
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package
-from pkgupdate.planning.views import tracked_files, upstream_view
+from pkgupdate.planning.views import customized_view, tracked_files, upstream_view
 from pkgupdate.settings.policy_file import folders_containing
 
 
@@ -105,6 +105,7 @@ def fetched_files(tree: Tree, left_out: Iterable[str], kptfile: Kptfile) -> Tree
     Independent subpackages are omitted, and a missing Kptfile is created.
     """
     tree = upstream_view(without_directories(tree, left_out), kptfile.tracking)
+    tree = customized_view(tree, kptfile)
     if KPTFILE in tree.entries:
         return tree
     made = initial_kptfile_content(kptfile)

@@ -129,10 +129,11 @@ def plan_update(
 
 
 def is_single_resource_merge(plan: Plan) -> bool:
-    """Return whether the plan covers a single package and uses resource-merge."""
+    """Return whether the plan is one resource-merge of a single package, and nothing else."""
     from pkgupdate.planning.strategies import DEFAULT_STRATEGY
 
-    return [package.strategy for package in plan.packages] == [DEFAULT_STRATEGY]
+    strategies = [package.strategy for package in plan.packages]
+    return strategies == [DEFAULT_STRATEGY] and not plan.packages[0].has_new_rules
 
 
 def normalized_plan(
@@ -220,6 +221,7 @@ def plan_tree(
             plan.skipped_functions = rendering.left_out
         plan.changes = workspace.changes()
         _withhold_policy_changes(plan, tree, has_policy=options.has_policy)
+        _store_remembered_rules(plan, tree)
         plan.notes += lfs_notes(plan.changes)
         if plan.changes:
             from pkgupdate.planning.policy_notes import ineffective_policy_notes
@@ -304,6 +306,20 @@ def _withhold_policy_changes(plan: Plan, local: Tree, *, has_policy: bool) -> No
                 d for d in package.decisions if path_in(package.directory, d.file) not in paths
             ]
         plan.packages[0].decisions += withheld
+
+
+def _store_remembered_rules(plan: Plan, local: Tree) -> None:
+    """Add inferred rules to the policy files, after the guard that would withhold them."""
+    if not any(package.remembered for package in plan.packages):
+        return
+    from pkgupdate.planning.remembering import store_rules
+
+    workspace = Workspace(local)
+    workspace.add_changes("", plan.changes)
+    for package in plan.packages:
+        if package.remembered:
+            plan.notes += store_rules(workspace, package.directory, package.remembered)
+    plan.changes = workspace.changes()
 
 
 def apply_plan(plan: Plan, *, is_step: bool = False) -> None:

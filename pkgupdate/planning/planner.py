@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from functools import partial
 from shlex import join
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
+    CUSTOMIZED,
     PENDING,
     Kptfile,
     LockSection,
@@ -26,15 +28,22 @@ from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.model.subpackages import without_directories
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.next_version import NextVersion, next_version
+from pkgupdate.planning.package_rules import (
+    PackageRules,
+    has_rule_steps,
+    package_rules,
+    record_rules,
+)
 from pkgupdate.planning.policies import policy_for_subdirectory
 from pkgupdate.planning.repositories import Repositories, public_repo
 from pkgupdate.planning.resource_merge import MergeSettings, parent_setter_values
 from pkgupdate.planning.selected_files import has_per_file_merge_bases, locked_tree
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, find_strategy
-from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
+from pkgupdate.planning.trees import CommitTree, Workspace, changed_paths, prefetch_changed_files
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.preload import preload
 from pkgupdate.printable import printable
+from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import (
     TAGS,
@@ -50,7 +59,10 @@ from pkgupdate.upstream.versions import LATEST
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
+    from pkgupdate.merge.policy import Policy
     from pkgupdate.merge.rules.setters import Setters
+    from pkgupdate.package.changes import PackageMerge
+    from pkgupdate.planning.customized import CustomizedSides
     from pkgupdate.upstream.refs import ResolvedRef
     from pkgupdate.upstream.repository import Upstream
 
@@ -71,7 +83,10 @@ class PackagePlan:
     decisions: file paths are relative to this package.
     newer: a newer version to suggest when the package is up to date; None if the
         tags cannot be ordered.
-    texts: the original and upstream files, unless the upstream is an unfiltered Git folder.
+    texts: the original and upstream versions of the changed files, unless the merge read them
+        as they are in a Git folder.
+    remembered: the `customize` rules to add to its policy file.
+    has_new_rules: changed `customize` rules edited local files before the merge.
     """
 
     directory: str
@@ -87,6 +102,8 @@ class PackagePlan:
     newer: str | None = ""
     warnings: list[MergeWarning] = field(default_factory=list, kw_only=True)
     texts: list[dict[str, bytes]] = field(default_factory=list, repr=False, kw_only=True)
+    remembered: Customization = field(default=NO_CUSTOMIZATION, kw_only=True)
+    has_new_rules: bool = field(default=False, kw_only=True)
     has_new_values: bool = field(default=False, kw_only=True)
     """Whether the same chart was rendered by the same Helm, so that only its values can differ."""
 
@@ -168,7 +185,7 @@ class Planner:
         has_work = has_work or PENDING in kptfile.tracking
         if lock and _is_target_already_locked(follows, lock, resolved) and not has_work:
             plan.newer = self._newer_ref(upstream, wanted, request.path, lock, resolved)
-            if plan.strategy not in RESETTING:
+            if plan.strategy not in RESETTING and not self._has_rules_to_settle(directory, kptfile):
                 is_lock_stale = self._has_explicit_original(directory) or _locks_a_name(kptfile)
                 if following != follows or is_lock_stale:
                     self._write_lock(directory, kptfile, following, resolved)
@@ -201,7 +218,8 @@ class Planner:
         path = normalize_directory(follows.directory)
         upstream = self._repositories.open(follows.repo)
         wanted = check_ref(follows.ref if ref is None else ref)
-        if wanted == LATEST and kptfile.tracking and _has_only_branch(upstream, follows):
+        is_annotated = bool(kptfile.tracking.keys() - {CUSTOMIZED})
+        if wanted == LATEST and is_annotated and _has_only_branch(upstream, follows):
             wanted = follows.ref
         preload("merge")
         lock = self._merge_base_lock(kptfile, directory, upstream, path)
@@ -289,59 +307,177 @@ class Planner:
         self.notes += snapshot.notes
         plan.warnings += snapshot.warnings
         self.workspace.rewrite_file(KPTFILE, set_tracking(kptfile, snapshot.tracking))
-        if new != old or strategy in RESETTING:
+        if new != old or strategy in RESETTING or self._has_rules_to_settle("", kptfile):
             self.merge_into_workspace(
                 plan, Sides(snapshot.original, snapshot.upstream, local), left_out
             )
-        store_new_merge_base(self.workspace, snapshot)
+        record = {CUSTOMIZED: self.kptfile("").tracking.get(CUSTOMIZED, "")}
+        store_new_merge_base(self.workspace, snapshot._replace(tracking=snapshot.tracking | record))
         return plan
 
     def merge_into_workspace(
         self, plan: PackagePlan, sides: Sides[Tree], left_out: Callable[[Sides[Tree]], list[str]]
     ) -> None:
-        """Merge the trees of one package into the workspace, and add the decisions to its plan."""
-        from pkgupdate.planning.views import tracked_sides
+        """Merge the trees of one package into the workspace, and add the decisions to its plan.
 
-        directory, merge = plan.directory, find_strategy(plan.strategy)
-        kptfile = self.kptfile(directory)
-        directories = left_out(sides)
-        taking_part: Sides[Tree] = sides.map(lambda tree: without_directories(tree, directories))
-        taking_part = tracked_sides(taking_part, kptfile)
-        if kptfile.source_type or "where" in kptfile.tracking:
-            plan.texts = [{p: tree.read(p) for p in tree.entries} for tree in taking_part[:2]]
-        if not self._options.allow_outside_links:
-            taking_part, withheld = keep_links_inside(taking_part)
-            plan.decisions += withheld
-        settings = MergeSettings(
+        sides: the fetched original and upstream, and the local files.
+        """
+        settings = self._merge_settings(plan.directory)
+        excluded = left_out(sides)
+        tracked = self._tracked_files(plan, sides, excluded)
+
+        # Customise: afterwards all three trees follow the same rules, so no rule is a local edit.
+        rules = self._customize_rules(plan, tracked)
+        if rules.applied != rules.wanted:
+            self._apply_changed_rules(plan, tracked, rules, settings.policy)
+            sides = sides._replace(local=self.workspace.tree(plan.directory))
+            tracked = self._tracked_files(plan, sides, excluded)
+        trees, customized = self._customize(plan, tracked, rules.wanted)
+
+        # Merge: load, match, combine, assemble and check.
+        trees = self._without_outside_links(plan, trees)
+        trees = self._narrow(plan.directory, trees)
+        merged = self._merge(plan, trees, settings)
+
+        # Record the result, and what the user should know about it.
+        if customized:
+            self._finish_customized(plan, customized, merged, settings.policy)
+        plan.decisions += merged.decisions
+        plan.warnings += merged.warnings
+        self._check_untracked_files(plan, sides.local, trees, merged, settings.policy)
+        self.workspace.add_changes(plan.directory, merged.changes)
+        if rules.applied or rules.wanted:
+            record_rules(self.workspace, plan.directory, rules.wanted)
+        self._note_filtered_changes(plan)
+
+    def _merge_settings(self, directory: str) -> MergeSettings:
+        return MergeSettings(
             policy_for_subdirectory(self._options.policy, directory),
             self._options.schema_entries,
             self._options.merge_comments,
             self._parent_setters(directory),
         )
-        taking_part = self._narrow(directory, taking_part)
-        if self._options.render:
-            from pkgupdate.planning.rendered import rendered_sides, use_upstream_identities
 
-            taking_part, names = rendered_sides(taking_part, self._options.render)
-            merged = merge(taking_part, settings)
-            if self._options.after_merge and not directory:
-                merged = self._options.after_merge(taking_part, merged, settings, plan.strategy)
-            merged.changes = list(use_upstream_identities(merged.changes, names))
+    def _tracked_files(
+        self, plan: PackagePlan, sides: Sides[Tree], excluded: list[str]
+    ) -> Sides[Tree]:
+        """Return the files that belong to this package, and not to a subpackage or a neighbour."""
+        from pkgupdate.planning.views import tracked_sides
+
+        own: Sides[Tree] = sides.map(lambda tree: without_directories(tree, excluded))
+        return tracked_sides(own, self.kptfile(plan.directory))
+
+    def _package_rules(self, directory: str, kptfile: Kptfile) -> PackageRules:
+        return package_rules(kptfile, directory, self.workspace, self._options)
+
+    def _has_rules_to_settle(self, directory: str, kptfile: Kptfile) -> bool:
+        """Return whether `customize` rules may change the package although upstream did not."""
+        rules = self._package_rules(directory, kptfile)
+        return self._options.remember or rules.applied != rules.wanted or bool(rules.remembered)
+
+    def _customize_rules(self, plan: PackagePlan, sides: Sides[Tree]) -> PackageRules:
+        """Return the package's rules, with those that `--remember` finds in the local files."""
+        rules = self._package_rules(plan.directory, self.kptfile(plan.directory))
+        if self._options.remember:
+            from pkgupdate.customize.inference import infer_rules
+
+            known = rules.applied.overridden_by(rules.wanted)
+            rules = rules.remembering(infer_rules(sides.original, sides.local, known))
+            if not rules.remembered:
+                self._note(plan, "the local changes follow no further rule to remember")
+        plan.remembered = rules.remembered
+        return rules
+
+    def _apply_changed_rules(
+        self, plan: PackagePlan, sides: Sides[Tree], rules: PackageRules, policy: Policy
+    ) -> None:
+        """Make the existing resources follow the new rules, before upstream's changes arrive."""
+        from pkgupdate.planning.rule_changes import apply_rule_change
+
+        change = apply_rule_change(sides, rules, policy, partial(self._narrow, plan.directory))
+        self.workspace.add_changes(plan.directory, change.changes)
+        plan.decisions += change.decisions
+        plan.warnings += change.warnings
+        plan.has_new_rules = bool(change.changes)
+        for note in change.notes:
+            self._note(plan, note)
+
+    def _customize(
+        self, plan: PackagePlan, sides: Sides[Tree], rules: Customization
+    ) -> tuple[Sides[Tree], CustomizedSides | None]:
+        """Apply the rules to the original and to upstream."""
+        kptfile, customized = self.kptfile(plan.directory), None
+        if rules:
+            from pkgupdate.planning.customized import customize_sides
+
+            # Other strategies, and rules that revert edits, compare every file with the original.
+            is_lazy = plan.strategy == DEFAULT_STRATEGY and not self._options.policy.takes_back
+            customized = customize_sides(sides, rules, lazily=is_lazy)
+            sides = Sides(customized.original, customized.upstream, sides.local)
+        if rules or kptfile.source_type or "where" in kptfile.tracking:
+            plan.texts = _changed_files(sides)
+        return sides, customized
+
+    def _without_outside_links(self, plan: PackagePlan, sides: Sides[Tree]) -> Sides[Tree]:
+        if self._options.allow_outside_links:
+            return sides
+        sides, withheld = keep_links_inside(sides)
+        plan.decisions += withheld
+        return sides
+
+    def _merge(
+        self, plan: PackagePlan, sides: Sides[Tree], settings: MergeSettings
+    ) -> PackageMerge:
+        """Run the strategy. What the package's functions write counts as no local edit."""
+        merge, options = find_strategy(plan.strategy), self._options
+        if not options.render and (settings.policy.kpt_compat or not has_rule_steps(sides.local)):
+            return merge(sides, settings)
+        from pkgupdate.planning import rendered
+
+        if options.render:
+            sides, identities = rendered.rendered_sides(sides, options.render)
         else:
-            merged = merge(taking_part, settings)
-        plan.decisions += merged.decisions
-        plan.warnings += merged.warnings
-        if "files" in kptfile.tracking:
+            unrendered = sides
+            sides, identities = rendered.sides_with_pipeline_rules(sides)
+            if sides is not unrendered:
+                plan.texts = _changed_files(sides)
+        merged = merge(sides, settings)
+        if options.render and options.after_merge and not plan.directory:
+            merged = options.after_merge(sides, merged, settings, plan.strategy)
+        merged.changes = list(rendered.use_upstream_identities(merged.changes, identities))
+        return merged
+
+    def _finish_customized(
+        self, plan: PackagePlan, customized: CustomizedSides, merged: PackageMerge, policy: Policy
+    ) -> None:
+        merged.changes = customized.finish(merged.changes)
+        plan.warnings += apply_warning_rules(customized.warnings(merged), policy)
+        for note in customized.notes(merged.changes):
+            self._note(plan, note)
+
+    def _check_untracked_files(
+        self,
+        plan: PackagePlan,
+        folder: Tree,
+        sides: Sides[Tree],
+        merged: PackageMerge,
+        policy: Policy,
+    ) -> None:
+        """Report on the files and resources that a package with a selection does not follow."""
+        tracking = self.kptfile(plan.directory).tracking
+        if "files" in tracking:
             from pkgupdate.planning.untracked_files import duplicate_resource_warnings
 
-            found = duplicate_resource_warnings(sides.local, taking_part.local, merged.changes)
-            plan.warnings += apply_warning_rules(list(found), settings.policy)
-        self.workspace.add_changes(directory, merged.changes)
-        self._note_filtered_changes(plan)
-        if "where" in kptfile.tracking:
+            duplicates = duplicate_resource_warnings(folder, sides.local, merged.changes)
+            plan.warnings += apply_warning_rules(list(duplicates), policy)
+        if "where" in tracking:
             from pkgupdate.planning.resource_filter import unfiltered_notes
 
-            self.notes += unfiltered_notes(taking_part.upstream, {c.path for c in merged.changes})
+            self.notes += unfiltered_notes(sides.upstream, {c.path for c in merged.changes})
+
+    def _note(self, plan: PackagePlan, note: str) -> None:
+        place = f"{plan.directory}: " if plan.directory else ""
+        self.notes.append(printable(place + note))
 
     def _note_filtered_changes(self, plan: PackagePlan) -> None:
         """Explain how to recover filtered changes: the lock moves past them."""
@@ -522,6 +658,13 @@ def _is_at_prefixed_tag(upstream: Upstream, lock: LockSection) -> bool:
         if tag not in (name, lock.ref) and upstream.current_tag_commit(tag) == lock.commit:
             return True
     return False
+
+
+def _changed_files(sides: Sides[Tree]) -> list[dict[str, bytes]]:
+    """Return the original and the upstream content of the files that upstream changed."""
+    paths = changed_paths(sides.original, sides.upstream)
+    versions = (sides.original, sides.upstream)
+    return [{path: tree.read(path) for path in paths if path in tree.entries} for tree in versions]
 
 
 def _has_only_branch(upstream: Upstream, follows: UpstreamSection) -> bool:

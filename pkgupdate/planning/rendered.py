@@ -7,18 +7,21 @@ values are then equal on all sides, and also apply to resources that upstream ad
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode, decode_lenient
-from pkgupdate.document.merge_comment import add_merge_comment, read_merge_comment
+from pkgupdate.document.merge_comment import MERGE_MARK, add_merge_comment, read_merge_comment
 from pkgupdate.document.stream import Stream
-from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.assemble.layout import replace_documents
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.tree import FileState, Tree
 from pkgupdate.package.write_check import check_write
-from pkgupdate.planning.trees import changed_tree
+from pkgupdate.planning.trees import changed_paths, changed_tree
+
+if TYPE_CHECKING:
+    from pkgupdate.functions.kpt_render import RenderSettings
 
 
 def rendered_sides(
@@ -28,8 +31,26 @@ def rendered_sides(
 
     Raises what `run_pipelines` raises.
     """
+    from pkgupdate.functions.kpt_render import run_pipelines
+
     original = run_pipelines(sides.original, settings, sides.local).changes
     upstream = run_pipelines(sides.upstream, settings, sides.local).changes
+    rendered = Sides(
+        changed_tree(sides.original, original), changed_tree(sides.upstream, upstream), sides.local
+    )
+    return rendered, dict(_renamed_identities(upstream))
+
+
+def sides_with_pipeline_rules(
+    sides: Sides[Tree],
+) -> tuple[Sides[Tree], Mapping[Identity, Identity]]:
+    """Like `rendered_sides`, but run only the built-in steps that act as `customize` rules."""
+    from pkgupdate.customize.pipeline import apply_pipeline_rules
+
+    before, after = apply_pipeline_rules(sides, changed_paths(sides.original, sides.upstream))
+    original, upstream = before.changes, after.changes
+    if not (original or upstream):
+        return sides, {}
     rendered = Sides(
         changed_tree(sides.original, original), changed_tree(sides.upstream, upstream), sides.local
     )
@@ -42,7 +63,7 @@ def use_upstream_identities(
     """Rewrite merge comments in the changes to use upstream's unrendered identities."""
     for change in changes:
         text = decode(change.after.content) if change.after and names else None
-        if change.after is None or text is None:
+        if change.after is None or text is None or MERGE_MARK not in text:
             yield change
             continue
         stream = Stream(text, name=change.path)

@@ -38,12 +38,13 @@ _READ_AHEAD = 60
 
 def prefetch_changed_files(one: CommitTree, other: CommitTree) -> None:
     """Enable read-ahead for the files that differ between two versions."""
-    changed = _changed_paths(one, other)
+    changed = changed_paths(one, other)
     one.prefetch_files(changed)
     other.prefetch_files(changed)
 
 
-def _changed_paths(one: CommitTree, other: CommitTree) -> list[str]:
+def changed_paths(one: Tree, other: Tree) -> list[str]:
+    """Return the files that differ between two versions."""
     paths = one.entries.keys() | other.entries.keys()
     return sorted(path for path in paths if one.entries.get(path) != other.entries.get(path))
 
@@ -73,7 +74,7 @@ def fetched_trees(
                     found[lock] = tree
     for (lock, one), (next_lock, other) in pairwise(found.items()):
         if (lock.repo, lock.directory) == (next_lock.repo, next_lock.directory):
-            other.prefetch_files(_changed_paths(one, other))
+            other.prefetch_files(changed_paths(one, other))
     return found
 
 

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import (
+    CUSTOMIZED,
     GIT_FILE,
     GIT_JOINED,
     Kptfile,
@@ -53,6 +54,16 @@ def upstream_view(tree: Tree, tracking: Mapping[str, str]) -> Tree:
     if theirs is None or theirs.tracking == tracking:
         return tree
     return Overlay(tree, MemoryTree({KPTFILE: set_tracking(theirs, tracking)}))
+
+
+def customized_view(tree: Tree, kptfile: Kptfile) -> Tree:
+    """Apply the `customize` rules that a package's files follow to a version of its upstream."""
+    if CUSTOMIZED not in kptfile.tracking:
+        return tree
+    from pkgupdate.customize.trees import customized_tree
+    from pkgupdate.planning.package_rules import applied_rules
+
+    return customized_tree(tree, applied_rules(kptfile))
 
 
 def local_view(tree: Tree, kptfile: Kptfile, original: Tree, upstream: Tree = EMPTY_TREE) -> Tree:

@@ -15,8 +15,7 @@ from pkgupdate.errors import PackageError, PkgUpdateError
 from pkgupdate.merge.policy import Target
 from pkgupdate.paths import format_path
 from pkgupdate.settings.policy_file import (
-    API_VERSION,
-    KIND,
+    NEW_POLICY,
     POLICY_FILE,
     UNDEPLOYED_POLICY,
     parse_policy,
@@ -25,15 +24,7 @@ from pkgupdate.settings.policy_file import (
     read_hidden_policy,
 )
 
-_NEW: Final = f"""\
-apiVersion: {API_VERSION}
-kind: {KIND}
-metadata:
-  name: update-policy
-  annotations:
-    config.kubernetes.io/local-config: "true"
-protect:
-"""
+_NEW: Final = f"{NEW_POLICY}protect:\n"
 
 
 def _new_policy(folder: Path) -> str:

@@ -38,6 +38,14 @@ API_VERSION: Final = "pkgupdate.dev/v1alpha1"
 KIND: Final = "UpdatePolicy"
 SCHEMA: Final = ".pkgupdate/UpdatePolicy.json"
 """Where a repository keeps the JSON Schema for editors, apart from the manifests."""
+NEW_POLICY: Final = f"""\
+apiVersion: {API_VERSION}
+kind: {KIND}
+metadata:
+  name: update-policy
+  annotations:
+    config.kubernetes.io/local-config: "true"
+"""
 _HEADER = ("apiVersion", "kind", "metadata")
 _ROW_TABLES = ("references", "unions", "immutable")
 _LISTS = ("protect", "scope", "rules", "schema", "branches", "warnings", *_ROW_TABLES)

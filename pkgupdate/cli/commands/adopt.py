@@ -13,7 +13,7 @@ import typer
 
 from pkgupdate.adoption.base import Candidate
 from pkgupdate.cli import console
-from pkgupdate.cli.options import build_update_options, load_settings
+from pkgupdate.cli.options import RememberOption, build_update_options, load_settings
 from pkgupdate.cli.source_options import ChartOption, source_input
 from pkgupdate.inspect.differences import (
     count_differences,
@@ -25,7 +25,7 @@ from pkgupdate.operations.adopt import adopt_package
 from pkgupdate.operations.adopt_copy import Adoption
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.source_input import source_address
-from pkgupdate.printable import printable
+from pkgupdate.printable import printable, redact
 from pkgupdate.report.as_json import API_VERSION
 
 _MAX_LINES = 30
@@ -70,6 +70,7 @@ def adopt(
             "--whole-folder", help="Follow the folder even if you copied few of its files."
         ),
     ] = False,
+    remember: RememberOption = False,
 ) -> None:
     """Find the upstream version that a copy came from, and record it in a Kptfile.
 
@@ -77,7 +78,7 @@ def adopt(
     """
     given = source_input(context)
     options = build_update_options(load_settings(context, None), original=original)._replace(
-        source=given
+        source=given, remember=remember
     )
     console.show_task(f"searching for the base of {path}")
     found = adopt_package(
@@ -88,14 +89,14 @@ def adopt(
         whole_folder=whole_folder,
     )
     if form is AdoptFormat.JSON:
-        console.print_result(json.dumps(_report_json(found, dry_run), indent=2) + "\n")
+        console.print_result(json.dumps(_report_json(found, dry_run, remember), indent=2) + "\n")
     elif console.is_quiet():
         console.print_result(f"{found.base}\n")
     else:
-        console.print_result("\n".join(_report_lines(found, dry_run)) + "\n")
+        console.print_result("\n".join(_report_lines(found, dry_run, remember)) + "\n")
 
 
-def _report_lines(found: Adoption, dry_run: bool) -> Iterator[str]:
+def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[str]:
     title = f"{'Would adopt' if dry_run else 'Adopt'} {found.root} from {found.source}"
     yield console.style(printable(title), "title")
     yield f"\n  base       {found.base}"
@@ -105,6 +106,10 @@ def _report_lines(found: Adoption, dry_run: bool) -> Iterator[str]:
         console.wrap_for_terminal(f"  note       {printable(note)}") for note in found.notes
     )
     yield console.wrap_for_terminal(f"\n{_LEGEND}")
+    if found.rules:
+        heading = "Remembered rules" if remember else "Rules that --remember would store"
+        yield "\n" + console.style(f"{heading}:", "title")
+        yield from (f"  {printable(redact(rule))}" for rule in found.rules.describe())
     size = (
         format_difference_counts(count_differences(found.local_changes))
         if found.local_changes
@@ -124,10 +129,11 @@ def _report_lines(found: Adoption, dry_run: bool) -> Iterator[str]:
         paths = [*(change.path for change in found.changes), *found.files] if found.files else [""]
         names = printable(shlex.join(str(Path(places[found.root], path)) for path in paths))
         yield f"next: {git} add -- {names} && {git} commit --message 'Track upstream'"
-    yield f"next: {printable(found.update_command)}"
+    option = " --remember" if found.rules and not remember else ""
+    yield f"next: {printable(found.update_command)}{option}"
 
 
-def _report_json(found: Adoption, dry_run: bool) -> dict[str, Any]:
+def _report_json(found: Adoption, dry_run: bool, remember: bool) -> dict[str, Any]:
     def candidate_json(each: Candidate) -> dict[str, Any]:
         return {
             "commit": each.commit,
@@ -149,5 +155,7 @@ def _report_json(found: Adoption, dry_run: bool) -> dict[str, Any]:
         "runnersUp": [candidate_json(each) for each in found.runners_up],
         "files": found.files,
         "notes": found.notes,
+        "customize": found.rules.sections,
+        "remembered": remember and bool(found.rules) and not dry_run,
         "localChanges": [difference_as_json(difference) for difference in found.local_changes],
     }

@@ -14,6 +14,7 @@ from pkgupdate.cli.options import (
     Format,
     MovedOption,
     OriginalOption,
+    RememberOption,
     check_format_available,
     load_settings,
     set_default_flag,
@@ -57,6 +58,7 @@ def update(
     ] = Format.TEXT,
     exit_code: ExitCodeOption = False,
     moved: MovedOption = None,
+    remember: RememberOption = False,
 ) -> int:
     """Merge upstream's changes into packages and keep your own.
 
@@ -84,7 +86,14 @@ def update(
         for text in walk.abort_walks(targets):
             console.print_result(text)
         return 0
-    ui = Terminal(context, form, original=original, accept_upstream=accept_upstream, moved=moved)
+    ui = Terminal(
+        context,
+        form,
+        original=original,
+        accept_upstream=accept_upstream,
+        moved=moved,
+        remember=remember,
+    )
     updates = PackageUpdates(
         ui, targets, dry_run, commit or one_commit, one_commit, resume or skip, skip, max_commits
     )

@@ -47,8 +47,8 @@ def _uses_of_vacated_namespaces(ctx: CheckContext) -> Iterator[tuple[Finding, bo
     uses = [
         (new, use)
         for old, new in ctx.changed_resources.added_and_edited
-        for use in _count_namespace_mentions(new.text)
-        - _count_namespace_mentions(old.text if old else "")
+        for use in count_namespace_mentions(new.text)
+        - count_namespace_mentions(old.text if old else "")
     ]
     moves = _namespace_replacements(ctx) if uses and ctx.original.paths else {}
     for new, (namespace, is_field) in uses:
@@ -58,7 +58,8 @@ def _uses_of_vacated_namespaces(ctx: CheckContext) -> Iterator[tuple[Finding, bo
             yield Finding(place_of(new), message), is_field
 
 
-def _count_namespace_mentions(text: str) -> Counter[tuple[str, bool]]:
+def count_namespace_mentions(text: str) -> Counter[tuple[str, bool]]:
+    """Count the namespaces in a text, each with whether it is in a `namespace` field."""
     return Counter(
         (name, bool(groups[0]))
         for groups in _NAMESPACE.findall(text)

@@ -1,0 +1,179 @@
+"""Find the namespaces and images in a resource's data, and compute their new values."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any, Final, NamedTuple, TypeAlias
+
+from pkgupdate import profiles
+from pkgupdate.references.fields import evaluate_condition, find_fields
+from pkgupdate.references.image_fields import (
+    REGISTRY,
+    REPOSITORY,
+    field_pattern,
+    image_name_with_registry,
+)
+from pkgupdate.references.image_ref import (
+    ImageRef,
+    full_name,
+    has_registry,
+    parse_image,
+    split_prefixed_image,
+)
+from pkgupdate.settings.customization import ANY_REGISTRY, REGISTRY_PLACEHOLDER
+
+Rename: TypeAlias = Callable[[ImageRef], str]
+"""Returns the new name of an image, without its tag and digest."""
+
+_REMOTE_BASE_MARKS: Final = ("://", "?ref=", "github.com", "git@")
+
+
+class FieldChange(NamedTuple):
+    """A new value for a key of a map or a position in a list. None removes the field."""
+
+    container: Any
+    key: Any
+    value: str | None
+
+
+def mirrored_name(name: str, registries: Mapping[str, str]) -> str:
+    """Return an image's name in its mirror. It stays if no rule applies or it is there already."""
+    full = full_name(name)
+    source = max(
+        (prefix for prefix in registries if _has_prefix(full, prefix)), key=len, default=""
+    )
+    for prefix, target in registries.items():
+        mirror = target.partition(REGISTRY_PLACEHOLDER)[0].rstrip("/")
+        if prefix != target and len(mirror) > len(source) and _has_prefix(full, mirror):
+            return name
+    host = full.partition("/")[0]
+    rule = source or ANY_REGISTRY
+    if rule not in registries:
+        return name
+    folder = host.replace(":", "-").lower()  # a path has neither ports nor capitals
+    target = registries[rule].replace(REGISTRY_PLACEHOLDER, folder)
+    mirrored = target + full.removeprefix(source or host)
+    return name if mirrored == full else mirrored
+
+
+def _has_prefix(name: str, prefix: str) -> bool:
+    return f"{name}/".startswith(f"{prefix}/")
+
+
+def namespace_changes(
+    resource: Any, kind: str, text: str, moves: Mapping[str, str]
+) -> Iterator[FieldChange]:
+    """Yield a change for each field that names a moved namespace.
+
+    text: the resource's document, which shows cheaply that most rows cannot apply.
+    """
+    is_opaque = kind in profiles.names("references", "opaque")
+    user_keys = profiles.names("customize", "user_keys")
+    for row in profiles.rows("customize", "namespace"):
+        kinds, field = row.get("kinds"), row["field"]
+        applies = (kind in kinds or "*" in kinds) if kinds else not is_opaque
+        if not applies or field not in text:
+            continue
+        for pattern in row["at"]:
+            for path, found in find_fields(resource, pattern):
+                if not isinstance(found, dict) or field not in found:
+                    continue
+                if pattern == "**" and path and path[-1] in user_keys:
+                    continue
+                if all(evaluate_condition(found, test) for test in row.get("when", ())):
+                    yield from _moved_values(found, field, row.get("pattern"), moves)
+
+
+def _moved_values(
+    parent: dict[Any, Any], field: str, pattern: str | None, moves: Mapping[str, str]
+) -> Iterator[FieldChange]:
+    """Yield the changes to one field. Only a field named `namespace` can be removed."""
+    value = parent[field]
+    if isinstance(value, list):
+        for position, item in enumerate(value):
+            if isinstance(item, str) and moves.get(item):
+                yield FieldChange(value, position, moves[item])
+    elif isinstance(value, str) and pattern:
+        moved = re.sub(pattern, lambda name: moves.get(name[0]) or name[0], value)
+        yield FieldChange(parent, field, moved)
+    elif isinstance(value, str) and value in moves and (moves[value] or field == "namespace"):
+        yield FieldChange(parent, field, moves[value] or None)
+
+
+def image_changes(data: Any, rename: Rename, parent_key: object = "") -> Iterator[FieldChange]:
+    """Yield the new value of each string that holds an image; it may equal the old one."""
+    if isinstance(data, list):
+        for position, item in enumerate(data):
+            if not isinstance(item, str):
+                yield from image_changes(item, rename, parent_key)
+            elif "/" in item or "\n" in item:
+                yield FieldChange(data, position, _rename_within_string(item, rename))
+    if not isinstance(data, dict):
+        return
+    if REPOSITORY in data:
+        yield from _split_image_changes(data, rename)
+    for key, value in data.items():
+        if not isinstance(value, str):
+            yield from image_changes(value, rename, key)
+        elif key in profiles.names("images", "reference"):
+            is_container = parent_key in profiles.names("customize", "container_list")
+            is_user_key = parent_key in profiles.names("customize", "user_keys")
+            if REGISTRY not in data and not is_user_key:  # a chart joins `registry` and `image`
+                yield FieldChange(data, key, _rename_reference(value, rename, is_container))
+        elif key != REPOSITORY and ("/" in value or "\n" in value):
+            yield FieldChange(data, key, _rename_within_string(value, rename))
+
+
+def _rename_reference(text: str, rename: Rename, is_container: bool) -> str:
+    """Rename an image. Elsewhere than in a container, a bare word may be a disk image or a file."""
+    image = parse_image(text)
+    if image is None or not (is_container or has_registry(image.name) or any(image.version)):
+        return text
+    return rename(image) + image.tag + image.digest
+
+
+def _rename_within_string(text: str, rename: Rename) -> str:
+    """Rename the image in a flag or variable, or the images of an embedded manifest."""
+    if "\n" not in text:
+        prefix, image = split_prefixed_image(text)
+        return prefix + _rename_reference(image, rename, False) if image else text
+    is_pod = "containers:" in text
+    for key in profiles.names("images", "reference"):
+        text = field_pattern(key).sub(
+            lambda field: field[1] + _rename_reference(field[2], rename, is_pod), text
+        )
+    return text
+
+
+def _split_image_changes(fields: dict[Any, Any], rename: Rename) -> Iterator[FieldChange]:
+    """Rename an image in Helm's `registry`, `repository` and `tag` fields."""
+    is_image = not fields.keys().isdisjoint(profiles.names("images", "repository_sibling"))
+    image = parse_image(image_name_with_registry(fields, (REPOSITORY,)))
+    defers_to_global_registry = REGISTRY in fields and not fields[REGISTRY]
+    if not is_image or image is None or defers_to_global_registry:
+        return
+    tag = fields.get("tag")
+    name = rename(image._replace(tag=f":{tag}") if tag and isinstance(tag, str) else image)
+    if name == image.name:
+        return
+    if REGISTRY in fields:
+        # Keeping the repository lets a later edit of it merge as one field.
+        registry = name.removesuffix(f"/{fields[REPOSITORY]}")
+        if registry == name or registry.endswith("/library"):
+            registry = name.partition("/")[0]
+        yield FieldChange(fields, REGISTRY, registry)
+        name = name.removeprefix(f"{registry}/")
+    yield FieldChange(fields, REPOSITORY, name + image.tag + image.digest)
+
+
+def override_changes(kustomization: Any, rename: Rename) -> Iterator[FieldChange]:
+    """Rename the `images` of a kustomization, so that they still match the renamed containers."""
+    bases = [str(base) for _, base in find_fields(kustomization, "resources.*")]
+    bases += [str(base) for _, base in find_fields(kustomization, "bases.*")]
+    # No rule reaches the containers of a remote base, so they still have upstream's names.
+    has_remote_base = any(mark in base for base in bases for mark in _REMOTE_BASE_MARKS)
+    for _, entry in find_fields(kustomization, "images.*"):
+        for key in ("newName",) if has_remote_base else ("name", "newName"):
+            if isinstance(entry, dict) and isinstance(entry.get(key), str):
+                yield FieldChange(entry, key, _rename_reference(entry[key], rename, True))

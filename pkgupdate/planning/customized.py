@@ -1,0 +1,228 @@
+"""The step before the merge: apply a package's rules to the original and to upstream.
+
+A rule is then no local edit, additions arrive customised, and exceptions merge as ordinary edits.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from pkgupdate.customize.documents import Customizer
+from pkgupdate.customize.trees import CustomizedTree, moved_identity, with_real_ids
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.merge_comment import MERGE_MARK, read_merge_comment
+from pkgupdate.document.stream import Stream
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.changes import FileChange, PackageMerge
+from pkgupdate.package.checks.namespaces import (
+    count_namespace_mentions,
+)
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import Identity, document_identity
+from pkgupdate.package.tree import FileState, Tree
+from pkgupdate.planning.rendered import use_upstream_identities
+from pkgupdate.planning.trees import changed_paths
+from pkgupdate.references.image_ref import image_name
+from pkgupdate.settings.customization import Customization
+
+
+@dataclass(slots=True)
+class CustomizedSides:
+    """The trees to merge.
+
+    changed: the files that upstream changed.
+    departures: the unmapped namespace to which upstream moved resources, by the mapped one.
+    """
+
+    original: CustomizedTree
+    upstream: CustomizedTree
+    local: Tree
+    rules: Customization
+    changed: list[str]
+    departures: dict[str, str] = field(default_factory=dict)
+
+    def _upstream_identities(self) -> dict[Identity, Identity]:
+        """Map the identity of each moved resource to the one that it has upstream."""
+        identities = {}
+        for identity in self.upstream.source_identities(self.changed):
+            moved = moved_identity(identity, self.rules.namespaces)
+            if moved != identity:
+                identities[moved] = identity
+        return identities
+
+    def finish(self, changes: Sequence[FileChange]) -> list[FileChange]:
+        """Prepare the merge's changes for writing.
+
+        A merge comment names upstream's resource, so that it outlives the rule and kpt can use it.
+        """
+        changes = list(with_real_ids(changes))
+        if not self.rules.namespaces:
+            return changes
+        return list(use_upstream_identities(changes, self._upstream_identities()))
+
+    def warnings(self, merged: PackageMerge) -> Iterator[MergeWarning]:
+        """Report what the update adds and no rule could customise."""
+        reported = {(warning.check, warning.file) for warning in merged.warnings}
+        warnings = list(stale_namespace_warnings(merged.changes, self.rules.namespaces))
+        if self.rules.registries:
+            warnings += self._unmirrored_images(merged.changes)
+        return (warning for warning in warnings if (warning.check, warning.file) not in reported)
+
+    def notes(self, changes: Sequence[FileChange]) -> Iterator[str]:
+        """List the images that the mirror needs, and the namespaces that need a rule."""
+        yield from mirror_notes(self._new_mirror_images(changes))
+        if self.rules.namespaces and not self.departures:
+            yield from self._namespace_exceptions()
+        for old, new in self.departures.items():
+            local = self.rules.namespaces[old] or '""'
+            yield (
+                f"upstream moved resources from namespace {old} to {new}, which has no rule; "
+                f"to keep them together, add `{new}: {local}` to customize.namespaces"
+            )
+
+    def _namespace_exceptions(self) -> Iterator[str]:
+        """Name the fetched resources that are not where the rules put them.
+
+        That may be deliberate, or another branch added them while this one changed the rule.
+        """
+        exceptions = []
+        for path in sorted(self.local.entries):
+            content = self.local.read(path) if file_type(path) is Route.RESOURCES else b""
+            text = decode(content) if MERGE_MARK.encode() in content else None
+            for part in Stream(text).parts if text else ():
+                fetched_namespace, _ = read_merge_comment(part.text) or ("", "")
+                wanted = self.rules.namespaces.get(fetched_namespace)
+                identity = None if wanted is None else document_identity(part)
+                if identity and identity.namespace != wanted:
+                    exceptions.append(f"{identity.kind} {identity.name} in `{identity.namespace}`")
+        if exceptions:
+            yield f"these are exceptions to the namespace rules: {', '.join(exceptions)}"
+
+    def _new_mirror_images(self, changes: Sequence[FileChange]) -> set[str]:
+        """Return the images that the update takes from a mirror for the first time."""
+        known = set(self.original.images(self.changed).values())
+        images = self.upstream.images(self.changed)
+        mirrored = {new for old, new in images.items() if new != old}
+        return {image for image in mirrored - known if _file_that_gains(image, changes)}
+
+    def _unmirrored_images(self, changes: Sequence[FileChange]) -> Iterator[MergeWarning]:
+        """Report new images that no rule covers, if the rules covered them or most others."""
+        before = _by_name(self.original.images(self.changed))
+        after = _by_name(self.upstream.images(self.changed))
+        if all(name in before or name != mirrored for name, mirrored in after.items()):
+            return
+        before = _by_name(self.original.images(self.original.entries))
+        covered = {name for name, mirrored in before.items() if name != mirrored}
+        public_hosts = {name.partition("/")[0] for name in before.keys() - covered}
+        covered_base_names = {name.rpartition("/")[2] for name in covered}
+        for name, mirrored in sorted(after.items()):
+            if name in before or name != mirrored:
+                continue
+            was_mirrored = name.rpartition("/")[2] in covered_base_names
+            is_usually_mirrored = 2 * len(covered) > len(before)
+            is_from_new_host = name.partition("/")[0] not in public_hosts
+            file = _file_that_gains(name, changes)
+            if file and (was_mirrored or (is_usually_mirrored and is_from_new_host)):
+                message = f"{name} is new, and no rule in customize.registries covers it"
+                hint = "Mirror the image, and add a rule for it."
+                yield MergeWarning("unmirrored-image", file, "", (), message, hint)
+
+
+def customize_sides(sides: Sides[Tree], rules: Customization, *, lazily: bool) -> CustomizedSides:
+    """Apply rules to the original and to upstream.
+
+    lazily: the merge compares only the files that upstream changed, so others need no blob id.
+    """
+    changed = changed_paths(sides.original, sides.upstream)
+    shared = (sides.original.entries.keys() & sides.local.entries.keys()).difference(changed)
+    unread = shared if lazily else set()
+    customizer = Customizer(rules)
+    original = CustomizedTree(sides.original, customizer, unread)
+    upstream = CustomizedTree(sides.upstream, customizer, unread)
+    customized = CustomizedSides(original, upstream, sides.local, rules, changed)
+    if rules.namespaces:
+        customized.departures = _departures(customized)
+    if customized.departures:
+        # With the rule on the merge base, only upstream would seem to have changed the namespace,
+        # and would win silently. Without it, the local namespace is an edit, and collides.
+        kept = {
+            old: new for old, new in rules.namespaces.items() if old not in customized.departures
+        }
+        without_departed = Customizer(rules._replace(namespaces=kept))
+        customized.original = CustomizedTree(
+            sides.original, customizer, unread, dict.fromkeys(changed, without_departed)
+        )
+    return customized
+
+
+def _departures(sides: CustomizedSides) -> dict[str, str]:
+    """Find the mapped namespaces from which upstream moved a resource to an unmapped one."""
+    moves = sides.rules.namespaces
+    before = set(sides.original.source_identities(sides.changed))
+    after = set(sides.upstream.source_identities(sides.changed))
+    arrivals = {i.with_name("", i.name): i.namespace for i in sorted(after - before)}
+    departures = {}
+    for identity in sorted(before - after):
+        destination = arrivals.get(identity.with_name("", identity.name))
+        if identity.namespace not in moves or not destination:
+            continue
+        if destination not in moves and destination != moves[identity.namespace]:
+            departures[identity.namespace] = destination
+    return departures
+
+
+def mirror_notes(images: set[str]) -> list[str]:
+    """Return the note that lists the images which a mirror has to serve from now on."""
+    return [f"new to the mirror: {', '.join(sorted(images))}"] if images else []
+
+
+def stale_namespace_warnings(
+    changes: Sequence[FileChange], moves: Mapping[str, str]
+) -> Iterator[MergeWarning]:
+    """Report the new flags, variables and DNS names that have a namespace which a rule replaces."""
+    vacated = {old for old, new in moves.items() if new and old not in moves.values()}
+    for path, before, after in changes if vacated else ():
+        if file_type(path) not in (Route.RESOURCES, Route.JSON):
+            continue
+        mentions = _namespace_mentions(after, vacated)
+        if not mentions:
+            continue
+        known = _namespace_mentions(before, vacated)
+        for resource, name in mentions - known:
+            message = f"references namespace `{name}`, which is `{moves[name]}` locally"
+            hint = "Change the reference; no rule rewrites this field."
+            yield MergeWarning("stale-namespace", path, resource, (), message, hint)
+
+
+def _namespace_mentions(file: FileState | None, names: set[str]) -> Counter[tuple[str, str]]:
+    """Count how often each resource of a file mentions each of these namespaces."""
+    mentions: Counter[tuple[str, str]] = Counter()
+    text = decode(file.content) if file else None
+    for part in Stream(text or "").parts:
+        identity = document_identity(part)
+        if identity is None or identity.kind == "CustomResourceDefinition":
+            continue
+        for (name, _), count in count_namespace_mentions(part.text).items():
+            if name in names:
+                mentions[str(identity), name] += count
+    return mentions
+
+
+def _by_name(images: Mapping[str, str]) -> dict[str, str]:
+    return {image_name(old): image_name(new) for old, new in images.items()}
+
+
+def _file_that_gains(image: str, changes: Sequence[FileChange]) -> str:
+    """Return a file into which the merge wrote an image; empty if it was withheld everywhere.
+
+    Only its last name and version are searched for, which every spelling of the image contains.
+    """
+    last, _, version = image.rpartition("/")[2].partition(":")
+    for change in changes:
+        content = change.after.content if change.after else b""
+        if last.encode() in content and version.encode() in content:
+            return change.path
+    return ""

@@ -1,0 +1,103 @@
+"""Determine the `customize` rules of a package: those that it has, and those that its files follow.
+
+The Kptfile records the latter. Without that record, a resource that does not follow a rule could
+be an exception as well as one that is older than the rule.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from pkgupdate import profiles
+from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.kptfile.kptfile import CUSTOMIZED, Kptfile, read_kptfile
+from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.trees import Workspace
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.settings.customization import (
+    NO_CUSTOMIZATION,
+    Customization,
+    format_record,
+    inherited_rules,
+    parse_record,
+)
+from pkgupdate.settings.policy_file import POLICY_FILES, parse_policy
+
+
+class PackageRules(NamedTuple):
+    """applied: the rules that the files follow. wanted: those that they are to follow.
+
+    remembered: the rules that this update adds to the policy file. Both others include them.
+    """
+
+    applied: Customization
+    wanted: Customization
+    remembered: Customization = NO_CUSTOMIZATION
+
+    def remembering(self, rules: Customization) -> PackageRules:
+        """Add rules that the files follow already."""
+        return PackageRules(
+            rules.overridden_by(self.applied), rules.overridden_by(self.wanted), rules
+        )
+
+
+def applied_rules(kptfile: Kptfile) -> Customization:
+    """Return the rules that a Kptfile records. Raises PackageError `kptfile-broken`."""
+    return parse_record(kptfile.tracking.get(CUSTOMIZED, ""), kptfile.file)
+
+
+def package_rules(
+    kptfile: Kptfile, directory: str, workspace: Workspace, options: UpdateOptions
+) -> PackageRules:
+    """Return the rules of the package in a directory. Raises PolicyError and PackageError."""
+    applied = applied_rules(kptfile)
+    # Policy files are read as they were before the update, so that upstream cannot add rules.
+    folders = dict.fromkeys((directory, *ancestors(directory), ""))
+    own = [_rules_in_folder(workspace.read_from_disk, folder) for folder in folders]
+    if options.recorded and path_in(directory, KPTFILE) in options.recorded.entries:
+        return _rules_of_finished_update(options.recorded, directory, applied, own[0])
+    if options.customize is None:
+        return PackageRules(applied, inherited_rules([*own, applied]))
+    return PackageRules(applied, inherited_rules([*own[:-1], options.customize]))
+
+
+def _rules_of_finished_update(
+    after: Tree, directory: str, applied: Customization, own_before: Customization
+) -> PackageRules:
+    """Return the rules with which an update ran, whatever the policy says now."""
+    path = path_in(directory, KPTFILE)
+    wanted = applied_rules(read_kptfile(after.read(path), path))
+    own_after = _rules_in_folder(lambda p: after.read(p) if p in after.entries else None, directory)
+    added = own_after.without(own_before)
+    added_later = added.without(wanted)
+    return PackageRules(applied, wanted).remembering(added.without(added_later))
+
+
+def _rules_in_folder(read: Callable[[str], bytes | None], folder: str) -> Customization:
+    for name in POLICY_FILES:
+        content = read(path_in(folder, name))
+        if content and b"customize" in content.replace(b"\0", b""):  # also in UTF-16
+            return parse_policy(content, path_in(folder, name)).customize
+    return NO_CUSTOMIZATION
+
+
+def has_rule_steps(package: Tree) -> bool:
+    """Return whether a Kptfile of the package may run a function that acts as a rule."""
+    for path in filter(is_kptfile, package.entries):
+        text = package.read(path)
+        names = profiles.names("customize", "pipeline_rule") if b"mutators" in text else ()
+        if any(name.encode() in text for name in names):
+            return True
+    return False
+
+
+def record_rules(workspace: Workspace, directory: str, rules: Customization) -> None:
+    """Record in a package's Kptfile that its files follow these rules."""
+    path = path_in(directory, KPTFILE)
+    kptfile = read_kptfile(workspace.read(path), path)
+    if applied_rules(kptfile) != rules:
+        tracking = kptfile.tracking | {CUSTOMIZED: format_record(rules)}
+        workspace.rewrite_file(path, set_tracking(kptfile, tracking))

@@ -1,0 +1,49 @@
+"""Add and remove `customize` rules in a policy file, preserving all other bytes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import detect_encoding, encode
+from pkgupdate.document.nodes import Mapping
+from pkgupdate.document.values import NULL, Value, from_plain
+from pkgupdate.document.write.apply import apply_edits
+from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, InsertEntry, SetValue
+from pkgupdate.settings.customization import Customization
+from pkgupdate.settings.field_reader import settings_text
+from pkgupdate.settings.policy_file import NEW_POLICY
+
+
+def with_rules(content: bytes, name: str, rules: Customization) -> bytes:
+    """Return a policy file with rules added. Without content, a new policy is created."""
+    text = settings_text(content, name)
+    if Document(text, name=name).data == NULL:
+        is_unterminated = text and not text.endswith("\n")
+        text += f"\n{NEW_POLICY}" if is_unterminated else NEW_POLICY
+    document = Document(text, name=name)
+    assert isinstance(document.root, Mapping)
+    edits = _addition_edits(document.root, from_plain({"customize": rules.sections}))
+    return encode(apply_edits(document, edits), detect_encoding(content))
+
+
+def _addition_edits(node: Mapping, additions: Value) -> Iterator[Edit]:
+    assert isinstance(additions, dict)
+    for key, value in additions.items():
+        present = node.get(key)
+        if present is None:
+            yield InsertEntry(node, len(node.entries) - 1, key, FromData(value))
+        elif isinstance(present, Mapping) and present.entries and isinstance(value, dict):
+            yield from _addition_edits(present, value)
+        else:
+            yield SetValue(node, node.index(key), FromData(value))
+
+
+def without_rules(content: bytes, name: str) -> bytes:
+    """Return a policy file without its `customize` section."""
+    document = Document(settings_text(content, name), name=name)
+    root = document.root
+    if not isinstance(root, Mapping) or root.index("customize") < 0:
+        return content
+    text = apply_edits(document, [DeleteEntry(root, root.index("customize"))])
+    return encode(text, detect_encoding(content))
