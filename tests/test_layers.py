@@ -10,7 +10,7 @@ import pytest
 
 PROGRAM = Path(__file__).parents[1] / "pkgupdate"
 LAYERS = (
-    ("errors", "lines", "locks", "preload", "regex", "repository", "scratch"),
+    ("errors", "file_names", "lines", "locks", "preload", "regex", "repository", "scratch"),
     ("paths",),
     ("profiles",),
     ("credentials",),

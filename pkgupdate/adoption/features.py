@@ -90,8 +90,12 @@ def kind_and_name(document: str) -> Key:
 
 def resource_keys(tree: Tree, paths: Iterable[str]) -> set[Key]:
     """Return the kinds and names of the resources in some files."""
-    texts = (text for path in paths for text in split_documents(tree.read(path)))
-    return set(filter(all, map(kind_and_name, texts)))
+    return {key for path in paths for key in resource_keys_in(tree.read(path))}
+
+
+def resource_keys_in(content: bytes) -> set[Key]:
+    """Return the kinds and names of the resources in a file."""
+    return set(filter(all, map(kind_and_name, split_documents(content))))
 
 
 def is_manifest(path: str) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Hashable, Iterable, Set
 from contextlib import AbstractContextManager, ExitStack, nullcontext, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -58,6 +58,7 @@ class Repositories:
                 progress=options.progress,
                 note=options.note,
             )
+            upstream.identify_resources = _identify_resources
             self._open[key] = self._stack.enter_context(upstream)
         return self._open[key]
 
@@ -104,3 +105,9 @@ def public_repo(repo: str) -> str:
     """Return the address to store in a lock: as written, without credentials."""
     remote = parse_remote(repo)
     return remote.public_url if remote.secrets else repo
+
+
+def _identify_resources(content: bytes) -> Set[Hashable]:
+    from pkgupdate.adoption.features import resource_keys_in  # only a moved path needs it
+
+    return resource_keys_in(content)

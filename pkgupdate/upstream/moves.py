@@ -1,51 +1,38 @@
-"""Follow a file or folder that upstream renamed, with Git's rename detection.
+"""Follow a file or folder that upstream renamed, one commit at a time.
 
-Only the commit that removed or introduced the path is examined: across a whole release, a renamed
-file has often changed too much to be recognized. The thresholds are heuristics.
+The commit that removed the path decides. Across a whole release, a renamed file has often changed
+too much to be recognized, and an unrelated new one may look like it.
 """
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import PurePosixPath
 from shlex import quote
-from typing import Final, Protocol
+from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
+from pkgupdate.file_names import YAML_SUFFIXES
 from pkgupdate.printable import printable
-from pkgupdate.upstream.objects import TreeEntry
+from pkgupdate.upstream.successors import (
+    MIN_FOLLOWED,
+    MIN_SHARED,
+    History,
+    Successor,
+    find_successors,
+    resources_at,
+    share_of,
+)
 
-MIN_LISTED: Final = 30
-MIN_FOLLOWED: Final = 50
-"""The similarity in percent from which a path is a candidate, and from which it is followed."""
-MIN_LEAD: Final = 10
-"""The points by which a successor must lead, unless it alone is identical or has the same name."""
 MAX_MOVES: Final = 10
-MAX_COMPARED: Final = 300
-"""Compare at most this many files per side; those that keep their name come first."""
 _SHOWN = 5
-_YAML = (".yaml", ".yml")
-
-
-class _History(Protocol):
-    """The methods of `Upstream` that following a path needs."""
-
-    def content_id(self, commit: str, path: str) -> str: ...
-    def is_file(self, commit: str, path: str) -> bool: ...
-    def tree(self, commit: str, directory: str) -> Mapping[str, TreeEntry]: ...
-    def parents(self, ids: Sequence[str]) -> dict[str, list[str]]: ...
-    def run_query(self, *args: str) -> str: ...
-    def ensure_all(self, places: Iterable[tuple[str, str]]) -> None: ...
-    def cache_history_trees(self, commits: Iterable[str]) -> None: ...
 
 
 class AmbiguousMove(UpstreamError):
     """A path is gone, and no candidate is clearly its successor."""
 
-    def __init__(self, path: str, commit: str, scores: Mapping[str, float]) -> None:
-        best = sorted(scores, key=scores.__getitem__, reverse=True)[:_SHOWN]
-        lines = (f"{printable(each)} ({scores[each]:.0f}% similar)" for each in best)
+    def __init__(self, path: str, commit: str, candidates: Sequence[Successor]) -> None:
+        lines = map(_describe_candidate, candidates[:_SHOWN])
         super().__init__(
             "directory-missing",
             f"there is no {printable(path)} at {commit[:12]}, and its successor is unclear",
@@ -54,8 +41,22 @@ class AmbiguousMove(UpstreamError):
         )
 
 
+def _describe_candidate(candidate: Successor) -> str:
+    facts = f"{candidate.similarity:.0f}% similar"
+    if candidate.shared is not None:
+        facts += f", has {candidate.shared:.0%} of its resources"
+    return f"{printable(candidate.path)} ({facts})"
+
+
+class _Step(NamedTuple):
+    """A commit that has a path, and its child or parent that does not."""
+
+    having: str
+    lacking: str
+
+
 def path_history(
-    upstream: _History, path: str, known: str, target: str, chosen: Mapping[str, str] | None = None
+    upstream: History, path: str, known: str, target: str, chosen: Mapping[str, str] | None = None
 ) -> list[str]:
     """List the names of a path from the commit `known` to `target`, which may be the older one.
 
@@ -78,124 +79,126 @@ def path_history(
     return names
 
 
-def previous_path_name(upstream: _History, path: str, commit: str) -> str:
+def previous_path_name(upstream: History, path: str, commit: str) -> str:
     """Return the name that a path had before the commit that introduced it; empty if unknown."""
     parents = upstream.parents([commit]).get(commit)
     if not parents or upstream.content_id(parents[0], path):
         return ""
-    return _choose_successor(path, _score_candidates(upstream, path, commit, parents[0]))
+    candidates = _predecessors(upstream, path, _Step(commit, parents[0]))
+    successor = _clear_successor(path, candidates)
+    return successor.path if successor else ""
 
 
-def _is_path_gone(upstream: _History, path: str, known: str, target: str) -> bool:
+def _is_path_gone(upstream: History, path: str, known: str, target: str) -> bool:
     """Return whether a path is missing, or is a folder that lost all its YAML, as to a README."""
-    if not (content := upstream.content_id(target, path)):
+    content = upstream.content_id(target, path)
+    if not content:
         return True
     if upstream.content_id(known, path) in ("", content):
         return False
-    before, after = (
-        any(name.endswith(_YAML) for name in upstream.tree(commit, path))
-        for commit in (known, target)
-    )
-    return before and not after
+    return _has_yaml(upstream, known, path) and not _has_yaml(upstream, target, path)
 
 
-def _next_path_name(upstream: _History, path: str, known: str, target: str) -> tuple[str, str]:
+def _has_yaml(upstream: History, commit: str, path: str) -> bool:
+    return any(name.endswith(YAML_SUFFIXES) for name in upstream.tree(commit, path))
+
+
+def _next_path_name(upstream: History, path: str, known: str, target: str) -> tuple[str, str]:
     """Return the path's next name towards `target`, and a commit that has this name."""
-    listed: dict[str, float] = {}
-    for old, new in _commits_removing_path(upstream, path, known, target):
-        scores = _score_candidates(upstream, path, old, new)
-        if name := _choose_successor(path, scores):
-            return name, new
-        listed = scores | listed
-    if listed:
+    is_known = bool(upstream.content_id(known, path))
+    candidates: list[Successor] = []
+    step = _removal(upstream, path, known, target)
+    if step:
+        candidates = find_successors(upstream, path, step.having, step.lacking)
+        if is_known:
+            candidates = _judged_as_known(upstream, path, known, step, candidates)
+    elif step := _introduction(upstream, path, known):
+        candidates = _predecessors(upstream, path, step)
+    if step and (successor := _clear_successor(path, candidates)):
+        return successor.path, step.lacking
+    if step and is_known and not any(candidate.is_plausible for candidate in candidates):
+        # The path may have been copied in one commit and removed in a later one. But so may a
+        # variant have been added, which is why the copy must keep the name.
+        copies = find_successors(upstream, path, known, step.lacking)
+        successor = _clear_successor(path, copies)
+        if successor and _same_name(path, successor.path):
+            return successor.path, step.lacking
+    if is_known:  # anything that came after the removal is only a suggestion
+        candidates += find_successors(upstream, path, known, target)
+    if listed := _worth_listing(upstream, candidates, target):
         raise AmbiguousMove(path, target, listed)
     return "", known
 
 
-def _commits_removing_path(
-    upstream: _History, path: str, known: str, target: str
-) -> Iterator[tuple[str, str]]:
-    """Yield pairs of a commit with the path and a commit without it, the closest pair first."""
-    is_known = bool(upstream.content_id(known, path))
-    files = list(_identifying_files(upstream, known, path)) if is_known else [path[1:]]
-    if removal := upstream.run_query("rev-list", "-1", target, "--", *files).split():
-        parents = upstream.parents(removal).get(removal[0], ())
-        yield from ((each, removal[0]) for each in parents if upstream.content_id(each, path))
-    elif is_known:
-        first = upstream.run_query("rev-list", known, "--", path[1:]).split()[-1]
-        yield from ((first, each) for each in upstream.parents([first]).get(first, ()))
-    if is_known:  # the path may have been copied in one commit and removed in a later one
-        yield known, target
+def _removal(upstream: History, path: str, known: str, target: str) -> _Step | None:
+    """Find the last commit on the way to `target` that removed the path."""
+    span = (target, f"^{known}") if upstream.content_id(known, path) else (target,)
+    commits = upstream.run_query("rev-list", *span, "--", path[1:]).split()
+    for commit in commits:
+        for parent in upstream.parents([commit]).get(commit, ()):
+            if upstream.content_id(parent, path) and _is_path_gone(upstream, path, parent, commit):
+                return _Step(parent, commit)
+    return None
 
 
-def _identifying_files(upstream: _History, commit: str, path: str) -> dict[str, int]:
-    """Map the files that identify a path to their depth below it. YAML takes precedence."""
-    if upstream.is_file(commit, path):
-        return {path[1:]: 0}
-    names = [name for name, e in upstream.tree(commit, path).items() if e.kind in ("file", "exec")]
-    names = [name for name in names if name.endswith(_YAML)] or names
-    return {f"{path[1:]}/{name}": 1 + name.count("/") for name in names[:MAX_COMPARED]}
+def _introduction(upstream: History, path: str, known: str) -> _Step | None:
+    """Find the commit that added the path, which is the step to an older version."""
+    if not upstream.content_id(known, path):
+        return None
+    first = upstream.run_query("rev-list", known, "--", path[1:]).split()[-1]
+    parents = upstream.parents([first]).get(first)
+    return _Step(first, parents[0]) if parents else None
 
 
-def _score_candidates(upstream: _History, path: str, old: str, new: str) -> dict[str, float]:
-    """Score the paths of `new` that may replace a path of `old` by their mean similarity."""
-    sources = _identifying_files(upstream, old, path)
-    added = _added_files(upstream, old, new, sources)
-    if not added:
-        return {}
-    upstream.ensure_all([*((old, f"/{s}") for s in sources), *((new, f"/{a}") for a in added)])
-    # -C reports every similar file; -M would pick one of several equal ones.
-    options = ("-r", "-z", "--name-status", "--diff-filter=CR", f"-C{MIN_LISTED}%", "-l0")
-    fields = upstream.run_query("diff-tree", *options, old, new, "--", *sources, *added).split("\0")
-    found: dict[str, dict[str, int]] = defaultdict(dict)
-    for status, source, copy in zip(fields[::3], fields[1::3], fields[2::3], strict=False):
-        parts = copy.split("/")
-        if source in sources and len(parts) >= sources[source]:
-            scores = found["/" + "/".join(parts[: len(parts) - sources[source]])]
-            scores[source] = max(scores.get(source, 0), int(status[1:]))
-    # A folder that was split has no single successor: files that went elsewhere count against it.
-    moved = {source for each in found.values() for source, n in each.items() if n >= MIN_FOLLOWED}
-    similar = {name: sum(each.values()) / len(sources) for name, each in found.items()}
-    similar.pop(path, None)
-    if (top := max(similar.values(), default=0)) < MIN_LISTED:
-        return {}
-    # The real successor may have fewer files than a variant, so it is listed even if it trails.
-    return {
-        name: max(min(MIN_LISTED, mean), mean - 100 * len(moved - set(found[name])) / len(sources))
-        for name, mean in similar.items()
-        if mean >= min(MIN_LISTED, top / 2)
-    }
+def _predecessors(upstream: History, path: str, step: _Step) -> list[Successor]:
+    """Find the candidates in the parent commit. A path may well come from a folder for tests."""
+    candidates = find_successors(upstream, path, step.having, step.lacking)
+    return [candidate._replace(is_retired=False) for candidate in candidates]
 
 
-def _added_files(upstream: _History, old: str, new: str, sources: Collection[str]) -> list[str]:
-    """List the new files that may come from the sources.
-
-    A file with the name of a different removed file is that file's successor, however similar.
-    """
-    listing = upstream.run_query("diff-tree", "-r", "-z", "--name-status", "--no-renames", old, new)
-    fields = listing.split("\0")
-    changes = list(zip(fields[::2], map(PurePosixPath, fields[1::2]), strict=False))
-    names = {PurePosixPath(source).name for source in sources}
-    taken = {file.name for status, file in changes if status == "D"} - names
-    suffixes = {PurePosixPath(source).suffix for source in sources}
-    suffixes.update(_YAML if suffixes.intersection(_YAML) else ())
-    added = [
-        file
-        for status, file in changes
-        if status == "A" and file.suffix in suffixes and file.name not in taken
-        if str(file).isprintable()
+def _judged_as_known(
+    upstream: History, path: str, known: str, step: _Step, candidates: list[Successor]
+) -> list[Successor]:
+    """If a folder was emptied file by file, judge by all its resources and not by the last ones."""
+    if not candidates or upstream.is_file(known, path):
+        return candidates
+    resources = resources_at(upstream, known, path)
+    if len(resources_at(upstream, step.having, path)) >= MIN_SHARED * len(resources):
+        return candidates
+    return [
+        c._replace(shared=share_of(resources, resources_at(upstream, step.lacking, c.path)))
+        for c in candidates
     ]
-    added.sort(key=lambda file: file.name not in names)
-    return [str(file) for file in added[: MAX_COMPARED + len(sources)]]
 
 
-def _choose_successor(path: str, scores: Mapping[str, float]) -> str:
-    """Return the clear successor among the candidates; empty if there is none."""
-    top = max(scores.values(), default=0)
-    close = [
-        name for name, score in scores.items() if score >= MIN_LISTED and score > top - MIN_LEAD
-    ]
-    same_name = [name for name in close if PurePosixPath(name).name == PurePosixPath(path).name]
-    identical = [name for name in same_name or close if scores[name] == 100]
-    found = identical or same_name or (close if top >= MIN_FOLLOWED else [])
-    return found[0] if len(found) == 1 else ""
+def _clear_successor(path: str, candidates: Iterable[Successor]) -> Successor | None:
+    """Return the only plausible candidate, if it keeps the name or is similar enough."""
+    plausible = [candidate for candidate in candidates if candidate.is_plausible]
+    namesakes = [candidate for candidate in plausible if _same_name(path, candidate.path)]
+    if len(namesakes) == 1:
+        # A new `install-ha.yaml` beside the moved `install.yaml` is a variant, not a rival.
+        folder = PurePosixPath(namesakes[0].path).parent
+        rivals = [c for c in plausible if PurePosixPath(c.path).parent != folder]
+        plausible = namesakes + rivals
+    if len(plausible) == 1 and (namesakes or plausible[0].similarity >= MIN_FOLLOWED):
+        return plausible[0]
+    return None
+
+
+def _same_name(one: str, other: str) -> bool:
+    return PurePosixPath(one).stem == PurePosixPath(other).stem
+
+
+def _worth_listing(
+    upstream: History, candidates: Iterable[Successor], target: str
+) -> list[Successor]:
+    """Drop repeats, and what shares only boilerplate unless it is nearly equal."""
+    by_path: dict[str, Successor] = {}
+    for candidate in candidates:
+        if candidate.shared != 0 or candidate.similarity >= MIN_FOLLOWED:
+            by_path.setdefault(candidate.path, candidate)
+
+    def rank(candidate: Successor) -> tuple[bool, bool]:
+        return not upstream.content_id(target, candidate.path), not candidate.is_plausible
+
+    return sorted(by_path.values(), key=rank)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import stat
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence, Set
 from types import MappingProxyType
 
 from pkgupdate.errors import UpstreamError
@@ -53,6 +53,12 @@ class Upstream(CachedRepository):
     _has_all_history = False
     _asked: frozenset[str] = frozenset()
     _expanded: Mapping[str, str] = MappingProxyType({})
+    identify_resources: Callable[[bytes], Set[Hashable]] = staticmethod(lambda _: frozenset())
+    """Returns the kinds and names in a YAML file. Callers set it: this layer reads no YAML."""
+
+    def resources_in_blob(self, oid: str) -> Set[Hashable]:
+        """Return the resources that a cached file defines."""
+        return self.identify_resources(self.read_one(oid))
 
     def refs(self) -> Refs:
         """Return the branches and tags, asking the server once. Offline, use the cached list."""

@@ -1,0 +1,7 @@
+"""The file name endings of manifests."""
+
+from typing import Final
+
+YAML_SUFFIXES: Final = (".yaml", ".yml")
+MANIFEST_SUFFIXES: Final = (*YAML_SUFFIXES, ".json")
+"""The files that `kubectl apply` reads in a folder."""
