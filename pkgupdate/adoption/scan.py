@@ -1,0 +1,298 @@
+"""Heuristic: find untracked manifests, and the upstream that the repository itself names for them.
+
+The scan only reads local files. `adopt` then verifies each proposal against the content.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
+from itertools import pairwise, takewhile
+from typing import Final, NamedTuple
+
+from pkgupdate import profiles
+from pkgupdate.adoption.features import is_manifest
+from pkgupdate.adoption.mentions import (
+    UNKNOWN_VERSION,
+    Source,
+    added_chart_repositories,
+    sources_in,
+)
+from pkgupdate.adoption.scripts import Command, read_commands
+from pkgupdate.adoption.vendir import vendir_sources
+from pkgupdate.lines import is_blank_or_comment
+from pkgupdate.package.model.sources import ancestors, is_below
+from pkgupdate.references.files import join_path
+
+_SCRIPT: Final = re.compile(r"(?i)(?:gnu)?makefile.*|.*\.(?:mk|sh|bash)|justfile|taskfile\.ya?ml")
+_README: Final = re.compile(r"(?i)readme.*|.*\.md")
+_VENDIR: Final = re.compile(r"vendir\.ya?ml")
+_RESOURCE: Final = re.compile(r"(?m)^kind: *[\"']?(?!Kustomization|Component|Config\b)\w")
+
+
+class Evidence(NamedTuple):
+    """Where an upstream is named: `FILE:LINE`, a file, or `commit ID`."""
+
+    place: str
+    text: str = ""
+
+
+class Proposal(NamedTuple):
+    """An upstream for a file or folder. files: the manifests that it is known to produce."""
+
+    path: str
+    source: Source
+    evidence: tuple[Evidence, ...]
+    files: frozenset[str] = frozenset()
+
+
+class ScanResult(NamedTuple):
+    """The proposals, and the folders of manifests that have none."""
+
+    proposals: list[Proposal]
+    unknown: list[str]
+
+
+class Scan:
+    """The files of a repository. Paths start at its top.
+
+    candidates: the files that no package tracks, in the folder to scan.
+    first_commits: returns the id and message of the commit that added each of some files.
+    """
+
+    def __init__(
+        self,
+        paths: Iterable[str],
+        candidates: Iterable[str],
+        read: Callable[[str], str],
+        first_commits: Callable[[Set[str]], Mapping[str, tuple[str, str]]],
+    ) -> None:
+        self._paths, self._read, self._first_commits = sorted(paths), read, first_commits
+        charts = [posixpath.dirname(p) for p in self._paths if p.endswith("/Chart.yaml")]
+        self._manifests = {
+            path
+            for path in filter(is_manifest, candidates)
+            if not any(is_below(path, f"{chart}/templates") for chart in charts)
+            if _RESOURCE.search(read(path))
+        }
+        self._below: dict[str, set[str]] = defaultdict(set)
+        for path in self._manifests:
+            for folder in (path, *ancestors(path), ""):
+                self._below[folder].add(path)
+        self._commands = {
+            p: list(read_commands(read(p))) for p in filter(self._is_text, self._paths)
+        }
+        self._chart_repositories: dict[str, str] = {}
+        for commands in self._commands.values():
+            for command in commands:
+                self._chart_repositories.update(added_chart_repositories(command))
+
+    def run(self) -> ScanResult:
+        """Ask each kind of evidence in turn, the most reliable first, about what is left."""
+        proposals: list[Proposal] = []
+        left = set(self._manifests)
+        for find in (
+            self._from_vendir,
+            self._from_scripts,
+            self._from_headers,
+            self._from_readmes,
+            self._from_commits,
+        ):
+            candidates = [p for p in find(left) if not left.isdisjoint(self._covered_by(p))]
+            for proposal in _join_paths_of_one_repository(candidates):
+                proposals.append(self._with_chart_version(proposal))
+            for proposal in proposals:
+                # The patches beside a download are the team's own, so they need no upstream.
+                left -= self._below[self._component_of(proposal)]
+        unknown = {posixpath.dirname(path) for path in left}
+        outermost = [f for f in unknown if unknown.isdisjoint(ancestors(f))]
+        return ScanResult(sorted(proposals, key=lambda p: p.path), sorted(outermost))
+
+    def _covered_by(self, proposal: Proposal) -> Set[str]:
+        return proposal.files or self._below[proposal.path]
+
+    def _component_of(self, proposal: Proposal) -> str:
+        """Return the folder of the script or README if that is about the proposal alone."""
+        folder = posixpath.dirname(proposal.evidence[0].place)
+        is_text = proposal.evidence[0].place.rpartition(":")[0] in self._commands
+        return folder if is_text and folder and is_below(proposal.path, folder) else proposal.path
+
+    def _is_text(self, path: str) -> bool:
+        name = posixpath.basename(path)
+        if _SCRIPT.fullmatch(name) or _README.fullmatch(name):
+            return True
+        return "." not in name and self._read(path).startswith("#!")
+
+    def _from_vendir(self, _: Set[str]) -> Iterator[Proposal]:
+        for path in self._paths:
+            if _VENDIR.fullmatch(posixpath.basename(path)):
+                for target, source in vendir_sources(posixpath.dirname(path), self._read(path)):
+                    yield Proposal(target, source, (Evidence(path),))
+
+    def _from_scripts(self, _: Set[str]) -> Iterator[Proposal]:
+        for path in self._commands:
+            if not _README.fullmatch(posixpath.basename(path)):
+                yield from self._from_text(path)
+
+    def _from_readmes(self, _: Set[str]) -> Iterator[Proposal]:
+        for path in self._commands:
+            if _README.fullmatch(posixpath.basename(path)):
+                yield from self._from_text(path)
+
+    def _from_text(self, path: str) -> list[Proposal]:
+        """Propose the sources whose files are known; else those that can only mean the folder."""
+        folder, commands = posixpath.dirname(path), self._commands[path]
+        with_files, for_folder = [], []
+        for index, command in enumerate(commands):
+            for source in sources_in(command, self._chart_repositories):
+                source = self._with_local_values(source, folder)
+                evidence = (Evidence(f"{path}:{command.line}", command.text),)
+                files = self._files_written(folder, source, commands[index:])
+                if files:
+                    with_files.append(Proposal(_common_path(files), source, evidence, files))
+                elif folder and _describes_folder(source, command, folder):
+                    for_folder.append(Proposal(folder, source, evidence))
+        if with_files:
+            return with_files
+        return [p for p in for_folder if p.source.kind != "repository"][:1] or for_folder[:1]
+
+    def _files_written(
+        self, folder: str, source: Source, commands: Sequence[Command]
+    ) -> frozenset[str]:
+        """Follow what the first command writes, through temporary files, to the manifests."""
+        if source.kind == "repository":
+            return frozenset()
+        first, *rest = commands
+        download = posixpath.basename(source.address.partition("?")[0].partition("@")[0])
+        outputs = _outputs(first) or ({download} if is_manifest(download) else set())
+        for command in rest:
+            written = _outputs(command)
+            if written and not outputs.isdisjoint(set(command.words) - written):
+                outputs |= written
+        files: set[str] = set()
+        for output in outputs:
+            files |= self._manifests_at(folder, output)
+        if not files and is_manifest(download):  # it was moved by hand, or in a way unknown here
+            namesakes = [p for p in self._below[folder] if posixpath.basename(p) == download]
+            files.update(namesakes if len(namesakes) == 1 else ())
+        return frozenset(files)
+
+    def _manifests_at(self, folder: str, output: str) -> Set[str]:
+        """A script may be run from its own folder or from one above, as a Makefile there does."""
+        for start in (folder, *ancestors(folder), ""):
+            path = join_path(start, output)
+            if path and self._below.get(path):
+                return self._below[path]
+        return set()
+
+    def _with_local_values(self, source: Source, folder: str) -> Source:
+        """Make the paths of values files start at the top of the repository."""
+        options = []
+        for name, value in source.options:
+            if name == "--values":
+                paths = [join_path(start, value) for start in (folder, *ancestors(folder), "")]
+                value = next((path for path in paths if path in self._paths), paths[0])
+            options.append((name, value))
+        return source._replace(options=tuple(options))
+
+    def _with_chart_version(self, proposal: Proposal) -> Proposal:
+        """Take a version that the command lacks from the label that most charts write."""
+        chart, _, version = proposal.source.address.rpartition("@")
+        if proposal.source.kind != "chart" or version != UNKNOWN_VERSION:
+            return proposal
+        label = re.compile(rf"chart: *[\"']?{re.escape(posixpath.basename(chart))}-(v?\d[\w.+-]*)")
+        versions = {v for p in self._covered_by(proposal) for v in label.findall(self._read(p))}
+        if len(versions) != 1:
+            return proposal
+        address = f"{chart}@{versions.pop().replace('_', '+')}"
+        return proposal._replace(source=proposal.source._replace(address=address))
+
+    def _from_headers(self, left: Set[str]) -> Iterator[Proposal]:
+        for path in sorted(left):
+            lines = self._read(path).splitlines()
+            header = takewhile(lambda line: is_blank_or_comment(line.removeprefix("---")), lines)
+            for command in read_commands("\n".join(header)):
+                sources = sources_in(command, self._chart_repositories)
+                source = next((s for s in sources if s.kind != "repository"), None)
+                if source:
+                    evidence = Evidence(f"{path}:{command.line}", command.text)
+                    yield Proposal(path, source, (evidence,), frozenset([path]))
+                    break
+
+    def _from_commits(self, left: Set[str]) -> Iterator[Proposal]:
+        added: dict[tuple[str, str], set[str]] = defaultdict(set)
+        for path, commit_and_message in self._first_commits(left).items():
+            added[commit_and_message].add(path)
+        for (commit, message), files in added.items():
+            path = _common_path(files)
+            for command in read_commands(message) if path else ():
+                sources = sources_in(command, self._chart_repositories)
+                source = next((s for s in sources if _describes_folder(s, command, path)), None)
+                if source:
+                    evidence = Evidence(f"commit {commit[:12]}", command.text)
+                    yield Proposal(path, source, (evidence,), frozenset(files))
+                    break
+
+
+def _describes_folder(source: Source, command: Command, path: str) -> bool:
+    """Return whether a source is about a path, and not a prerequisite or further reading.
+
+    READMEs link to many projects, so the address must share a word with the path.
+    """
+    is_rendered = source.kind == "chart" and "template" in command.words
+    return is_rendered or not _words(source.address).isdisjoint(_words(path))
+
+
+def _words(text: str) -> set[str]:
+    """Return the words of an address or path that could name a product."""
+    words = re.findall(r"[a-z][a-z0-9]{2,}", text.lower())
+    return set(words).difference(profiles.names("file_references", "common_word"))
+
+
+def _outputs(command: Command) -> set[str]:
+    """Return the files or folders that a command writes."""
+    words = command.words
+    outputs = set()
+    for word, following in pairwise(words):
+        is_output_option = word in ("--output", "--output-dir", "--output-document", "tee")
+        is_short_option = re.fullmatch(r"-[A-Za-z]*o", word) or (word == "-O" and "wget" in words)
+        if word in (">", ">>") or is_output_option or is_short_option:
+            outputs.add(following)
+    if len(words) == 3 and words[0].lstrip("@") in ("mv", "cp"):
+        _, source, target = words
+        outputs.add(target + posixpath.basename(source) if target.endswith("/") else target)
+    return outputs - {"-", "/dev/null", "yaml", "json"}
+
+
+def _common_path(files: Iterable[str]) -> str:
+    return posixpath.commonpath(list(files))
+
+
+def _join_paths_of_one_repository(proposals: Iterable[Proposal]) -> Iterator[Proposal]:
+    """Join the files that one script takes from one version of a repository into one package."""
+    groups: dict[object, list[Proposal]] = defaultdict(list)
+    for proposal in proposals:
+        git = proposal.source.git if proposal.files else None
+        if git and git.directory != "/":
+            folder = posixpath.dirname(proposal.evidence[0].place)
+            groups[git.repo, git.ref, folder].append(proposal)
+        else:
+            groups[proposal.path, proposal.source].append(proposal)
+    for first, *others in groups.values():
+        group = [first, *others]
+        git = first.source.git
+        if not others or not git or not first.files:
+            yield first
+            continue
+        files = frozenset(path for proposal in group for path in proposal.files)
+        directory = _common_path(p.source.git.directory for p in group if p.source.git)
+        address = git._replace(directory=directory, ref=git.ref if _is_fixed(git.ref) else "")
+        evidence = tuple(proposal.evidence[0] for proposal in group)
+        yield Proposal(_common_path(files), Source("git", address.redacted()), evidence, files)
+
+
+def _is_fixed(ref: str) -> bool:
+    """A branch in the address would make the package follow it instead of releases."""
+    return any(character.isdigit() for character in ref)

@@ -1,0 +1,80 @@
+"""Read the commands in a Makefile, shell script or README. Nothing is run."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Iterator, Mapping
+from typing import Final, NamedTuple
+
+_ASSIGNMENT: Final = re.compile(
+    r"\s*(?:(?:export|local|readonly)\s+|-e\s+)?([A-Za-z_]\w*)\s*(?:::|[:?])?=\s*(.*)"
+)
+_VARIABLE: Final = re.compile(r"\$\$?(?:\((\w+)\)|\{(\w+)(?::?[-=]([^{}]*))?\}|([A-Za-z_]\w*))")
+_MAKE_RULE: Final = re.compile(r"([\w./-]+)\s*:(?!=)")
+_MAX_LENGTH: Final = 4000
+"""Longer lines and values are data, and variables that double each other must stop growing."""
+
+
+class Command(NamedTuple):
+    """A line with its continuations, after the file's own variables are substituted."""
+
+    line: int
+    text: str
+
+    @property
+    def words(self) -> list[str]:
+        """The words as a shell would split them; operators such as `>` are words too."""
+        lexer = shlex.shlex(self.text, posix=True, punctuation_chars="|&;<>")
+        lexer.whitespace_split = True
+        lexer.commenters = ""
+        try:
+            return list(lexer)
+        except ValueError:  # prose, such as "don't"
+            return self.text.split()
+
+
+def read_commands(text: str) -> Iterator[Command]:
+    """Yield the non-empty lines of a file. A variable that it does not define stays as it is."""
+    lines = list(_joined_lines(text))
+    # Make reads all assignments before it runs a recipe, so a later one counts too.
+    variables: dict[str, str] = {}
+    for _, line in lines:
+        _record_assignment(line, variables)
+    target = ""
+    for number, line in lines:
+        _record_assignment(line, variables)
+        if rule := _MAKE_RULE.match(_substitute(line, variables)):
+            target = rule[1]
+        yield Command(number, _substitute(line, variables).replace("$@", target).strip())
+
+
+def _joined_lines(text: str) -> Iterator[Command]:
+    first, pending = 1, ""
+    for number, line in enumerate(text.splitlines(), 1):
+        if not pending:
+            first = number
+        pending += line
+        if pending.endswith("\\") and len(pending) < _MAX_LENGTH:
+            pending = pending[:-1] + " "
+            continue
+        if pending.strip() and len(pending) < _MAX_LENGTH:
+            yield Command(first, pending)
+        pending = ""
+
+
+def _record_assignment(line: str, variables: dict[str, str]) -> None:
+    if assignment := _ASSIGNMENT.fullmatch(line):
+        name, value = assignment.groups()
+        value = re.split(r"\s+#", value)[0].strip().strip("\"'")
+        value = _substitute(value, variables)
+        if len(value) < _MAX_LENGTH:
+            variables[name] = value
+
+
+def _substitute(text: str, variables: Mapping[str, str]) -> str:
+    def value_of(variable: re.Match[str]) -> str:
+        name = variable[1] or variable[2] or variable[4]
+        return variables.get(name) or variable[3] or variable[0]
+
+    return _VARIABLE.sub(value_of, text)

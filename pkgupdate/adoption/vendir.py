@@ -1,0 +1,41 @@
+"""Read the Git, release and HTTP sources in a `vendir.yml` of Carvel."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from pkgupdate.adoption.mentions import UNKNOWN_VERSION, Source, source_of_url
+from pkgupdate.package.checks.context import split_manifests
+from pkgupdate.printable import redact
+from pkgupdate.references.fields import field_values, value_at_path
+from pkgupdate.references.files import join_path
+
+
+def vendir_sources(folder: str, text: str) -> Iterator[tuple[str, Source]]:
+    """Yield each local path of the configuration in a folder, with its source."""
+    for document in split_manifests("", text):
+        for directory in field_values(document.data, "directories.*"):
+            parent = join_path(folder, str(value_at_path(directory, "path") or ""))
+            for content in field_values(directory, "contents.*"):
+                path = join_path(parent, str(value_at_path(content, "path") or ""))
+                yield from _content_sources(path, content)
+
+
+def _content_sources(path: str, content: Any) -> Iterator[tuple[str, Source]]:
+    def field(name: str) -> str:
+        return redact(str(value_at_path(content, name) or ""))
+
+    if url := field("git.url"):
+        inner = f"/{field('newRootPath').strip('/')}".rstrip("/")
+        ref = field("git.ref").removeprefix("origin/")
+        address = f"{url.rstrip('/').removesuffix('.git')}.git{inner}"
+        yield path, Source("git", f"{address}@{ref}" if ref else address)
+    elif slug := field("githubRelease.slug"):
+        tag = field("githubRelease.tag") or UNKNOWN_VERSION
+        for asset in map(str, field_values(content, "githubRelease.assetNames.*")):
+            url = f"https://github.com/{slug}/releases/download/{tag}/{asset}"
+            if "*" not in asset and (source := source_of_url(url)):
+                yield join_path(path, asset), source
+    elif (url := field("http.url")) and (source := source_of_url(url)):
+        yield join_path(path, url.rpartition("/")[2]), source

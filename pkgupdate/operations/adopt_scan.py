@@ -1,0 +1,136 @@
+"""`adopt --scan`: give the scan a repository's files, and turn its proposals into commands."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+from collections.abc import Iterator, Mapping, Set
+from functools import cache
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from pkgupdate.adoption.mentions import UNKNOWN_VERSION
+from pkgupdate.adoption.scan import Evidence, Proposal, Scan
+from pkgupdate.document.encoding import decode
+from pkgupdate.errors import PackageError, PkgUpdateError
+from pkgupdate.git.process import Git, work_tree_root
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.package.model.sources import is_below, path_in
+from pkgupdate.package.tree import DiskTree
+from pkgupdate.planning.views import tracked_files
+from pkgupdate.printable import sanitize_program_output
+from pkgupdate.repository import find_repository
+
+_MAX_EVIDENCE: Final = 200
+"""The characters of a command that are shown."""
+
+
+class Suggestion(NamedTuple):
+    """An `adopt` command for a path. Paths start at the working directory."""
+
+    path: str
+    address: str
+    command: list[str]
+    evidence: list[Evidence]
+    notes: list[str]
+
+
+class ScanReport(NamedTuple):
+    """The suggestions, and the folders of manifests for which the repository names no upstream."""
+
+    suggestions: list[Suggestion]
+    unknown: list[str]
+
+
+def scan_for_copies(folder: Path) -> ScanReport:
+    """Scan a folder. Evidence may be anywhere in its repository. Raises `package-missing`."""
+    if not folder.is_dir():
+        raise PackageError(
+            "package-missing",
+            f"{folder} is not a folder",
+            hint="give a folder, or none for this one",
+        )
+    is_repository = bool(find_repository(folder))
+    top = work_tree_root(folder) if is_repository else folder.resolve()
+    disk = DiskTree(top)
+    if is_repository:
+        listing = Git(top).run("ls-files", "-z", "--cached", "--others", "--exclude-standard")
+        paths = set(listing.output_names)
+    else:
+        paths = set(disk.entries)
+
+    @cache
+    def read(path: str) -> str:
+        try:  # the "content" of a link is its target, so none is followed
+            return (decode(disk.read(path)) or "").removeprefix("\ufeff")
+        except (OSError, PkgUpdateError):
+            return ""
+
+    def first_commits(files: Set[str]) -> Mapping[str, tuple[str, str]]:
+        return dict(_commits_adding(top, files)) if is_repository and files else {}
+
+    inside = "/".join(folder.resolve().relative_to(top.resolve()).parts)
+    candidates = {path for path in paths if is_below(path, inside)}
+    for kptfile in filter(is_kptfile, paths):
+        candidates -= _files_of_package(kptfile, read(kptfile), candidates)
+    result = Scan(paths, candidates, read, first_commits).run()
+    suggestions = [_suggest(proposal, top) for proposal in result.proposals]
+    return ScanReport(suggestions, [_from_here(top, path) for path in result.unknown])
+
+
+def _files_of_package(path: str, text: str, candidates: Set[str]) -> set[str]:
+    folder = posixpath.dirname(path)
+    try:
+        kptfile = read_kptfile(text.encode(), path)
+        if kptfile.upstream is None:
+            return set()
+    except PkgUpdateError:  # `check` reports it; it is no copy that waits for adoption
+        return {name for name in candidates if is_below(name, folder)}
+    listed = {path_in(folder, name) for name in tracked_files(kptfile)}
+    return listed or {name for name in candidates if is_below(name, folder)}
+
+
+def _commits_adding(top: Path, files: Set[str]) -> Iterator[tuple[str, tuple[str, str]]]:
+    """Yield files with the id and message of the commit that added them, if that has an address."""
+    log = Git(top).run(
+        "log",
+        "--reverse",
+        "--no-renames",  # detecting them would download files in a partial clone
+        "--no-show-signature",
+        "--diff-filter=A",
+        "--extended-regexp",
+        "--grep=https?://|github[.]com/|helm ",
+        "--name-only",
+        "-z",
+        "--format=%x01%H%x01%B",
+    )
+    fields = log.text.split("\x01")[1:]
+    for commit, rest in zip(fields[::2], fields[1::2], strict=False):
+        message, *names = rest.split("\0")
+        for name in (name.lstrip("\n") for name in names):
+            if name in files:
+                yield name, (commit, message)
+
+
+def _suggest(proposal: Proposal, top: Path) -> Suggestion:
+    source, path = proposal.source, _from_here(top, proposal.path)
+    command = ["pkgupdate", "adopt", f"./{path}" if path.startswith("-") else path]
+    command += ["--chart", source.address] if source.kind == "chart" else [source.address]
+    for name, value in source.options:
+        command += [name, _from_here(top, value) if name == "--values" else value]
+    notes = []
+    if UNKNOWN_VERSION in source.address:
+        notes.append(f"replace {UNKNOWN_VERSION} with the version that was copied")
+    if source.has_inline_values:
+        notes.append("write the values of --set into a file, and add it with --values")
+    evidence = []
+    for place, text in proposal.evidence:
+        is_commit = place.startswith("commit ")
+        shown = sanitize_program_output(" ".join(text.split()))[:_MAX_EVIDENCE]
+        evidence.append(Evidence(place if is_commit else _from_here(top, place), shown))
+    return Suggestion(path, source.address, command, evidence, notes)
+
+
+def _from_here(top: Path, path: str) -> str:
+    return os.path.relpath(top / path)
