@@ -93,12 +93,19 @@ class PathSearch:
         Otherwise one own file that resembles a test fixture would widen the path to the root.
         """
         copied = find_copied_files(self._local, version)
-        for folder in PurePosixPath(copied[0].name).parents[:-1] if len(copied) > 1 else ():
-            inside = {name: each for name, each in version.items() if name.startswith(f"{folder}/")}
-            found = find_copied_files(self._local, inside)
-            if coverage_score(found) >= NEARLY * coverage_score(copied):
-                return found
-        return copied
+        if len(copied) < 2:
+            return copied
+        needed = NEARLY * coverage_score(copied)
+        folders = {str(folder) for name in version for folder in PurePosixPath(name).parents[:-1]}
+        covers: dict[str, list[CopiedFile]] = {}
+        for folder in sorted(folders, key=lambda folder: (-len(folder), folder)):
+            if any(deeper.startswith(f"{folder}/") for deeper in covers):
+                continue
+            inside = {name: docs for name, docs in version.items() if name.startswith(f"{folder}/")}
+            cover = find_copied_files(self._local, inside)
+            if coverage_score(cover) >= needed:
+                covers[folder] = cover
+        return max(covers.values(), key=coverage_score, default=copied)
 
     def better_matching_sibling(self, commit: str, path: str) -> str:
         """Return a file beside `path` that fits the copy better; empty if there is none."""

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from heapq import heappop, heappush
 from math import inf
 from typing import Final, NamedTuple
@@ -16,9 +17,13 @@ MIN_COPIED_SHARE: Final = 0.25
 """A file with another name counts as copied if the copy has this share of its lines."""
 MIN_SHARED_LINES: Final = 0.5
 """A document with another name counts as copied if upstream has this share of its lines."""
-OMITTED_LINE: Final = 0.5
-SAME_NAME: Final = 3
-"""The cost of an upstream line that the copy lacks, and the worth of an equal file name."""
+# Upstreams ship variants such as install.yaml and ha/install.yaml. The larger one contains every
+# line of the smaller, so without a penalty they would tie.
+OMITTED_LINE_PENALTY: Final = 0.5
+SAME_NAME_BONUS: Final = 3  # in lines: decides between near-equal variants, and no more
+# kube-state-metrics has the same role in examples/standard and examples/autosharding. Only the
+# copy's other files show which of them it follows.
+SAME_FOLDER_BONUS: Final = 2
 
 
 class CopiedFile(NamedTuple):
@@ -32,10 +37,50 @@ class CopiedFile(NamedTuple):
     fit: float
 
 
-class _Pair(NamedTuple):
+class _LocalDocument(NamedTuple):
     file: str
-    document: Features
+    features: Features
+
+
+class _Pair(NamedTuple):
+    """A local document, and how many lines it shares with one of upstream's."""
+
+    local: _LocalDocument
     shared: int
+
+
+class _LocalIndex:
+    """The copy's documents, by resource and by file name and kind."""
+
+    def __init__(self, local: Documents) -> None:
+        self._by_key: dict[Key, list[_LocalDocument]] = defaultdict(list)
+        self._by_file: dict[tuple[str, str], list[_LocalDocument]] = defaultdict(list)
+        for file, documents in local.items():
+            if is_kustomization(file):
+                continue
+            for features in documents:
+                kind, _ = features.key
+                self._by_key[features.key].append(_LocalDocument(file, features))
+                self._by_file[bare_file_name(file), kind].append(_LocalDocument(file, features))
+
+    def closest_pairs(self, name: str, documents: Iterable[Features]) -> list[_Pair]:
+        """Return the closest local document for each document of the upstream file `name`."""
+        stem = bare_file_name(name)
+        closest: dict[_LocalDocument, _Pair] = {}
+        for theirs in documents:
+            kind, _ = theirs.key
+            namesakes = self._by_key.get(theirs.key, []) if all(theirs.key) else []
+            pairs = [
+                _Pair(ours, (ours.features.masked & theirs.masked).total())
+                for ours in namesakes or self._by_file.get((stem, kind), [])
+                if ours not in closest
+            ]
+            if not pairs:
+                continue
+            best = max(pairs, key=lambda p: (p.shared, bare_file_name(p.local.file) == stem))
+            if namesakes or best.shared >= MIN_SHARED_LINES * best.local.features.masked.total():
+                closest[best.local] = best
+        return list(closest.values())
 
 
 def find_copied_files(local: Documents, version: Documents) -> list[CopiedFile]:
@@ -43,100 +88,102 @@ def find_copied_files(local: Documents, version: Documents) -> list[CopiedFile]:
 
     A resource is covered once, which excludes kustomize patches and upstream's variants of a file.
     """
-    by_key, by_stem = defaultdict(list), defaultdict(list)
-    for file, documents in local.items():
-        for document in () if is_kustomization(file) else documents:
-            by_key[document.key].append((file, document))
-            by_stem[bare_file_name(file), document.key[0]].append((file, document))
-    pairs = {
-        name: list(_closest_document_pairs(name, documents, by_key, by_stem))
-        for name, documents in version.items()
-    }
-    found: list[CopiedFile] = []
-    keys: set[Key] = set()
-    taken: set[tuple[str, Features]] = set()
-    queue = [(-inf, name) for name in sorted(pairs) if pairs[name]]
+    index = _LocalIndex(local)
+    pairs = {name: index.closest_pairs(name, documents) for name, documents in version.items()}
+    pairs = {name: file_pairs for name, file_pairs in pairs.items() if file_pairs}
+    home = _best_folder(pairs, version)
+    copied: list[CopiedFile] = []
+    covered_keys: set[Key] = set()
+    covered: set[_LocalDocument] = set()
+
+    def is_free(document: _LocalDocument, name: str) -> bool:
+        # Two local files may hold variants of one resource, each named after its upstream file.
+        has_same_name = bare_file_name(document.file) == bare_file_name(name)
+        is_repeat = document.features.key in covered_keys and not has_same_name
+        return document not in covered and not is_repeat
+
+    queue = [(-inf, name) for name in sorted(pairs)]
     while queue:  # a fit only falls, so only the first file needs to be scored again
-        rank, name = heappop(queue)
-        free = [
-            pair
-            for pair in pairs[name]
-            if pair[:2] not in taken
-            if pair.document.key not in keys or bare_file_name(pair.file) == bare_file_name(name)
-        ]
-        if not (free and (best := _score_copied_file(name, version[name], free))):
+        earlier_rank, name = heappop(queue)
+        free = [pair for pair in pairs[name] if is_free(pair.local, name)]
+        file = _score_copied_file(name, version[name], free) if free else None
+        if file is None:
             continue
-        if -best.fit > rank:
-            heappush(queue, (-best.fit, name))
-        else:
-            found.append(best)
-            keys.update(pair.document.key for pair in free if all(pair.document.key))
-            taken.update(pair[:2] for pair in free)
-    return found
+        rank = -file.fit
+        if posixpath.dirname(name) == home:
+            rank -= SAME_FOLDER_BONUS
+        if rank > earlier_rank:
+            heappush(queue, (rank, name))
+            continue
+        copied.append(file)
+        for pair in free:
+            covered.add(pair.local)
+            if all(pair.local.features.key):
+                covered_keys.add(pair.local.features.key)
+    return copied
 
 
-def _closest_document_pairs(
-    name: str,
-    documents: Iterable[Features],
-    by_key: dict[Key, list[tuple[str, Features]]],
-    by_stem: dict[tuple[str, str], list[tuple[str, Features]]],
-) -> Iterator[_Pair]:
-    """Yield the closest local document for each of an upstream file's documents."""
-    used = set()
-    for theirs in documents:
-        named = by_key.get(theirs.key, []) if all(theirs.key) else []
-        pairs = [
-            _Pair(file, ours, (ours.masked & theirs.masked).total())
-            for file, ours in named or by_stem.get((bare_file_name(name), theirs.key[0]), [])
-            if (file, ours) not in used
-        ]
-        best = max(
-            pairs,
-            key=lambda p: (p.shared, bare_file_name(p.file) == bare_file_name(name)),
-            default=None,
-        )
-        if best and (named or best.shared >= MIN_SHARED_LINES * best.document.masked.total()):
-            used.add(best[:2])
-            yield best
+def _best_folder(pairs: Mapping[str, Sequence[_Pair]], version: Documents) -> str | None:
+    """Return the upstream folder whose own files explain most lines of the copy."""
+    shared: dict[str, dict[_LocalDocument, int]] = defaultdict(dict)
+    for name in sorted(pairs):
+        if _score_copied_file(name, version[name], pairs[name]):
+            lines = shared[posixpath.dirname(name)]
+            for pair in pairs[name]:
+                lines[pair.local] = max(lines.get(pair.local, 0), pair.shared)
+    totals = sorted((sum(lines.values()), folder) for folder, lines in shared.items())
+    if not totals or (len(totals) > 1 and totals[-1][0] == totals[-2][0]):
+        return None
+    _, folder = totals[-1]
+    return folder
 
 
 def _score_copied_file(
     name: str, documents: Iterable[Features], pairs: Sequence[_Pair]
 ) -> CopiedFile | None:
-    shares: dict[str, int] = defaultdict(int)
+    shared_by_file: dict[str, int] = defaultdict(int)
     for pair in pairs:
-        shares[pair.file] += pair.shared
-    shared, total = sum(shares.values()), sum(each.masked.total() for each in documents)
-    is_same_name = bare_file_name(name) in map(bare_file_name, shares)
+        shared_by_file[pair.local.file] += pair.shared
+    shared = sum(shared_by_file.values())
+    total = sum(document.masked.total() for document in documents)
+    is_same_name = bare_file_name(name) in map(bare_file_name, shared_by_file)
     if shared < MIN_COPIED_SHARE * total and not is_same_name:
         return None
-    fit = shared - OMITTED_LINE * (total - shared) + SAME_NAME * is_same_name
-    return CopiedFile(name, tuple(sorted(shares, key=shares.__getitem__, reverse=True)), fit)
+    fit = shared - OMITTED_LINE_PENALTY * (total - shared)
+    if is_same_name:
+        fit += SAME_NAME_BONUS
+    files = sorted(shared_by_file, key=shared_by_file.__getitem__, reverse=True)
+    return CopiedFile(name, tuple(files), fit)
 
 
 def coverage_score(copied: Iterable[CopiedFile]) -> float:
     """Score a cover. Every file counts, even one that was mostly left out."""
-    return sum(max(1, each.fit) for each in copied)
+    return sum(max(1, file.fit) for file in copied)
 
 
 def is_small_part_of_folder(copied: Collection[CopiedFile], names: Iterable[str]) -> bool:
     """Return whether at most half of a folder's manifests were copied, and several were not."""
-    taken = sum(is_manifest(each.name) for each in copied)
-    return taken > 0 and sum(map(is_manifest, names)) - taken >= max(2, taken)
+    taken = sum(is_manifest(file.name) for file in copied)
+    omitted = sum(map(is_manifest, names)) - taken
+    return taken > 0 and omitted >= max(2, taken)
 
 
 def common_folder(copied: Iterable[CopiedFile]) -> str:
     """Return the upstream folder that corresponds to the copy's, with a trailing slash if any."""
-    folders = [
-        f"/{each.name}".removesuffix(f"/{each.local[0]}").split("/")[1:]
-        if f"/{each.name}".endswith(f"/{each.local[0]}")
-        else each.name.split("/")[:-1]
-        for each in copied
-    ]
+    folders = list(map(_folder_parts, copied))
     shared = min(folders, key=len)
     while any(folder[: len(shared)] != shared for folder in folders):
         shared = shared[:-1]
     return "".join(f"{part}/" for part in shared)
+
+
+def _folder_parts(file: CopiedFile) -> list[str]:
+    """A copy of `deploy/crds/a.yaml` at `crds/a.yaml` means that `deploy` was copied."""
+    upstream_parts = file.name.split("/")
+    local_parts = file.local[0].split("/")
+    if upstream_parts[-len(local_parts) :] == local_parts:
+        return upstream_parts[: -len(local_parts)]
+    return upstream_parts[:-1]
 
 
 def bare_file_name(path: str) -> str:
