@@ -13,6 +13,7 @@ from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.linked_files import with_linked_files
 from pkgupdate.planning.next_version import next_version
 from pkgupdate.planning.package_rules import has_rule_steps
 from pkgupdate.planning.packages import (
@@ -102,6 +103,7 @@ def open_versions(
             )
         else:
             trees, target = _versions_from_git(package.kptfile, kind, options, repositories)
+            trees = _with_linked_files(trees, local, options)
         trees = {
             side: fetched_files(tree, left_out, package.kptfile) for side, tree in trees.items()
         }
@@ -130,6 +132,19 @@ def _with_pipeline_rules(
     changes = {"original": before.changes, "upstream": after.changes}
     rendered = {side: changed_tree(tree, changes[side]) for side, tree in trees.items()}
     return rendered, list(dict.fromkeys(before.ran)) if before.changes else []
+
+
+def _with_linked_files(
+    trees: dict[Side, Tree], local: Tree, options: UpdateOptions
+) -> dict[Side, Tree]:
+    original, upstream = with_linked_files(
+        trees["original"],
+        trees.get("upstream", EMPTY_TREE),
+        local,
+        options,
+    )
+    linked: dict[Side, Tree] = {"original": original, "upstream": upstream}
+    return {side: linked[side] for side in trees}
 
 
 def _versions_from_git(

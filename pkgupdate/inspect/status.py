@@ -26,6 +26,7 @@ from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.tree import EMPTY_TREE
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.linked_files import with_linked_files
 from pkgupdate.planning.packages import (
     LocalPackage,
     convert_read_errors,
@@ -287,6 +288,7 @@ def _local_differences(status: PackageStatus, repositories: Repositories) -> lis
         from pkgupdate.sources.base_file import read_base_tree
 
         commit = read_base_tree(local, status.package.kptfile)
+    commit, _ = with_linked_files(commit, EMPTY_TREE, local)
     original = fetched_files(commit, left_out, status.package.kptfile)
     local = local_view(local, status.package.kptfile, original)
     return diff_trees(original, checkout.tree_in_stored_form(local, original, EMPTY_TREE))

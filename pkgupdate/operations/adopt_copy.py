@@ -24,8 +24,9 @@ from pkgupdate.kptfile.kptfile import (
 from pkgupdate.kptfile.rewrite import set_name
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
-from pkgupdate.package.tree import FileKind, FileState, Tree
+from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.linked_files import with_linked_files
 from pkgupdate.planning.package_rules import applied_rules, record_rules
 from pkgupdate.planning.packages import fetched_files, own_files
 from pkgupdate.planning.refusals import check_package
@@ -132,6 +133,7 @@ class LocalCopy:
     ) -> Adoption:
         """Compare the copy with its base, once the workspace has the new Kptfile."""
         kptfile = read_kptfile(self.workspace.read(KPTFILE))
+        base, _ = with_linked_files(base, EMPTY_TREE, self.tree)
         original = fetched_files(base, self.left_out, kptfile)
         local = local_view(self.workspace.tree(""), kptfile, original)
         rules = self._new_rules(kptfile, original, local)

@@ -26,6 +26,7 @@ from pkgupdate.package.load.links import keep_links_inside
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.linked_files import with_linked_files
 from pkgupdate.planning.package_rules import record_rules
 from pkgupdate.planning.package_walk import NestedPackages
 from pkgupdate.planning.plan import Plan, lfs_notes
@@ -259,7 +260,8 @@ def _plan_new_package(
         upstream.verify_signature(resolved.commit, resolved.ref)
     strategy = options.strategy or DEFAULT_STRATEGY
     find_strategy(strategy)
-    tree = CommitTree(upstream, resolved.commit, address.directory)
+    tree: Tree = CommitTree(upstream, resolved.commit, address.directory)
+    _, tree = with_linked_files(EMPTY_TREE, tree, EMPTY_TREE, options)
     settings = MergeSettings(options.policy, options.schema_entries, options.merge_comments)
     tracking = {"where": where} if where else {}
     sides: Sides[Tree] = Sides(EMPTY_TREE, upstream_view(tree, tracking), EMPTY_TREE)

@@ -15,9 +15,18 @@ from pkgupdate.merge.decisions import Decision, Place, Subject
 from pkgupdate.merge.origin import Origin
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
-from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree, Tree, read_file_state
+from pkgupdate.package.tree import (
+    EMPTY_TREE,
+    DiskTree,
+    FileKind,
+    FileState,
+    MemoryTree,
+    Tree,
+    read_file_state,
+)
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.linked_files import with_linked_files
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.selected_files import locked_tree
 from pkgupdate.planning.trees import fetched_trees
@@ -134,6 +143,7 @@ def locked_trees(
         with suppress(UpstreamError):
             if kptfile.source_type == GIT_FILES:
                 trees[lock] = locked_tree(repositories.open(lock.repo), lock, kptfile)
+            trees[lock], _ = with_linked_files(trees[lock], EMPTY_TREE, DiskTree(root))
     return {
         lock: customized_view(upstream_view(tree, kptfile.tracking), kptfile)
         for lock, tree in trees.items()

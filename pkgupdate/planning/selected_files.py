@@ -17,6 +17,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, TRACKING_PREFIX
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
+from pkgupdate.planning.linked_files import linked_paths
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import is_commit_id
@@ -160,10 +161,26 @@ def is_earlier_commit(upstream: Upstream, commit: str, other: str) -> bool:
 
 def pending_commits(upstream: Upstream, kptfile: Kptfile, target: str) -> list[Commit]:
     """Return the commits that an update to `target` would bring to the package, newest first."""
-    if kptfile.source_type != GIT_FILES:
-        directory = normalize_directory(kptfile.require_upstream().directory)
-        return upstream.history(kptfile.require_lock().commit, target, directory)
-    return commits_to_files(upstream, selected_files(kptfile.tracking), target)
+    if kptfile.source_type == GIT_FILES:
+        return commits_to_files(upstream, selected_files(kptfile.tracking), target)
+    directory = normalize_directory(kptfile.require_upstream().directory)
+    locked = kptfile.require_lock().commit
+    commits = upstream.history(locked, target, directory)
+    linked = _linked_upstream_paths(upstream, locked, directory)
+    if not linked:
+        return commits
+    paths = [SelectedFile("", path, locked) for path in (directory, *linked)]
+    return commits_to_files(upstream, paths, target)
+
+
+def _linked_upstream_paths(upstream: Upstream, commit: str, directory: str) -> list[str]:
+    """List what a folder links to. Without links, no file is fetched."""
+    if not upstream.content_id(commit, directory):
+        return []
+    if all(entry.kind != "link" for entry in upstream.tree(commit, directory).values()):
+        return []
+    upstream.cache_commits([commit], directory)
+    return linked_paths(CommitTree(upstream, commit, directory))
 
 
 def commits_to_files(

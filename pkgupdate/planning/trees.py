@@ -88,7 +88,7 @@ class CommitTree:
     def __init__(self, upstream: Upstream, commit: str, directory: str) -> None:
         self._upstream = upstream
         self._commit = commit
-        self._directory = directory
+        self.directory = directory
         self._expected: list[str] = []
         self._positions: dict[str, int] = {}
         self._ahead: dict[str, bytes] = {}
@@ -111,7 +111,7 @@ class CommitTree:
 
     @cached_property
     def _tree_entries(self) -> Mapping[str, TreeEntry]:
-        return self._upstream.tree(self._commit, self._directory)
+        return self._upstream.tree(self._commit, self.directory)
 
     def read(self, path: str) -> bytes:
         """The content of a file, or the target of a link."""
@@ -121,6 +121,21 @@ class CommitTree:
             blobs = self._upstream.read(self._tree_entries[each].oid for each in batch)
             self._ahead.update((each, blob) for each, (_, blob) in zip(batch, blobs, strict=True))
         return self._ahead.pop(path)
+
+    @property
+    def is_file(self) -> bool:
+        """Whether `directory` is a file, which is then the only entry."""
+        return self._upstream.is_file(self._commit, self.directory)
+
+    def follow_link(self, path: str) -> CommitTree | None:
+        """Fetch the file or folder of the same commit that a link leads to, if there is one."""
+        from pkgupdate.upstream.links import real_path
+
+        target = real_path(self._upstream, self._commit, f"{self.directory}/{path}")
+        if target is None or f"{self.directory}/".startswith(f"{target.rstrip('/')}/"):
+            return None  # a folder above this one would contain itself
+        self._upstream.cache_commits([self._commit], target)
+        return CommitTree(self._upstream, self._commit, target)
 
     def prefetch_files(self, paths: Iterable[str]) -> None:
         """Announce the files to be read, in approximate order, so that reads can be batched."""

@@ -33,6 +33,7 @@ _WEB_URL = regex(
     r"(?<!\.git)/(?:-/)?(?:blob|raw|tree)/(?:refs/(?:heads|tags)/)?(?P<ref>[^/?#@]+)"
     r"(?P<path>[^?#@]*)(?:@(?P<other>[^?#]+))?"
 )
+_AZURE_URL = regex(r"(?P<repo>https?://[^?#]+/_git/[^/?#]+)/?\?(?P<query>[^#]*)(?:#.*)?")
 _KUSTOMIZE_URL = regex(
     r"(?:git::)?(?P<start>[a-z+]+://[^/]*/|[\w.-]+@[\w.-]+:|(?P<host>\w[\w-]*(?:\.[\w-]+)+/))"
     r"(?P<repo>[^?@]+?)(?://(?P<path>[^?@]*))?(?:\?(?P<query>\w+=.*))?"
@@ -79,7 +80,9 @@ def parse_address(text: str) -> Address:
 
 
 def from_web_url(text: str) -> str:
-    """Convert a GitHub or GitLab blob, raw or tree URL to ``REPO.git/PATH@REF``, or return ""."""
+    """Convert the URL of a file or folder in a browser to ``REPO.git/PATH@REF``, or return ""."""
+    if azure := _AZURE_URL.fullmatch(text):
+        return _from_azure_url(azure["repo"], azure["query"])
     match = _WEB_URL.match(_GITHUB_RAW.sub(r"https://github.com/\1/raw/", text))
     if match is None:
         return ""
@@ -87,6 +90,18 @@ def from_web_url(text: str) -> str:
 
     ref = match["other"] or unquote(match["ref"])
     return f"{match['repo']}.git{unquote(match['path'])}" + (f"@{ref}" if ref != "HEAD" else "")
+
+
+def _from_azure_url(repo: str, query: str) -> str:
+    """Azure DevOps writes `version=GBmain`, `GTv1` or `GCabc123` for a branch, tag or commit."""
+    from urllib.parse import unquote
+
+    fields = dict(pair.partition("=")[::2] for pair in query.split("&"))
+    version = unquote(fields.get("version", ""))
+    if "ref" in fields or (version and not version.startswith(("GB", "GT", "GC"))):
+        return ""  # kustomize's syntax
+    path = unquote(fields.get("path", "")).strip("/")
+    return f"{repo}/{path}" + (f"@{version[2:]}" if version else "")
 
 
 def _from_kustomize_url(text: str) -> str:

@@ -185,6 +185,9 @@ class CachedRepository:
             except UpstreamError as error:
                 if error.code != "directory-missing":
                     raise
+                if link := self._lister.link_id(commit, directory):
+                    trees.append(link)
+                    blobs.append(link)
                 continue  # reported when the tree is requested
             directories.add(directory)
             blobs += [entry.oid for entry in entries.values() if entry.kind != "submodule"]

@@ -22,6 +22,7 @@ from pkgupdate.upstream.successors import (
     find_successors,
     resources_at,
     share_of,
+    shared_words,
 )
 
 MAX_MOVES: Final = 10
@@ -42,10 +43,10 @@ class AmbiguousMove(UpstreamError):
 
 
 def _describe_candidate(candidate: Successor) -> str:
-    facts = f"{candidate.similarity:.0f}% similar"
+    facts = [f"{candidate.similarity:.0f}% similar"] if candidate.similarity else []
     if candidate.shared is not None:
-        facts += f", has {candidate.shared:.0%} of its resources"
-    return f"{printable(candidate.path)} ({facts})"
+        facts.append(f"has {candidate.shared:.0%} of its resources")
+    return f"{printable(candidate.path)} ({', '.join(facts)})"
 
 
 class _Step(NamedTuple):
@@ -125,7 +126,7 @@ def _next_path_name(upstream: History, path: str, known: str, target: str) -> tu
             return successor.path, step.lacking
     if is_known:  # anything that came after the removal is only a suggestion
         candidates += find_successors(upstream, path, known, target)
-    if listed := _worth_listing(upstream, candidates, target):
+    if listed := _worth_listing(upstream, path, candidates, target):
         raise AmbiguousMove(path, target, listed)
     return "", known
 
@@ -190,15 +191,19 @@ def _same_name(one: str, other: str) -> bool:
 
 
 def _worth_listing(
-    upstream: History, candidates: Iterable[Successor], target: str
+    upstream: History, path: str, candidates: Iterable[Successor], target: str
 ) -> list[Successor]:
-    """Drop repeats, and what shares only boilerplate unless it is nearly equal."""
+    """Drop repeats, and what shares only boilerplate unless it is quite similar.
+
+    The list is cut, so those come first that still exist, have the resources and keep the name.
+    """
     by_path: dict[str, Successor] = {}
     for candidate in candidates:
         if candidate.shared != 0 or candidate.similarity >= MIN_FOLLOWED:
             by_path.setdefault(candidate.path, candidate)
 
-    def rank(candidate: Successor) -> tuple[bool, bool]:
-        return not upstream.content_id(target, candidate.path), not candidate.is_plausible
+    def rank(candidate: Successor) -> tuple[bool, bool, int]:
+        is_gone = not upstream.content_id(target, candidate.path)
+        return is_gone, not candidate.shares_resources, -shared_words(path, candidate.path)
 
     return sorted(by_path.values(), key=rank)

@@ -220,6 +220,12 @@ class TreeLister:
         is_usable = stat.S_ISDIR(item.mode) or stat.S_ISREG(item.mode)
         return item if is_usable and reached.strip("/") == path.strip("/") else None
 
+    def link_id(self, commit: str, path: str) -> str:
+        """Return the id of the blob with a symlink's target; empty if the path is no symlink."""
+        item, reached = self._deepest_entry(commit, path)
+        is_link = stat.S_ISLNK(item.mode) and reached.strip("/") == path.strip("/")
+        return item.oid if is_link else ""
+
     def _deepest_entry(self, commit: str, path: str) -> tuple[_Item, str]:
         """Return the deepest existing entry along a path, and that entry's path."""
         item, reached = _Item("", stat.S_IFDIR, self._root_tree_id(commit)), ""

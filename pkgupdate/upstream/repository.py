@@ -292,6 +292,14 @@ class Upstream(CachedRepository):
         item = self._run_with_recovery(lambda: self._lister.find_entry(self._full_id(commit), path))
         return item is not None and stat.S_ISREG(item.mode)
 
+    def link_target(self, commit: str, path: str) -> bytes | None:
+        """Fetch the target of a symlink in a cached commit; None if the path is no symlink."""
+        oid = self._run_with_recovery(lambda: self._lister.link_id(self._full_id(commit), path))
+        if not oid:
+            return None
+        self.ensure_all([(commit, path)])
+        return self.read_one(oid)
+
     def content_id(self, commit: str, path: str) -> str:
         """Return the id of a file or directory in a cached commit; empty if it is absent."""
         try:

@@ -82,6 +82,11 @@ def find_successors(upstream: History, path: str, old: str, new: str) -> list[Su
     scores = _mean_similarities(sources, _similarities(upstream, old, new, sources, added))
     scores.pop(path, None)
     resources = resources_at(upstream, old, path)
+    if resources and upstream.is_file(old, path):
+        # Git does not find a file similar that was rewritten, or merged into a larger one.
+        for name in (f"/{name}" for name in added if f"/{name}" not in scores):
+            if len(resources & resources_at(upstream, new, name)) >= MIN_SHARED * len(resources):
+                scores[name] = 0
     successors = []
     for name, score in scores.items():
         shared = share_of(resources, resources_at(upstream, new, name))
@@ -201,7 +206,16 @@ def _mean_similarities(
     return result
 
 
+def shared_words(one: str, other: str) -> int:
+    """Count the words that two paths have in common."""
+    return len(_words(one) & _words(other))
+
+
+def _words(path: str) -> set[str]:
+    return set(_WORD.findall(path.lower()))
+
+
 def _is_retired(old_path: str, new_path: str) -> bool:
     """Return whether a path gains a word such as `deprecated`, or dashboard's `test-resources`."""
-    new_words = set(_WORD.findall(new_path.lower())) - set(_WORD.findall(old_path.lower()))
+    new_words = _words(new_path) - _words(old_path)
     return not new_words.isdisjoint(profiles.names("file_references", "retired_folder"))

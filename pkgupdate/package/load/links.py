@@ -1,4 +1,4 @@
-"""Handle submodules and symbolic links that leave the package. Neither is ever followed."""
+"""Handle submodules and symbolic links that leave the package. The merge follows neither."""
 
 from __future__ import annotations
 
@@ -38,8 +38,8 @@ def report_outside_links(changes: Iterable[FileChange]) -> list[Decision]:
 def keep_links_inside(sides: Sides[Tree]) -> tuple[Sides[Tree], list[Decision]]:
     """Hide upstream's outside links that do not exist locally, and report the new ones."""
     original, upstream, local = sides
-    incoming = {p for p in _external_links(upstream) if local.entries.get(p) != upstream.entries[p]}
-    never_created = _external_links(original) - local.entries.keys()
+    incoming = {p for p in external_links(upstream) if local.entries.get(p) != upstream.entries[p]}
+    never_created = external_links(original) - local.entries.keys()
     decisions = []
     for path in sorted(incoming):
         if original.entries.get(path) == upstream.entries[path]:
@@ -56,10 +56,10 @@ def keep_links_inside(sides: Sides[Tree]) -> tuple[Sides[Tree], list[Decision]]:
 
 def without_uncreated_links(fetched: Tree, local: Tree) -> Tree:
     """Return a fetched tree without the outside links that the fetch did not create."""
-    return _exclude_paths(fetched, _external_links(fetched) - local.entries.keys())
+    return _exclude_paths(fetched, external_links(fetched) - local.entries.keys())
 
 
-def _external_links(tree: Tree) -> set[str]:
+def external_links(tree: Tree) -> set[str]:
     """Return the outside links. A Kptfile that is a link is rejected elsewhere."""
     return {
         path

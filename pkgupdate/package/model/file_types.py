@@ -10,11 +10,11 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
+from pkgupdate.file_names import YAML_SUFFIXES
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.regex import regex
 
-_YAML_ENDINGS = (".yaml", ".yml")
 KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _LFS_HEADER = b"version https://git-lfs.github.com/spec/"
 _LFS_MAX_SIZE = 1024
@@ -54,7 +54,7 @@ def file_type(path: str) -> Route:
     name = path.rpartition("/")[2]
     if name == KPTFILE:
         return Route.KPTFILE
-    if name.endswith(_YAML_ENDINGS):
+    if name.endswith(YAML_SUFFIXES) or name in KUSTOMIZATIONS:
         return Route.RESOURCES
     return Route.JSON if name.endswith(".json") else Route.PLAIN
 
