@@ -300,6 +300,7 @@ def _merge_structurally(
     policy: Policy,
     by_lines: bytes | None,
 ) -> int:
+    from pkgupdate.git.driver_notes import policy_notes_for_file
     from pkgupdate.git.markers import MarkerForm
 
     form = MarkerForm(settings.style, arguments.size, arguments.labels)
@@ -309,7 +310,8 @@ def _merge_structurally(
     _write_atomically(arguments.files.local, result)
     winner = "" if merged.protected_changes else settings.winner
     _print_warnings(arguments.path, merged, winner)
-    _print_policy_notes(arguments.path, contents, policy)
+    for note in policy_notes_for_file(arguments.path, contents, policy):
+        _print_message(f"{arguments.path}: {note}")
     for decision in merged.collisions:
         if decision.kind is Kind.COLLISION and not decision.is_unsettled:
             _print_decision(arguments.path, decision, "the higher version was taken")
@@ -357,22 +359,6 @@ def _print_warnings(path: str, merged: TwoWays, winner: str) -> None:
             p._replace(result=p.upstream) if p.is_unsettled else p for p in places
         ):
             _print_decision(path, decision, "version-downgrade: their version is lower than ours")
-
-
-def _print_policy_notes(path: str, contents: Sides[bytes], policy: Policy) -> None:
-    """Warn about policies that are not read, and protections that miss this file."""
-    from pkgupdate.planning.policy_notes import misnamed_policies_on_disk
-
-    notes = list(misnamed_policies_on_disk(Path(path).parents))
-    if policy.protected:
-        from pkgupdate.package.tree import MemoryTree
-        from pkgupdate.planning.unused_protections import file_protection_notes
-
-        versions = [MemoryTree({path: content}) for content in (contents.local, contents.upstream)]
-        with suppress(PkgUpdateError):  # an unreadable neighbour must not undo the merge
-            notes += file_protection_notes(policy.protected, versions)
-    for note in notes:
-        _print_message(f"{path}: {note}")
 
 
 def _print_decision(path: str, decision: Decision, text: str) -> None:

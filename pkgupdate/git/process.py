@@ -49,9 +49,9 @@ class Result:
     @property
     def error_output(self) -> str:
         """Git's error output, with credentials redacted."""
-        from pkgupdate.printable import redact  # late: the driver does without that layer
+        from pkgupdate.printable import sanitize_program_output  # late: the driver rarely needs it
 
-        return redact(self.stderr)
+        return sanitize_program_output(self.stderr, shows_object_ids=True)
 
     @property
     def output_names(self) -> list[str]:

@@ -417,7 +417,7 @@ class Checkout:
             yield Gateway(git_directory, work_tree=top, new_objects=Path(folder))
 
     def _run_git(self, *arguments: str, stdin: bytes = b"", git: Gateway | None = None) -> bytes:
-        from pkgupdate.printable import sanitize_lines
+        from pkgupdate.printable import sanitize_program_output
         from pkgupdate.upstream.gateway import GitFailure
 
         try:
@@ -428,7 +428,7 @@ class Checkout:
             raise PackageError(
                 "git-failed",
                 f"cannot read the Git status of {self._root}",
-                why=sanitize_lines(e.stderr),
+                why=sanitize_program_output(e.stderr, shows_object_ids=True),
                 hint=f"if you trust the repository's owner: {trust}"
                 if "dubious ownership" in e.stderr
                 else "fix the problem that `git status` reports",

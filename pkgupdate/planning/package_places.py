@@ -48,7 +48,8 @@ from pkgupdate.settings.policy_file import read_policy_file
 
 _COMMON_ROOT_FIELDS: Final = frozenset({"metadata", "spec", "data", "stringData"})
 """Fields at the top of most resources."""
-_NO_FIELD: Final = " has no field "
+_TYPO_SIMILARITY: Final = 0.85
+"""`Deployment/wep` is this close to `Deployment/web`, and `Deployment/api` is not."""
 NEAR: Final = "; did you mean"
 
 
@@ -120,7 +121,7 @@ class PackagePlaces:
         paths = {place.about.path for place in places}
         name = format_path(target.path)
         hint = _suggest_near_match(name, set(map(format_path, paths)))
-        return f"{printable(target.resource)}{_NO_FIELD}{printable(name)}{hint}"
+        return f"{printable(target.resource)} has no field {printable(name)}{hint}"
 
     def has_impossible_path(self, target: Target) -> bool:
         """Return whether the target selects resources, but its path starts at none of their fields.
@@ -132,8 +133,12 @@ class PackagePlaces:
 
     def is_near_miss(self, target: Target) -> bool:
         """Return whether a target that matches nothing here seems to be meant for these files."""
-        explanation = self.explain_no_match(target)
-        return NEAR in explanation or _NO_FIELD in explanation
+        if has_wildcards(target):  # it often selects resources that lack the field
+            return self.has_impossible_path(target)
+        if any(target.names(entry.policy_name, entry.file) for entry in self._entries):
+            return True
+        names = [in_short(entry.policy_name) or entry.file for entry in self._entries]
+        return bool(get_close_matches(in_short(target.resource), names, cutoff=_TYPO_SIMILARITY))
 
     def _is_plausible_path(self, target: Target) -> bool:
         """Return whether the target is a plausible path, unlike a report's shorthand `image`."""
@@ -167,6 +172,11 @@ class PackagePlaces:
             yield from _descendants(
                 root, self._schemas.for_resource(*state).for_resource(*state), functions
             )
+
+
+def has_wildcards(target: Target) -> bool:
+    """Return whether a target's resource is a glob."""
+    return any(mark in target.resource for mark in "*?[")
 
 
 def _descendants(place: _Place, schema: Schema, functions: KeyOf | None) -> Iterator[_Place]:

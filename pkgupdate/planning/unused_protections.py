@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from pathlib import Path
 
 from pkgupdate.kptfile import KPTFILE
@@ -47,7 +47,7 @@ def unused_protection_notes(
         elif policy is None:
             if not is_one_of_several or places.has_impossible_path(target):
                 yield f"--protect has no effect: {why}"
-        elif not is_on_disk:
+        elif is_one_of_several or not is_on_disk:
             if places.has_impossible_path(target):
                 yield _note(policy.path, why)
         elif places.is_near_miss(target) and policy not in inherited:
@@ -59,21 +59,26 @@ def unused_protection_notes(
             yield _note(policy.path, why)
 
 
-def file_protection_notes(protected: Iterable[Target], versions: Sequence[Tree]) -> Iterator[str]:
+def file_protection_notes(
+    protected: Iterable[Target], versions: Sequence[Tree], search: Callable[[str, str], Tree | None]
+) -> Iterator[str]:
     """Yield a note for each protection that seems meant for one merged file, but matches nothing.
 
-    The paths of `versions` and the targets' directories start at the working directory.
+    versions: of that file. Paths start at the top of the repository.
+    search: returns the files of a directory that contain a word; None if there are too many.
     """
     indexes = [PackagePlaces(Path(), version) for version in versions]
     for target in protected:
         explanations = [places.explain_no_match(target) for places in indexes]
         if not all(explanations) or not indexes[0].is_near_miss(target):
             continue
-        folder = Path(target.directory)
-        in_folder = target._replace(directory="")
-        # Another file may have what it means. A sparse checkout may hide the whole folder.
-        if not folder.is_dir() or PackagePlaces(folder).explain_no_match(in_folder):
-            yield _note(f"the policy of {folder}", explanations[0])
+        if not indexes[0].has_impossible_path(target):  # a different file may have what it means
+            others = search(target.directory, target.resource.rpartition("/")[2])
+            if others is None or not PackagePlaces(Path(), others).explain_no_match(target):
+                continue
+            if Path(target.directory, target.resource).exists():
+                continue
+        yield _note(f"the policy of {Path(target.directory)}", explanations[0])
 
 
 def unmatched_protection_notes(policy: SettingsFile) -> Iterator[str]:

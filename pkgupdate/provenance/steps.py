@@ -12,7 +12,7 @@ from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import blob_id
-from pkgupdate.printable import sanitize_lines
+from pkgupdate.printable import sanitize_program_output
 from pkgupdate.repository import find_repository
 from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.commits import FORMAT, Commit, parse_commit
@@ -78,7 +78,9 @@ def open_history(root: Path) -> Iterator[tuple[Gateway, str]]:
         raise PackageError(
             "history-unreadable",
             f"git cannot read the history of {root}",
-            why=sanitize_lines(getattr(error, "stderr", "") or str(error)),
+            why=sanitize_program_output(
+                getattr(error, "stderr", "") or str(error), shows_object_ids=True
+            ),
             hint="in a partial clone, fetch what is missing: git fetch --refetch --no-filter",
         ) from error
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Self, TypeVar
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import printable, sanitize_lines
+from pkgupdate.printable import printable, sanitize_program_output
 from pkgupdate.upstream.cache import (
     LOCK_SECONDS,
     Cache,
@@ -253,7 +253,9 @@ class CachedRepository:
                 raise error from failure
             else:
                 why = (
-                    sanitize_lines(failure.stderr, self._remote.secrets).partition("\n")[0]
+                    sanitize_program_output(
+                        failure.stderr, self._remote.secrets, shows_object_ids=True
+                    ).partition("\n")[0]
                     or "git failed"
                 )
         except CacheDamaged as damage:

@@ -227,6 +227,12 @@ def test_parent_policy_may_protect_a_similar_resource_of_another_package(fork):
     assert "no effect" not in fork.ok("update", "p@v2")
 
 
+def test_driver_accepts_a_protection_of_a_similar_resource_in_another_file(fork):
+    neighbour = {"other.yaml": OLD.replace("name: web", "name: web2")}
+    output, _ = driver(fork, neighbour | policy("Deployment/web2"))
+    assert "has no effect" not in output
+
+
 def test_protect_does_not_replace_a_hidden_policy(fork):
     fork_at_v1(fork, policy("Deployment/web"))
     hide_with_sparse_checkout(fork, "pkgupdate.yaml")
