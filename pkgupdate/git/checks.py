@@ -16,9 +16,11 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, UpstreamError
+from pkgupdate.git.duplicates import identity_problems
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.markers import MARK, read_conflicts
 from pkgupdate.git.merge_search import UncheckedMerge
+from pkgupdate.git.raised_version import unmerged_version
 from pkgupdate.git.repair import find_stale_version_files
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.function_identity import function_short_name
@@ -29,7 +31,6 @@ from pkgupdate.kptfile.validation import kptfile_problems
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import Route, file_type
-from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import FilteredTree, is_below
 from pkgupdate.package.model.subpackages import find_kptfile
@@ -45,11 +46,11 @@ _TEMPLATE = "{{"
 _RESTORE_BASE = "to restore the locked base from Git history, run: pkgupdate check --fix"
 
 
-def check_package(tree: Tree) -> list[PackageProblem]:
+def check_package(tree: Tree, *, is_merge: bool = False) -> list[PackageProblem]:
     """Return the errors in one version of a package, with paths relative to the tree."""
     findings: list[PackageProblem] = []
     ignore = Ignore(tree)
-    resources: list[tuple[str, Part]] = []
+    documents: list[Part] = []
     for path in sorted(tree.entries):
         text = _read_text(tree, path)
         if text is None:
@@ -64,8 +65,8 @@ def check_package(tree: Tree) -> list[PackageProblem]:
         errors = list(_syntax_errors(path, text))
         findings += errors
         if not errors:
-            resources += ((path, part) for part in Stream(text, name=path).parts)
-    findings += _check_identities(resources)
+            documents += Stream(text, name=path).parts
+    findings += identity_problems(documents, tree.entries.keys(), allows_variants=not is_merge)
     if (kptfile := find_kptfile(tree)) is not None:
         findings += _check_functions(kptfile)
         findings += _check_pipeline(kptfile, tree)
@@ -79,9 +80,9 @@ def check_merge(tree: Tree, base: Tree, parents: Sequence[Tree]) -> list[Package
 
     Lost functions can only be detected with two or more parents.
     """
-    findings = check_package(tree)
+    findings = check_package(tree, is_merge=True)
     if findings:
-        known = {finding.identity_key for parent in parents for finding in check_package(parent)}
+        known = {f.identity_key for parent in parents for f in check_package(parent, is_merge=True)}
         findings = [finding for finding in findings if finding.identity_key not in known]
     documents = [find_kptfile(version) for version in (tree, base, *parents)]
     if documents[0] is not None and len(parents) > 1:
@@ -118,30 +119,6 @@ def _syntax_errors(path: str, text: str) -> Iterator[PackageProblem]:
             yield PackageProblem(
                 Code.SYNTAX, path, line, f"the key {key!r} is given twice in one map"
             )
-
-
-def _check_identities(resources: Iterable[tuple[str, Part]]) -> Iterator[PackageProblem]:
-    """Report resources that share an identity or a merge comment."""
-    named: dict[Identity, tuple[str, int]] = {}
-    fetched: dict[Identity, Identity] = {}
-    for path, part in resources:
-        identity = document_identity(part)
-        if identity is None or not identity.is_named:
-            continue
-        line = part.first_line
-        if identity in named:
-            other, _ = named[identity]
-            text = f"{identity} is also in {other}"
-            yield PackageProblem(Code.DUPLICATE_RESOURCE, path, line, text, "keep one of the two")
-            continue
-        named[identity] = (path, line)
-        known_as = identity_when_fetched(part, identity)
-        assert known_as is not None
-        if known_as in fetched:
-            text = f"{identity} and {fetched[known_as]} both go by {known_as} in merge comments"
-            hint = "an update can track only one of them: correct `# kpt-merge:`"
-            yield PackageProblem(Code.MERGE_COMMENT, path, line, text, hint)
-        fetched.setdefault(known_as, identity)
 
 
 def _check_functions(kptfile: Kptfile) -> Iterator[PackageProblem]:
@@ -308,7 +285,8 @@ def check_packages(
     for root in roots:
         with convert_read_errors(root):
             tree, directory = _package_own_files(root, start)
-            problems = prefix_paths(check_package(tree), directory)
+            problems, reduced = apply_finding_rules(check_package(tree), root, directory, fail=fail)
+            warnings += reduced
             if not problems:
                 problems, unchecked = check_leftovers(root, directory, fail=fail)
                 warnings += unchecked
@@ -319,13 +297,44 @@ def check_packages(
 def check_leftovers(
     root: Path, directory: str, staged: Tree | None = None, *, fail: bool | None = None
 ) -> tuple[list[PackageProblem], list[MergeWarning]]:
-    """Return the files that mix two upstream versions, or a warning if that cannot be checked."""
+    """Report files that do not match the locked version, or warn if that cannot be checked."""
     try:
-        return list(find_stale_version_files(root, directory, staged)), []
+        problems = list(find_stale_version_files(root, directory, staged))
+        # A hook fetches nothing.
+        if not staged and not problems and (kptfile := find_kptfile(DiskTree(root))):
+            problems = unmerged_version(kptfile)
     except UncheckedMerge as error:
         warning = MergeWarning("unchecked-merge", KPTFILE, "", (), str(error))
         kept = apply_warning_rules([warning], config_after_merge(root, fail).policy())
         return [], [each.below(directory) for each in kept]
+    return apply_finding_rules(problems, root, directory, fail=fail)
+
+
+def apply_finding_rules(
+    findings: Sequence[PackageProblem], root: Path, directory: str, *, fail: bool | None = None
+) -> tuple[list[PackageProblem], list[MergeWarning]]:
+    """Return the errors that the policy keeps and those that it reduces to warnings.
+
+    Their paths get the prefix `directory`. A rule must name the finding: `*` covers only warnings.
+    """
+    if not findings:
+        return [], []
+    policy = config_after_merge(root, fail).policy()
+    errors, warnings = [], []
+    for finding in findings:
+        actions = (
+            rule.then
+            for rule in policy.warning_rules
+            if rule.check == finding.code and rule.target.names(finding.resource, finding.file)
+        )
+        action = next(actions, "fail")
+        if action == "fail":
+            errors.append(finding)
+        elif action == "warn":
+            code = finding.code.value
+            warning = MergeWarning(code, finding.file, "", (), finding.message, finding.hint)
+            warnings.append(warning.below(directory))
+    return prefix_paths(errors, directory), warnings
 
 
 def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWarning]:

@@ -6,7 +6,7 @@ import hashlib
 import json
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from enum import StrEnum
 from typing import Final, NamedTuple
 
@@ -16,7 +16,7 @@ from pkgupdate.printable import printable
 
 
 class Code(StrEnum):
-    """The kinds of findings; docs/git.md describes each."""
+    """The kinds of findings; docs/warnings.md describes each."""
 
     MARKERS = "conflict-markers"
     SYNTAX = "yaml-syntax"
@@ -53,6 +53,8 @@ class PackageProblem:
     line: int
     message: str
     hint: str = ""
+    resource: str = field(default="", compare=False)
+    """The resource that a rule of the policy can select; the message names it too."""
 
     @property
     def identity_key(self) -> tuple[str, str, str]:
@@ -98,8 +100,15 @@ def render_json(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarn
     from pkgupdate.report.warnings import warning_json
 
     report = {"apiVersion": API_VERSION, "kind": "CheckReport"}
-    lists = {"findings": [*map(asdict, findings)], "warnings": [*map(warning_json, warnings)]}
+    lists = {
+        "findings": [*map(_finding_json, findings)],
+        "warnings": [*map(warning_json, warnings)],
+    }
     return json.dumps(report | lists, indent=2) + "\n"
+
+
+def _finding_json(finding: PackageProblem) -> dict[str, object]:
+    return {key: value for key, value in asdict(finding).items() if key != "resource"}
 
 
 def render_github(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
@@ -119,7 +128,11 @@ def render_sarif(findings: Sequence[PackageProblem], warnings: Sequence[MergeWar
     """Format findings as SARIF 2.1.0, for code scanning."""
     rules = [{"id": code.value, "shortDescription": {"text": _DESCRIPTIONS[code]}} for code in Code]
     checks = dict.fromkeys(warning.check for warning in warnings)
-    rules += ({"id": check, "help": {"text": HINTS.get(check, "")}} for check in checks)
+    rules += (
+        {"id": check, "help": {"text": HINTS.get(check, "")}}
+        for check in checks
+        if check not in _DESCRIPTIONS
+    )
     driver = {"name": "pkgupdate", "version": __version__, "rules": rules}
     seen: Counter[tuple[str, str, str]] = Counter()
     results = [

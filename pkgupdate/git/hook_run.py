@@ -8,11 +8,11 @@ from pathlib import Path
 
 from pkgupdate.errors import Location, PkgUpdateError
 from pkgupdate.git.checks import (
+    apply_finding_rules,
     check_leftovers,
     check_merge,
     config_after_merge,
     merge_warnings,
-    prefix_paths,
 )
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.merge_builds import check_merged_builds
@@ -60,7 +60,9 @@ def run_hook(
         )
     outcome = HookOutcome()
     for package, inner in state.touched_packages().items():
-        findings = _check_merged_package(state, package, inner)
+        problems = _check_merged_package(state, package, inner)
+        findings, reduced = apply_finding_rules(problems, root / package, package)
+        outcome.warnings += reduced
         if findings and fix:
             _remerge_and_stage(git, root, state, package, inner)
             outcome.fixed.append(package)
@@ -98,7 +100,7 @@ def _check_merged_package(state: MergeState, package: str, inner: set[str]) -> l
         tree.subtree(package, without=inner)
         for tree in (state.index, state.base, state.ours, *state.theirs)
     )
-    return prefix_paths(check_merge(merged, base, [ours, *theirs]), package)
+    return check_merge(merged, base, [ours, *theirs])
 
 
 def _remerge_and_stage(

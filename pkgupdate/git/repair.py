@@ -45,13 +45,14 @@ def find_stale_version_files(
 ) -> Iterator[PackageProblem]:
     """Report the files that keep changes of a version that the lock does not record.
 
+    Their paths are relative to the package. shown_as: its name in the hint.
     staged: a hook's files, which replace the work tree. A hook fetches nothing.
     Raises UncheckedMerge.
     """
     for change in _leftover_file_changes(root, staged):
         yield PackageProblem(
             Code.LEFTOVER,
-            path_in(shown_as, change.path),
+            change.path,
             0,
             "two branches updated the package, and this file does not match the locked version",
             f"run: {repair_command(shown_as)}",

@@ -175,6 +175,9 @@ class Planner:
             resolved.commit,
         )
         find_strategy(plan.strategy)
+        if lock and not self._has_explicit_original(directory) and _locks_a_name(kptfile):
+            policy = policy_for_subdirectory(self._options.policy, directory)
+            plan.warnings += apply_warning_rules([_guessed_base_warning(kptfile, lock)], policy)
         if self._options.save_strategy and strategy and kptfile.is_v1alpha1:
             self.notes.append("the strategy is not saved: a v1alpha1 Kptfile has no field for it")
         following = follows._replace(
@@ -232,7 +235,7 @@ class Planner:
             prereleases=self._options.prereleases,
         )
         if lock and same_repo(lock.repo, follows.repo):
-            lock = self._with_locked_commit(directory, upstream, lock)
+            lock = lock._replace(commit=upstream.locked_commit(lock.commit))
         earlier = self._options.in_place_of.get(resolved.commit, resolved.commit)
         recorded, name = self._options.recorded, path_in(directory, KPTFILE)
         if directory and recorded and name in recorded.entries:  # its branch may have moved on
@@ -246,20 +249,6 @@ class Planner:
                 f"{printable(resolved.ref)}; give the version explicitly to downgrade"
             )
         return _Request(path, upstream, wanted, lock, resolved)
-
-    def _with_locked_commit(
-        self, directory: str, upstream: Upstream, lock: LockSection
-    ) -> LockSection:
-        """Replace a tag object or a branch name in a lock by its commit."""
-        commit = upstream.locked_commit(lock.commit)
-        if not is_object_id(lock.commit):
-            place = f"{printable(directory)}: " if directory else ""
-            self.notes.append(
-                f"{place}the lock names {printable(lock.commit)} instead of a commit, so the "
-                f"merge base is its current commit {commit[:12]}; the branch may have moved "
-                "since it was fetched: if so, give the fetched commit with --original"
-            )
-        return lock._replace(commit=commit)
 
     def _fetch_upstream_versions(
         self, directory: str, request: _Request
@@ -649,6 +638,16 @@ class Planner:
 def _locks_a_name(kptfile: Kptfile) -> bool:
     """Return whether the lock holds a name such as `origin/main` instead of a commit."""
     return kptfile.lock is not None and not is_object_id(kptfile.lock.commit)
+
+
+def _guessed_base_warning(kptfile: Kptfile, base: LockSection) -> MergeWarning:
+    """Warn that whatever a locked branch gained since the fetch counts as reverted locally."""
+    message = (
+        f"the lock names {kptfile.require_lock().commit} instead of a commit, so the merge base is "
+        f"its current commit {base.commit[:12]}; the branch may have moved since it was fetched"
+    )
+    hint = "If it has, undo this update and give the fetched commit with --original."
+    return MergeWarning("heuristic-match", KPTFILE, "", (), message, hint)
 
 
 def _is_at_prefixed_tag(upstream: Upstream, lock: LockSection) -> bool:

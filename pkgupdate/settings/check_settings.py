@@ -12,6 +12,19 @@ from pkgupdate.profiles import Row
 from pkgupdate.settings.field_reader import FieldReader
 from pkgupdate.settings.table import did_you_mean
 
+FINDINGS: Final = (
+    "conflict-markers",
+    "yaml-syntax",
+    "duplicate-resource",
+    "merge-comment-clash",
+    "duplicate-function",
+    "lost-function",
+    "lock-mismatch",
+    "config-clash",
+    "invalid-pipeline",
+    "merge-leftover",
+)
+"""The errors of `check` and the hooks. A policy can ignore each, or reduce it to a warning."""
 _EXAMPLES: Final[dict[str, dict[str, str]]] = {
     "references": {"kind": "Backup", "path": "spec.secretName", "to": "Secret"},
     "unions": {"kind": "Backup", "path": "spec", "fields": "[s3, gcs]"},
@@ -24,7 +37,7 @@ def read_warning_rule(reader: FieldReader, node: Node) -> WarningRule:
     fields = {"check": "*", "resource": "*"} | reader.plain_fields(
         node, ("check", "resource", "then")
     )
-    for key, allowed in (("check", ("*", *HINTS)), ("then", ("ignore", "warn", "fail"))):
+    for key, allowed in (("check", ("*", *HINTS, *FINDINGS)), ("then", ("ignore", "warn", "fail"))):
         if fields.get(key) not in allowed:
             hint = did_you_mean(str(fields.get(key)), allowed) or f"use one of {', '.join(allowed)}"
             raise reader.error(

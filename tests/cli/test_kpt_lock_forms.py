@@ -145,3 +145,35 @@ def test_upstreams_migration_converts_nothing(run: Run, up: Repo, use: Repo, mor
     assert len(notes) == (1 if more else 0)
     for note in notes:
         assert "v1 and this one is kpt.dev/v1alpha1" in note
+
+
+@pytest.mark.parametrize("is_single_file", [True, False])
+def test_check_finds_a_raised_version(run: Run, up: Repo, use: Repo, is_single_file: bool) -> None:
+    if is_single_file:
+        use.write({"p/a.yaml": None})
+        Path("p").rmdir()
+        assert run("get", f"file://{up.path}/p/a.yaml@v1", "p").code == 0
+    else:
+        use.write({"p/Kptfile": old_kptfile(up, "v1")})
+    assert run("check", "p").code == 0
+    use.commit({"p/Kptfile": Path("p/Kptfile").read_text().replace(": v1\n", ": v2\n")})
+    raised = run("check", "p")
+    assert raised.code == 1 and "lock-mismatch" in raised.out
+    assert run("update", "p").code == 0
+    assert run("check", "p").code == 0
+
+
+@pytest.mark.parametrize(
+    ("rule", "code", "is_shown"),
+    [
+        ("{check: duplicate-resource, then: ignore}", 0, False),
+        ("{check: duplicate-resource, resource: ConfigMap/a, then: warn}", 0, True),
+        ("{check: duplicate-resource, resource: Secret/*, then: ignore}", 1, True),
+        ("{then: ignore}", 1, True),
+    ],
+)
+def test_policy_decides_findings(run: Run, use: Repo, rule: str, code: int, is_shown: bool) -> None:
+    policy = f"apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nwarnings: [{rule}]\n"
+    use.commit({"p/Kptfile": kptfile("p"), "p/b.yaml": config_map("a"), "p/pkgupdate.yaml": policy})
+    done = run("check", "p")
+    assert (done.code, "duplicate-resource" in done.out) == (code, is_shown)

@@ -9,6 +9,7 @@ from pkgupdate.cli import main
 from pkgupdate.cli.commands.help import complete_name
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.warnings import HINTS
+from pkgupdate.settings.check_settings import FINDINGS
 from tests.docs.error_codes import PROGRAM, codes_in_program
 
 PAGE = (PROGRAM.parent / "docs" / "errors.md").read_text()
@@ -41,9 +42,10 @@ def test_each_area_is_in_alphabetical_order() -> None:
 
 def test_explain_knows_every_error_and_every_rule() -> None:
     terms = {term.lower().replace(" ", "-") for term in re.findall(r"\*\*(.+?)\*\*", GLOSSARY)}
-    assert set(complete_name("")) == {"glossary"} | terms | codes_in_program() | HINTS.keys() | {
-        rule.value for rule in Rule
-    }
+    assert set(complete_name("")) == {"glossary"} | terms | codes_in_program() | {
+        *HINTS,
+        *FINDINGS,
+    } | {rule.value for rule in Rule}
 
 
 @pytest.mark.parametrize(

@@ -255,3 +255,15 @@ def test_a_charts_documentation_needs_no_person() -> None:
     for version in (original, upstream, local):
         del version["Chart.yaml"]
     assert collisions(merge(original, upstream, local))
+
+
+@pytest.mark.parametrize("keeps_kustomization", [True, False])
+def test_a_workload_must_not_lose_its_selector(keeps_kustomization: bool) -> None:
+    selector = "spec:\n  selector:\n    matchLabels: {app: web}\n"
+    listing = "resources: [a.yaml]\n"
+    original: Files = {"a.yaml": workload("web").replace("spec:\n", selector, 1)}
+    labelled = listing + "commonLabels: {app: web}\n"
+    upstream: Files = {"a.yaml": workload("web"), "kustomization.yaml": labelled}
+    with_listing = original | {"kustomization.yaml": listing}
+    result = merge(with_listing, upstream, with_listing if keeps_kustomization else original)
+    assert stops(result) == ([] if keeps_kustomization else ["invalid-combination"])

@@ -6,11 +6,14 @@ from collections.abc import Iterator, Set
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
+from pkgupdate.package.checks.cloud_resources import pruning_finding
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
+from pkgupdate.package.checks.excerpts import excerpt_at_path
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.checks.unlisted import newly_unlisted_paths
 from pkgupdate.package.model.kustomization import included_resources, kustomizations_in
-from pkgupdate.references.index import ReferenceIndex, labels_at_path
+from pkgupdate.references.fields import field_values
+from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at_path
 
 
 def changed_selector_labels(ctx: CheckContext) -> Iterator[Finding]:
@@ -26,6 +29,41 @@ def changed_selector_labels(ctx: CheckContext) -> Iterator[Finding]:
         if changed:
             names = ", ".join(sorted(changed))
             yield Finding(Place(path), f"its labels change the immutable selector of {names}")
+
+
+def lost_selectors(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a workload that loses its selector, unless a kustomization supplies one.
+
+    Upstream may move it into a kustomization that was deleted locally.
+    """
+    kinds = _kinds_with_immutable_selector()
+    for old, new in ctx.changed_resources.edited:
+        # Older API versions derive the selector from the template.
+        if new.kind not in kinds or "apps/v1beta1" in new.text or new.group != "apps":
+            continue
+        if excerpt_at_path(old.text, "spec.selector") == excerpt_at_path(new.text, "spec.selector"):
+            continue
+        if not new.data or not _has_selector(old) or _has_selector(new):
+            continue
+        if is_patch(new, ctx.result):
+            continue
+        if not _gets_selector_labels(new, ctx.result):
+            message = "the update removes this required field, and no kustomization supplies it"
+            hint = "Restore the selector, or add its labels with kustomize's `includeSelectors`."
+            yield Finding(place_of(new), message, ("spec", "selector"), hint=hint)
+
+
+def _has_selector(workload: Manifest) -> bool:
+    terms = ("spec.selector.matchLabels.*", "spec.selector.matchExpressions.*")
+    return bool(field_values(workload.data, *terms))
+
+
+def _gets_selector_labels(workload: Manifest, index: ReferenceIndex) -> bool:
+    for path in kustomization_index(index).paths:
+        for resource, labels in included_resources(index, [path]):
+            if labels and resource.file == workload.file:
+                return True
+    return False
 
 
 def _kinds_with_immutable_selector() -> set[str]:
@@ -54,7 +92,11 @@ def unlisted_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report resources that hold data, and whose file remains but is no longer built."""
     effects = profiles.rows("lifecycle", "destructive")[0]["effects"]
     for old, _ in included_resources(ctx.local, sorted(newly_unlisted_paths(ctx))):
-        if old.kind not in effects or not old.is_built_in or is_patch(old, ctx.local):
+        cause = "is no longer built by kustomize"
+        finding = pruning_finding(old, ctx.local, cause)
+        if old.kind in effects and old.is_built_in and not is_patch(old, ctx.local):
+            finding = Finding(place_of(old), f"{cause}; pruning it {effects[old.kind]}")
+        if finding is None:
             continue
         namesakes = ctx.result.find_by_name(old.kind, old.name, old.namespace)
         if {resource.file for resource in namesakes} != {old.file}:
@@ -62,5 +104,4 @@ def unlisted_resources(ctx: CheckContext) -> Iterator[Finding]:
         edited = kustomization_index(ctx.result.for_files(ctx.changed_files)).paths
         built_files = {resource.file for resource, _ in included_resources(ctx.result, edited)}
         if old.file not in built_files:
-            message = f"is no longer built by kustomize; pruning it {effects[old.kind]}"
-            yield Finding(place_of(old), message)
+            yield finding

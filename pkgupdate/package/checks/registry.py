@@ -105,6 +105,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     ],
     "invalid-combination": [
         Probe(combinations.invalid_combinations, when.mixes_both_sides_of_resource),
+        Probe(kustomize_output.lost_selectors, when.edits_resources),
     ],
     "schema-violation": [Probe(_check_schemas, when.involves_crds, is_slow=when.has_large_crds)],
     "removed-api": [Probe(refusals.removed_apis, when.changes_file_with_word("beta"))],

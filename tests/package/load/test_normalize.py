@@ -188,7 +188,8 @@ def test_edit_of_the_blueprint_annotation_is_a_local_change() -> None:
     result = merge({"a.yaml": _bucket(blueprint="a")}, {}, mine)
     assert texts(mine, result) == mine
     result = merge({"a.yaml": _bucket(blueprint="a")}, {"a.yaml": _bucket(blueprint="b")}, mine)
-    assert [d.path for d in collisions(result)] == [("metadata", "annotations", PRINT)]
+    assert texts(mine, result) == mine
+    assert [d.path for d in result.decisions] == [("metadata", "annotations", PRINT)]
 
 
 @pytest.mark.parametrize("quote", ["", "'", '"'])

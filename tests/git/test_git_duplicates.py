@@ -1,0 +1,77 @@
+"""`check` reports resources as duplicates only if they are deployed together."""
+
+from __future__ import annotations
+
+import pytest
+
+from pkgupdate.git.checks import check_merge, check_package
+from pkgupdate.git.findings import Code
+from pkgupdate.package.tree import MemoryTree
+from pkgupdate.settings.check_settings import FINDINGS
+
+WEB = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\n"
+LOCAL_CONFIG = '  annotations:\n    config.kubernetes.io/local-config: "true"\n'
+TRIGGERS = "apiVersion: config.lighthouse.jenkins-x.io/v1alpha1\nkind: TriggerConfig\n"
+TWO = {"a.yaml": WEB, "b.yaml": WEB}
+BASES = {"a/one.yaml": WEB, "a/kustomization.yaml": "resources: [one.yaml]\n"}
+BASES |= {"b/two.yaml": WEB, "b/kustomization.yaml": "resources: [two.yaml]\n"}
+BOTH = {"kustomization.yaml": "resources: [a, b]\n"}
+
+
+def tree(files: dict[str, str]) -> MemoryTree:
+    return MemoryTree({path: text.encode() for path, text in files.items()})
+
+
+def codes(files: dict[str, str]) -> list[str]:
+    return [finding.code for finding in check_package(tree(files))]
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        TWO,
+        {"a.yaml": WEB, "more/b.yaml": WEB},
+        TWO | {"kustomization.yaml": "resources: [a.yaml, b.yaml]\n"},
+        BASES | BOTH,
+    ],
+)
+def test_resources_that_are_deployed_together_are_duplicates(files: dict[str, str]) -> None:
+    assert codes(files) == ["duplicate-resource"]
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        TWO | {"kustomization.yml": "resources: [a.yaml]\npatches:\n- path: b.yaml\n"},
+        {"p.yaml": f"{WEB}---\n{WEB}", "kustomization.yaml": "patchesStrategicMerge: [p.yaml]\n"},
+        BASES,
+        BASES | BOTH | {"b/kustomization.yaml": "namePrefix: b-\nresources: [two.yaml]\n"},
+        TWO | {"triggers.yaml": TRIGGERS},
+        {"tests/good.yaml": WEB, "tests/bad.yaml": WEB},
+        {"aws/deploy.yaml": WEB, "gcp/deploy.yaml": WEB},
+        {"a/one.yaml": WEB + LOCAL_CONFIG, "b/two.yaml": WEB + LOCAL_CONFIG},
+        {"Chart.yaml": "name: c\n", "a.yaml": WEB, "b.yaml": WEB + "spec: {{ .Values.spec }}\n"},
+    ],
+)
+def test_patches_and_alternatives_are_no_duplicates(files: dict[str, str]) -> None:
+    assert not codes(files)
+
+
+def test_a_merge_of_two_moves_is_a_duplicate() -> None:
+    ours, theirs = {"a/web.yaml": WEB}, {"b/web.yaml": WEB}
+    findings = check_merge(tree(ours | theirs), tree({"web.yaml": WEB}), [tree(ours), tree(theirs)])
+    assert [finding.code for finding in findings] == ["duplicate-resource"]
+
+
+def test_output_of_a_generator_may_share_a_merge_comment() -> None:
+    queue = "apiVersion: x.org/v1\nkind: Queue\nmetadata: # kpt-merge: /all\n  name: {}\n"
+    queues = {f"{name}.yaml": queue.format(name) for name in "ab"}
+    assert codes(queues) == ["merge-comment-clash"]
+    generator_input = "apiVersion: x.org/v1\nkind: Set\nmetadata:\n  name: all\n" + LOCAL_CONFIG
+    assert not codes(queues | {"set.yaml": generator_input})
+    owner = "  annotations:\n    blueprints.cloud.google.com/ownerReference: x.org/Set/all\n"
+    assert not codes({path: text + owner for path, text in queues.items()})
+
+
+def test_a_policy_can_name_every_finding() -> None:
+    assert set(FINDINGS) == set(Code)
