@@ -219,6 +219,9 @@ def plan_tree(
             plan.notes += rendering.notes
             plan.is_rendered = bool(rendering.ran)
             plan.skipped_functions = rendering.left_out
+            if rendering.ran and not rendering.left_out:
+                for package in plan.packages:
+                    package.warnings = [w for w in package.warnings if w.check != "render-pending"]
         plan.changes = workspace.changes()
         _withhold_policy_changes(plan, tree, has_policy=options.has_policy)
         _store_remembered_rules(plan, tree)

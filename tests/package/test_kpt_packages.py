@@ -267,3 +267,9 @@ def test_a_workload_must_not_lose_its_selector(keeps_kustomization: bool) -> Non
     with_listing = original | {"kustomization.yaml": listing}
     result = merge(with_listing, upstream, with_listing if keeps_kustomization else original)
     assert stops(result) == ([] if keeps_kustomization else ["invalid-combination"])
+
+
+def test_a_function_that_only_edits_replaces_no_resource() -> None:
+    original = package_with_setter("sample", "sample") | {"b.yaml": resource("b")}
+    upstream = package_with_setter("sample", "sample", "fn/set-labels:v1")
+    assert not stops(merge(original, upstream, original))

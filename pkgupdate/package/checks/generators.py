@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final
 
+from pkgupdate import profiles
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
@@ -37,6 +38,8 @@ def unapplied_generators(ctx: CheckContext) -> Iterator[Finding]:
             continue
         new_mutators = mutators - _mutator_names(ctx.local, kptfile)
         removed = [old for old in ctx.changed_resources.removed if is_below(old.file, folder)]
+        if (new_mutators or mutators) <= {*profiles.names("pipeline_edits", "in_place")}:
+            removed = []
         if new_mutators:
             cause = f"the new function {', '.join(sorted(new_mutators))} has not run"
         elif removed and (inputs := _new_generator_inputs(ctx, folder)):
