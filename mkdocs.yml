@@ -41,6 +41,7 @@ nav:
       - Adopt a copy: adopt.md
       - Follow charts, URLs and OCI artifacts: sources.md
       - Switch from kpt: coming-from-kpt.md
+      - Customise by rule: customize.md
       - Protect values: policy.md
       - Review in a browser: review.md
       - Walk and replay history: history.md

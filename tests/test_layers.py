@@ -26,7 +26,7 @@ LAYERS = (
     ("package",),
     ("journal", "patch", "sources"),
     ("functions",),
-    ("builds", "provenance", "adoption"),
+    ("builds", "customize", "provenance", "adoption"),
     ("planning",),
     ("report",),
     ("inspect",),

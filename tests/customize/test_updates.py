@@ -5,7 +5,9 @@ import shutil
 from pathlib import Path
 
 import pytest
+import yaml
 
+from pkgupdate.krm.function import run_function
 from tests.support.customized_copy import (
     LABEL_RULE,
     MIRROR,
@@ -327,3 +329,25 @@ def test_an_unrendered_package_and_kpt_compat_get_no_rules(copy: Copy, is_render
         copy.local.commit({})
     copy.update("v2", *["--kpt-compat"] * is_rendered)
     assert "namespace: lb" in copy.read("only-2.yaml")
+
+
+def test_the_krm_function_keeps_the_rules_of_a_parent_that_it_cannot_see(copy: Copy) -> None:
+    copy.start(*RULES)
+    items = []
+    for path in sorted(Path("p").iterdir()):
+        item = yaml.safe_load(path.read_text())
+        annotations = item["metadata"].setdefault("annotations", {})
+        annotations["internal.config.kubernetes.io/path"] = path.name
+        items.append(item)
+    config = {
+        "apiVersion": "v1",
+        "kind": "ConfigMap",
+        "metadata": {"name": "c"},
+        "data": {"ref": "v2"},
+    }
+    listed = {"apiVersion": "config.kubernetes.io/v1", "kind": "ResourceList", "items": items}
+    output = run_function(yaml.safe_dump(listed | {"functionConfig": config}).encode())
+    assert not output.has_failed, output.results
+    updated = {item["metadata"]["name"]: item for item in yaml.safe_load(output.text)["items"]}
+    assert updated["only-2"]["metadata"]["namespace"] == "platform"
+    assert f"{MIRROR}/docker.io/lb/speaker:v2" in output.text
