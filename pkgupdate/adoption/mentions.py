@@ -121,6 +121,8 @@ def _chart_in(words: Sequence[str], repositories: Mapping[str, str]) -> Source |
         version = UNKNOWN_VERSION
     kept = [("--release", names[0])] if len(names) > 1 else []
     kept += [(_HELM_OPTIONS[name], value) for name, value in options if name in _HELM_OPTIONS]
+    if "template" in words and all(name != "--release" for name, _ in kept):
+        kept.insert(0, ("--release", "release-name"))  # Helm's default
     has_inline_values = any(name.startswith("--set") for name, _ in options)
     usable = tuple((name, value) for name, value in kept if "$" not in value)
     return Source("chart", f"{chart}@{version}", usable, has_inline_values)

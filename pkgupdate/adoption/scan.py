@@ -29,6 +29,9 @@ from pkgupdate.references.files import join_path
 _SCRIPT: Final = re.compile(r"(?i)(?:gnu)?makefile.*|.*\.(?:mk|sh|bash)|justfile|taskfile\.ya?ml")
 _README: Final = re.compile(r"(?i)readme.*|.*\.md")
 _VENDIR: Final = re.compile(r"vendir\.ya?ml")
+_COPYING: Final = re.compile(
+    r"(?i)\b(?:clone|copie|copy|vendor|upstream|based on|taken|adapted|import)"
+)
 _RESOURCE: Final = re.compile(r"(?m)^kind: *[\"']?(?!Kustomization|Component|Config\b)\w")
 
 
@@ -70,13 +73,11 @@ class Scan:
         first_commits: Callable[[Set[str]], Mapping[str, tuple[str, str]]],
     ) -> None:
         self._paths, self._read, self._first_commits = sorted(paths), read, first_commits
-        charts = [posixpath.dirname(p) for p in self._paths if p.endswith("/Chart.yaml")]
-        self._manifests = {
-            path
-            for path in filter(is_manifest, candidates)
-            if not any(is_below(path, f"{chart}/templates") for chart in charts)
-            if _RESOURCE.search(read(path))
-        }
+        self._charts = _chart_folders(self._paths)
+        self._manifests = set()
+        for path in filter(is_manifest, candidates):
+            if not self._is_in_chart(path) and _RESOURCE.search(read(path)):
+                self._manifests.add(path)
         self._below: dict[str, set[str]] = defaultdict(set)
         for path in self._manifests:
             for folder in (path, *ancestors(path), ""):
@@ -119,7 +120,13 @@ class Scan:
         is_text = proposal.evidence[0].place.rpartition(":")[0] in self._commands
         return folder if is_text and folder and is_below(proposal.path, folder) else proposal.path
 
+    def _is_in_chart(self, path: str) -> bool:
+        """A chart's templates and examples are not deployed as they are, nor is its README ours."""
+        return not self._charts.isdisjoint(ancestors(path))
+
     def _is_text(self, path: str) -> bool:
+        if self._is_in_chart(path):
+            return False
         name = posixpath.basename(path)
         if _SCRIPT.fullmatch(name) or _README.fullmatch(name):
             return True
@@ -236,11 +243,18 @@ class Scan:
                     break
 
 
+def _chart_folders(paths: Sequence[str]) -> set[str]:
+    charts = {posixpath.dirname(path) for path in paths if path.endswith("/Chart.yaml")}
+    return charts & {path.partition("/templates/")[0] for path in paths}
+
+
 def _describes_folder(source: Source, command: Command, path: str) -> bool:
     """Return whether a source is about a path, and not a prerequisite or further reading.
 
     READMEs link to many projects, so the address must share a word with the path.
     """
+    if source.kind == "repository" and not _COPYING.search(command.text):
+        return False  # a link to a program's home says nothing about who wrote the manifests
     is_rendered = source.kind == "chart" and "template" in command.words
     return is_rendered or not _words(source.address).isdisjoint(_words(path))
 

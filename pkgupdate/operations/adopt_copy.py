@@ -66,6 +66,8 @@ class Adoption:
     notes: list[str] = field(default_factory=list)
     rules: Customization = field(default=NO_CUSTOMIZATION, kw_only=True)
     """The rules that the copy follows and no policy has yet, or that were just remembered."""
+    upstream_paths: dict[str, str] = field(default_factory=dict, kw_only=True)
+    """The path in a Git upstream of each of `files`, or of the whole folder under `.`."""
 
 
 class LocalCopy:

@@ -108,7 +108,15 @@ def adopt_from_git(
         source, found.candidates, files, locked_tree(upstream, lock, kptfile)
     )
     adoption.notes = notes
+    adoption.upstream_paths = _upstream_paths(found)
     return adoption
+
+
+def _upstream_paths(found: FoundBase) -> dict[str, str]:
+    """Map each local file to its path at the base; "." stands for a whole folder."""
+    if found.parts:
+        return {local: part.path for part in reversed(found.parts) for local in part.local}
+    return dict.fromkeys(found.files or ["."], found.candidates[0].path)
 
 
 def _locate_upstream_path(

@@ -18,6 +18,7 @@ from pkgupdate.package.checks.stage import run_checks
 from pkgupdate.package.combine.stage import Draft, merge_files_and_resources
 from pkgupdate.package.load.stage import Loaded, MergeOptions, load_package
 from pkgupdate.package.match.directories import Successors
+from pkgupdate.package.match.kustomization_names import align_kustomization_names
 from pkgupdate.package.match.stage import (
     align_directories,
     align_subpackages,
@@ -60,6 +61,7 @@ def merge_trees(
     trees = sides.map(lambda tree: without_directories(tree, directories))
     check_upstream_paths(frozenset(trees.upstream.entries))
     aligned, renamed, guesses, decisions = align_subpackages(trees, policy)
+    aligned = align_kustomization_names(aligned)
     options = MergeOptions(tuple(schema_entries), is_root, merge_comments, writes, around, renamed)
     result = _run_stages(aligned, policy, options._replace(guesses=guesses))
     if renamed.local:

@@ -15,6 +15,7 @@ from pkgupdate.adoption.base import Candidate
 from pkgupdate.cli import console
 from pkgupdate.cli.options import RememberOption, build_update_options, load_settings
 from pkgupdate.cli.source_options import ChartOption, source_input
+from pkgupdate.errors import UsageError
 from pkgupdate.inspect.differences import (
     count_differences,
     difference_as_json,
@@ -43,7 +44,9 @@ class AdoptFormat(StrEnum):
 
 def adopt(
     context: typer.Context,
-    path: Annotated[Path, typer.Argument(metavar="DIR", help="The copy: a folder, or one file.")],
+    path: Annotated[
+        Path | None, typer.Argument(metavar="DIR", help="The copy: a folder, or one file.")
+    ] = None,
     address: Annotated[
         str | None,
         typer.Argument(
@@ -71,12 +74,31 @@ def adopt(
         ),
     ] = False,
     remember: RememberOption = False,
+    scan: Annotated[
+        bool,
+        typer.Option(
+            "--scan", help="List untracked copies in DIR with the upstream that your files name."
+        ),
+    ] = False,
 ) -> None:
     """Find the upstream version that a copy came from, and record it in a Kptfile.
 
     Your manifests are not changed. Upstream needs no Kptfile.
     """
     given = source_input(context)
+    if scan:
+        if address or chart or original or whole_folder or remember:
+            raise UsageError(
+                "usage", "--scan takes only a folder", hint="pkgupdate adopt --scan [DIR]"
+            )
+        _print_scan(path or Path(), form)
+        return
+    if path is None:
+        raise UsageError(
+            "usage",
+            "the copy to adopt is missing",
+            hint="pkgupdate adopt DIR REPO.git/PATH, or find copies with: pkgupdate adopt --scan",
+        )
     options = build_update_options(load_settings(context, None), original=original)._replace(
         source=given, remember=remember
     )
@@ -96,12 +118,27 @@ def adopt(
         console.print_result("\n".join(_report_lines(found, dry_run, remember)) + "\n")
 
 
+def _print_scan(folder: Path, form: AdoptFormat) -> None:
+    from pkgupdate.cli.adopt_scan import scan_json, scan_lines
+    from pkgupdate.operations.adopt_scan import scan_for_copies
+
+    report = scan_for_copies(folder)
+    if form is AdoptFormat.JSON:
+        console.print_result(json.dumps(scan_json(report), indent=2) + "\n")
+    else:
+        console.print_result("".join(f"{line}\n" for line in scan_lines(report)))
+
+
 def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[str]:
     title = f"{'Would adopt' if dry_run else 'Adopt'} {found.root} from {found.source}"
     yield console.style(printable(title), "title")
     yield f"\n  base       {found.base}"
     yield from (f"  runner-up  {candidate}" for candidate in found.runners_up)
-    yield from (f"  file       {printable(file)}" for file in found.files)
+    if "." in found.upstream_paths:
+        yield f"  path       {printable(found.upstream_paths['.'])}"
+    for file in found.files:
+        origin = f"  from {found.upstream_paths[file]}" if file in found.upstream_paths else ""
+        yield printable(f"  file       {file}{origin}")
     yield from (
         console.wrap_for_terminal(f"  note       {printable(note)}") for note in found.notes
     )
@@ -154,6 +191,7 @@ def _report_json(found: Adoption, dry_run: bool, remember: bool) -> dict[str, An
         "base": candidate_json(found.base),
         "runnersUp": [candidate_json(each) for each in found.runners_up],
         "files": found.files,
+        "upstreamPaths": found.upstream_paths,
         "notes": found.notes,
         "customize": found.rules.sections,
         "remembered": remember and bool(found.rules) and not dry_run,
