@@ -58,10 +58,16 @@ class Source(NamedTuple):
 
 
 def sources_in(command: Command, chart_repositories: Mapping[str, str]) -> Iterator[Source]:
-    """Yield the upstreams that a command names. chart_repositories: the URL of each Helm alias."""
-    if "helm" in command.text and (chart := _chart_in(command.words, chart_repositories)):
-        yield chart
-        return
+    """Yield the upstreams that a command names.
+
+    chart_repositories: the URL of each Helm alias, and `URL/CHART@VERSION` of each pinned chart.
+    """
+    if "helm" in command.text:
+        # Scripts wrap the command in a function, and mostly name that after it.
+        unwrapped = command._replace(text=re.sub(r"\bhelm[_-](?=template )", "helm ", command.text))
+        if chart := _chart_in(unwrapped.words, chart_repositories):
+            yield chart
+            return
     for url in _URL.findall(command.text):
         if source := source_of_url(url.rstrip(".:!*")):
             yield source
@@ -116,7 +122,8 @@ def _chart_in(words: Sequence[str], repositories: Mapping[str, str]) -> Source |
     chart = _chart_address(names[-1], values.get("--repo", ""), repositories) if names else ""
     if not chart:
         return None
-    version = values.get("--version", "")
+    chart, _, pinned_version = chart.partition("@")
+    version = values.get("--version", pinned_version)
     if not version or "$" in version:
         version = UNKNOWN_VERSION
     kept = [("--release", names[0])] if len(names) > 1 else []
@@ -156,13 +163,15 @@ def _split_helm_arguments(arguments: Sequence[str]) -> tuple[list[str], list[tup
 
 
 def _chart_address(chart: str, repository: str, repositories: Mapping[str, str]) -> str:
-    """Return a chart's address without its version; empty for a chart in a local folder."""
+    """Return a chart's address; empty for a chart in a local folder."""
     if "$" in chart or "$" in repository:
         return ""
     if chart.startswith("oci://"):
         return redact(chart)
     if repository:
         return f"{redact(repository).rstrip('/')}/{chart}"
+    if "@" in repositories.get(chart, ""):
+        return redact(repositories[chart])
     if not re.fullmatch(r"\w[\w-]*/\w[\w-]*", chart):
         return ""
     alias, _, name = chart.partition("/")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.moves import MAX_MOVES, path_history, previous_path_name
@@ -25,6 +26,12 @@ class Revision:
     only: tuple[str, ...] = ()
 
 
+class _Change(NamedTuple):
+    time: int
+    commit: str
+    path: str
+
+
 def list_path_revisions(
     upstream: Upstream, path: str, until: float = float("inf")
 ) -> list[Revision]:
@@ -32,23 +39,34 @@ def list_path_revisions(
 
     Renames are followed in both directions. Commits after `until` count only if all are.
     """
-    changes = {path: upstream.commit_times_for_path(path)}
+    times_by_name = {path: upstream.commit_times_for_path(path)}
     name = path
-    while changes[name] and name != "/" and len(changes) <= MAX_MOVES:
-        name = previous_path_name(upstream, name, next(iter(changes[name])))
-        if not name or name in changes:
+    while times_by_name[name] and name != "/" and len(times_by_name) <= MAX_MOVES:
+        first_commit = next(iter(times_by_name[name]))
+        name = previous_path_name(upstream, name, first_commit)
+        if not name or name in times_by_name:
             break
-        changes[name] = upstream.commit_times_for_path(name)
-    for name in _later_path_names(upstream, path, changes[path], until):
-        changes[name] = changes.get(name) or upstream.commit_times_for_path(name)
-    commits = [(time, c, name) for name, times in changes.items() for c, time in times.items()]
-    if len(changes) > 1:
-        commits.sort(key=lambda each: each[0])
-    found: dict[str, Revision] = {}
-    for time, commit, name in [each for each in commits if each[0] <= until] or commits:
-        if (content := upstream.content_id(commit, name)) and content not in found:
-            found[content] = read_revision(upstream, commit, name, time)
-    return list(found.values())
+        times_by_name[name] = upstream.commit_times_for_path(name)
+    for name in _later_path_names(upstream, path, times_by_name[path], until):
+        times_by_name[name] = times_by_name.get(name) or upstream.commit_times_for_path(name)
+
+    changes = []
+    for name, times in times_by_name.items():
+        is_former_parent = path.startswith(f"{name.rstrip('/')}/") and name != path
+        for commit, time in times.items():
+            # Once the files have moved into the subfolder, its parent is a different package.
+            if not (is_former_parent and upstream.content_id(commit, path)):
+                changes.append(_Change(time, commit, name))
+    if len(times_by_name) > 1:
+        changes.sort(key=lambda change: change.time)
+    in_time = [change for change in changes if change.time <= until]
+
+    by_content: dict[str, Revision] = {}
+    for time, commit, name in in_time or changes:
+        content = upstream.content_id(commit, name)
+        if content and content not in by_content:
+            by_content[content] = read_revision(upstream, commit, name, time)
+    return list(by_content.values())
 
 
 def _later_path_names(
@@ -80,9 +98,11 @@ def distinct_revisions_of_files(
     revisions: Iterable[Revision], names: Collection[str]
 ) -> list[Revision]:
     """Reduce the revisions of a folder to the distinct contents of some of its files."""
-    only, found = tuple(sorted(names)), dict[tuple[str | None, ...], Revision]()
-    for each in revisions:
-        if blobs := {name: each.blobs[name] for name in only if name in each.blobs}:
-            part = Revision(each.commit, each.time, blobs, each.path, only)
-            found.setdefault(tuple(map(blobs.get, only)), part)
-    return list(found.values())
+    only = tuple(sorted(names))
+    by_content: dict[tuple[str | None, ...], Revision] = {}
+    for revision in revisions:
+        blobs = {name: revision.blobs[name] for name in only if name in revision.blobs}
+        if blobs:
+            part = Revision(revision.commit, revision.time, blobs, revision.path, only)
+            by_content.setdefault(tuple(map(blobs.get, only)), part)
+    return list(by_content.values())

@@ -23,7 +23,9 @@ from pkgupdate.adoption.mentions import (
 from pkgupdate.adoption.scripts import Command, read_commands
 from pkgupdate.adoption.vendir import vendir_sources
 from pkgupdate.lines import is_blank_or_comment
+from pkgupdate.package.checks.context import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below
+from pkgupdate.references.fields import field_values
 from pkgupdate.references.files import join_path
 
 _SCRIPT: Final = re.compile(r"(?i)(?:gnu)?makefile.*|.*\.(?:mk|sh|bash)|justfile|taskfile\.ya?ml")
@@ -152,11 +154,13 @@ class Scan:
         """Propose the sources whose files are known; else those that can only mean the folder."""
         folder, commands = posixpath.dirname(path), self._commands[path]
         with_files, for_folder = [], []
+        charts = self._chart_repositories | self._chart_dependencies(folder)
         for index, command in enumerate(commands):
-            for source in sources_in(command, self._chart_repositories):
+            for source in sources_in(command, charts):
                 source = self._with_local_values(source, folder)
                 evidence = (Evidence(f"{path}:{command.line}", command.text),)
                 files = self._files_written(folder, source, commands[index:])
+                files = files or self._files_rendered_from(folder, source)
                 if files:
                     with_files.append(Proposal(_common_path(files), source, evidence, files))
                 elif folder and _describes_folder(source, command, folder):
@@ -185,6 +189,24 @@ class Scan:
             namesakes = [p for p in self._below[folder] if posixpath.basename(p) == download]
             files.update(namesakes if len(namesakes) == 1 else ())
         return frozenset(files)
+
+    def _chart_dependencies(self, folder: str) -> dict[str, str]:
+        """Read a Chart.yaml that only pins a chart's version, so that Renovate can raise it."""
+        addresses = {}
+        for document in split_manifests("", self._read(join_path(folder, "Chart.yaml"))):
+            for dependency in field_values(document.data, "dependencies.*"):
+                fields = field_values(dependency, "repository", "name", "version")
+                if len(fields) == 3 and "://" in str(fields[0]):
+                    repository, name, version = map(str, fields)
+                    addresses[name] = f"{repository.rstrip('/')}/{name}@{version}"
+        return addresses
+
+    def _files_rendered_from(self, folder: str, source: Source) -> frozenset[str]:
+        """Find the files that have the comment which Helm writes above each resource."""
+        if source.kind != "chart" or not folder:
+            return frozenset()
+        comment = f"# Source: {posixpath.basename(source.address.rpartition('@')[0])}/"
+        return frozenset(path for path in self._below[folder] if comment in self._read(path))
 
     def _manifests_at(self, folder: str, output: str) -> Set[str]:
         """A script may be run from its own folder or from one above, as a Makefile there does."""
@@ -299,6 +321,10 @@ def _join_paths_of_one_repository(proposals: Iterable[Proposal]) -> Iterator[Pro
         git = first.source.git
         if not others or not git or not first.files:
             yield first
+            continue
+        directories = {posixpath.dirname(p.source.git.directory) for p in group if p.source.git}
+        if len(directories) > 1:  # `adopt FILE` adds each further file to the package
+            yield from group
             continue
         files = frozenset(path for proposal in group for path in proposal.files)
         directory = _common_path(p.source.git.directory for p in group if p.source.git)

@@ -226,7 +226,9 @@ def _write_upstream_and_lock(
         tracking = copy.tracking_annotations(files)
     # kpt needs a folder that exists at the followed ref.
     is_branch = address.ref in upstream.refs().branches
-    path = address.directory if is_branch and not files else base.path
+    # A former parent still exists in later versions, so no update would notice the move.
+    is_former_parent = address.directory.startswith(f"{base.path.rstrip('/')}/")
+    path = address.directory if (is_branch or is_former_parent) and not files else base.path
     strategy = "" if copy.kptfile.upstream else DEFAULT_STRATEGY
     follows = UpstreamSection(address.public_repo, path, address.ref, strategy)
     lock = LockSection(address.public_repo, base.path, address.ref, base.commit)

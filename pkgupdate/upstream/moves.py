@@ -72,6 +72,8 @@ def path_history(
         elif path != "/" and _is_path_gone(upstream, path, known, target):
             upstream.cache_history_trees([known, target])
             path, known = _next_path_name(upstream, path, known, target)
+        elif len(names) > 1 and (moved := _move_into_subfolder(upstream, path, known, target)):
+            path, known = moved
         else:
             break
         if not path or path in names:
@@ -129,6 +131,29 @@ def _next_path_name(upstream: History, path: str, known: str, target: str) -> tu
     if listed := _worth_listing(upstream, path, candidates, target):
         raise AmbiguousMove(path, target, listed)
     return "", known
+
+
+def _move_into_subfolder(
+    upstream: History, path: str, known: str, target: str
+) -> tuple[str, str] | None:
+    """Follow a folder whose manifests all moved into one subfolder, although it still exists.
+
+    metrics-server went from `deploy/kubernetes` to `manifests`, and on to `manifests/base`. Nobody
+    chose the name in the middle, which now holds test overlays too.
+    """
+
+    def has_own_yaml(commit: str) -> bool:
+        names = upstream.tree(commit, path) if upstream.content_id(commit, path) else ()
+        return any("/" not in name and name.endswith(YAML_SUFFIXES) for name in names)
+
+    if not has_own_yaml(known) or has_own_yaml(target):
+        return None
+    for commit in upstream.run_query("rev-list", target, f"^{known}", "--", path[1:]).split():
+        for parent in upstream.parents([commit]).get(commit, ()):
+            if has_own_yaml(parent) and not has_own_yaml(commit):
+                successor = _clear_successor(path, find_successors(upstream, path, parent, commit))
+                return (successor.path, commit) if successor else None
+    return None
 
 
 def _removal(upstream: History, path: str, known: str, target: str) -> _Step | None:
