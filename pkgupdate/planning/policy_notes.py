@@ -24,11 +24,10 @@ if TYPE_CHECKING:
     from pkgupdate.planning.update_options import UpdateOptions
     from pkgupdate.settings.config import Config
 
-MAX_FILES: Final = 50
-"""The most files of a package's top folder that are searched for a policy under another name."""
 _API_VERSION: Final = regex(r"""(?m)^["']?apiVersion["']?: *["']?pkgupdate\.dev/""")
 _KIND: Final = regex(rf"""(?m)^["']?kind["']?: *["']?{KIND}\b""")
-_LIKELY_NAME: Final = regex(r"(?i)pkg[-_.]?update|update[-_.]?policy")
+_LIKELY_NAME: Final = regex(r"(?i)update|policy|protect")
+"""Heuristic: only files with such a name are read, as an update reads no unchanged file."""
 
 
 def ineffective_policy_notes(
@@ -91,14 +90,9 @@ def _misnamed_hidden_policies(folder: Path) -> Iterator[str]:
 
 
 def _misnamed_policies_in_package(tree: Tree) -> Iterator[str]:
-    candidates = []
-    for path, entry in tree.entries.items():
-        if "/" in path or path in POLICY_FILES or not entry.kind.is_file:
+    for name in tree.entries:
+        if "/" in name or not _is_likely_policy(name) or not tree.entries[name].kind.is_file:
             continue
-        if _is_likely_policy(path) or path.endswith((".yaml", ".yml")):
-            candidates.append(path)
-    candidates.sort(key=lambda name: (not _is_likely_policy(name), name))
-    for name in candidates[:MAX_FILES]:
         with suppress(OSError, PkgUpdateError):  # the merge reports such a file if it needs it
             if _is_policy(tree.read(name)):
                 yield _misnamed_note(name)
