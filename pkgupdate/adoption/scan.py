@@ -38,10 +38,13 @@ _RESOURCE: Final = re.compile(r"(?m)^kind: *[\"']?(?!Kustomization|Component|Con
 
 
 class Evidence(NamedTuple):
-    """Where an upstream is named: `FILE:LINE`, a file, or `commit ID`."""
+    """Where an upstream is named: `FILE:LINE`, a file, or `commit ID`.
+
+    text: the address there. The rest of a command is not shown, since it may have a password.
+    """
 
     place: str
-    text: str = ""
+    text: str
 
 
 class Proposal(NamedTuple):
@@ -138,7 +141,7 @@ class Scan:
         for path in self._paths:
             if _VENDIR.fullmatch(posixpath.basename(path)):
                 for target, source in vendir_sources(posixpath.dirname(path), self._read(path)):
-                    yield Proposal(target, source, (Evidence(path),))
+                    yield Proposal(target, source, (Evidence(path, source.address),))
 
     def _from_scripts(self, _: Set[str]) -> Iterator[Proposal]:
         for path in self._commands:
@@ -158,7 +161,7 @@ class Scan:
         for index, command in enumerate(commands):
             for source in sources_in(command, charts):
                 source = self._with_local_values(source, folder)
-                evidence = (Evidence(f"{path}:{command.line}", command.text),)
+                evidence = (Evidence(f"{path}:{command.line}", source.address),)
                 files = self._files_written(folder, source, commands[index:])
                 files = files or self._files_rendered_from(folder, source)
                 if files:
@@ -246,7 +249,7 @@ class Scan:
                 sources = sources_in(command, self._chart_repositories)
                 source = next((s for s in sources if s.kind != "repository"), None)
                 if source:
-                    evidence = Evidence(f"{path}:{command.line}", command.text)
+                    evidence = Evidence(f"{path}:{command.line}", source.address)
                     yield Proposal(path, source, (evidence,), frozenset([path]))
                     break
 
@@ -260,7 +263,7 @@ class Scan:
                 sources = sources_in(command, self._chart_repositories)
                 source = next((s for s in sources if _describes_folder(s, command, path)), None)
                 if source:
-                    evidence = Evidence(f"commit {commit[:12]}", command.text)
+                    evidence = Evidence(f"commit {commit[:12]}", source.address)
                     yield Proposal(path, source, (evidence,), frozenset(files))
                     break
 

@@ -7,7 +7,7 @@ import posixpath
 from collections.abc import Iterator, Mapping, Set
 from functools import cache
 from pathlib import Path
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION
 from pkgupdate.adoption.scan import Evidence, Proposal, Scan
@@ -19,11 +19,7 @@ from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.views import tracked_files
-from pkgupdate.printable import sanitize_program_output
 from pkgupdate.repository import find_repository
-
-_MAX_EVIDENCE: Final = 200
-"""The characters of a command that are shown."""
 
 
 class Suggestion(NamedTuple):
@@ -96,6 +92,7 @@ def _commits_adding(top: Path, files: Set[str]) -> Iterator[tuple[str, tuple[str
     log = Git(top).run(
         "log",
         "--reverse",
+        "--root",  # `log.showRoot` may be off
         "--no-renames",  # detecting them would download files in a partial clone
         "--no-show-signature",
         "--diff-filter=A",
@@ -127,8 +124,7 @@ def _suggest(proposal: Proposal, top: Path) -> Suggestion:
     evidence = []
     for place, text in proposal.evidence:
         is_commit = place.startswith("commit ")
-        shown = sanitize_program_output(" ".join(text.split()))[:_MAX_EVIDENCE]
-        evidence.append(Evidence(place if is_commit else _from_here(top, place), shown))
+        evidence.append(Evidence(place if is_commit else _from_here(top, place), text))
     return Suggestion(path, source.address, command, evidence, notes)
 
 

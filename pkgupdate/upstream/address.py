@@ -208,7 +208,7 @@ def _split_by_host(text: str, start: int) -> tuple[str, str]:
     """Split an address without `.git` by its host's conventions. The path begins at `start`."""
     base, at, ref = text[start:].partition("@")
     repo_text = text[:start] + base
-    remote: Remote = parse_remote(repo_text)
+    remote: Remote = parse_remote(repo_text.replace(" ", "%20"))  # a folder may have spaces
     host = remote.host.partition(":")[0].lower()
     parts = [part for part in base.split("/") if part]
     if "_git" in parts[:-1]:

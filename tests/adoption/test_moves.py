@@ -164,3 +164,104 @@ def test_a_deleted_path_has_no_successor(single):
     single.release({"app.yaml": None, "other.yaml": "other: content\n"}, "v2")
     assert "no file /p/app.yaml" in single.run("update", "p@v2").err
     assert not git(single.local, "status", "--short")
+
+
+def component(folder, name, step="one"):
+    """Two components differ only in the names of their resources, as real boilerplate does."""
+    text = resource("a", step=step)
+    return {f"{folder}/{k}.yaml": text.replace("name: a", f"name: {name}-{k}") for k in "xy"}
+
+
+@pytest.fixture
+def redis(fork):
+    fork.release(component("redis", "redis") | {"README.md": "catalog\n"}, "v1")
+    fork.ok("get", f"{fork.address}/redis@v1", "p")
+    fork.edit({})
+    return fork
+
+
+GONE = dict.fromkeys(component("redis", "redis"))
+
+
+@pytest.mark.parametrize("commits", [1, 2])
+def test_a_similar_folder_with_other_resources_is_not_followed(redis, commits):
+    if commits == 2:
+        redis.release(GONE)
+    redis.release(component("memcached", "memcached") | (GONE if commits == 1 else {}), "v2")
+    done = redis.run("update", "p@v2")
+    assert done.code == 3 and "/p/memcached (" in done.err and "has 0% of its" in done.err
+    assert "name: redis" in redis.read("x.yaml")
+
+
+def test_a_folder_that_returns_after_its_removal_is_only_listed(redis):
+    redis.release(GONE)
+    redis.release(component("cache", "redis"), "v2")
+    assert "/p/cache (100% similar" in redis.run("update", "p@v2").err
+
+
+@pytest.mark.parametrize("is_copied_first", [False, True])
+def test_the_live_folder_beats_an_unchanged_deprecated_copy(redis, is_copied_first):
+    live = component("apps/redis", "redis", step="two")
+    if is_copied_first:
+        redis.release(live)
+    redis.release(GONE | live | component("deprecated/redis", "redis"), "v2")
+    redis.ok("update", "p@v2")
+    assert directories() == {"/p/apps/redis"}
+
+
+def test_a_move_into_a_deprecated_folder_needs_a_decision(redis):
+    redis.release(GONE | component("deprecated/redis", "redis"), "v2")
+    assert "/p/deprecated/redis (100%" in redis.run("update", "p@v2").err
+    redis.ok("update", "p@v2", "--moved=/p/redis=/p/deprecated/redis")
+
+
+def test_an_unchanged_copy_does_not_beat_an_edited_one(redis):
+    redis.release(GONE | component("v1/redis", "redis") | component("cache", "redis", "two"), "v2")
+    error = redis.run("update", "p@v2").err
+    assert "/p/v1/redis (" in error and "/p/cache (" in error
+
+
+def test_variants_that_move_together_keep_their_own_successors(fork):
+    def providers(parent):
+        return {f"{parent}/{p}/deploy.yaml": resource("a", step=p) for p in ("aws", "gcp")}
+
+    fork.release(providers("provider"), "v1")
+    fork.release(dict.fromkeys(providers("provider")) | providers("static"), "v2")
+    fork.ok("get", f"{fork.address}/provider/gcp/deploy.yaml@v1", "p")
+    fork.ok("update", "p@v2", "--allow-dirty")
+    assert directories() == {"/p/static/gcp/deploy.yaml"}
+
+
+def test_a_file_that_was_merged_into_a_larger_one_lists_it(single):
+    bundle = "---\n".join(resource(name) for name in "abcdefg")
+    single.release({"app.yaml": None, "all.yaml": bundle}, "v2")
+    assert "/p/all.yaml (has 100% of its resources)" in single.run("update", "p@v2").err
+
+
+def test_the_last_file_of_an_emptied_folder_does_not_decide(fork):
+    def manifests(folder, names):
+        return {f"{folder}/{name}.yaml": resource(name) for name in names}
+
+    fork.release(manifests("old", "abcde"), "v1")
+    fork.release(dict.fromkeys(manifests("old", "abcd")) | manifests("app", "abcd"))
+    fork.release({"old/e.yaml": None} | manifests("samples", "e"), "v2")
+    fork.ok("get", f"{fork.address}/old@v1", "p")
+    error = fork.run("update", "p@v2", "--allow-dirty").err
+    assert error.index("/p/app (") < error.index("/p/samples (")
+
+
+@pytest.mark.parametrize("copied", ["one", "two", "three"])
+def test_a_folder_is_followed_into_its_subfolder_and_not_to_its_former_parent(fork, copied):
+    overlay = {"manifests/extra/c.yaml": resource("c")}
+    fork.release(files("deploy", "one"), "v1")
+    fork.release(files("deploy", None) | files("manifests", "two"), "v2")
+    fork.release(files("manifests", None) | files("manifests/base", "two") | overlay)
+    fork.release(files("manifests/base", "three"), "v3")
+    fork.release(files("manifests/base", "four"), "v4")
+    fork.edit({f"{name}.yaml": resource(name, step=copied, own="edit") for name in "ab"})
+    fork.ok("adopt", "p", f"{fork.address}/manifests/base")
+    fork.edit({})
+    fork.ok("update", "p@v4", "--on-conflict=fail", "--fail-on-warning")
+    assert directories() == {"/p/manifests/base"}
+    assert sorted(path.name for path in Path("p").iterdir()) == ["Kptfile", "a.yaml", "b.yaml"]
+    assert "four" in fork.read("a.yaml")

@@ -343,8 +343,8 @@ def _match_in_relocated_namespace(m: ResourceMatcher) -> Pairs[Resource]:
         name = m.around.relocated_namespaces.get(r.identity.namespace)
         return None if name is None else r.identity._replace(namespace=name)
 
-    if any(r.identity and r.identity.namespace for r in m.added_items()):
-        yield from m.propose_pairs_by_key(relocated_identity, _identity, m.is_moved)
+    # The new namespace may be empty: a copy for kustomize drops the field.
+    return m.propose_pairs_by_key(relocated_identity, _identity, m.is_moved)
 
 
 def _match_by_fetched_name(m: ResourceMatcher) -> Pairs[Resource]:
