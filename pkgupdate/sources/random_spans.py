@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Hashable, Iterator, Sequence
-from functools import cached_property
+from functools import cached_property, partial
 from os.path import commonprefix
 from typing import Final, NamedTuple
 
@@ -32,23 +32,29 @@ class RandomSpan(NamedTuple):
 
 def find_generated_spans(text: str, other: str, offset: int = 0) -> Iterator[RandomSpan]:
     """Yield the parts in which a string differs from a second render."""
-    ours, theirs = WORD.split(text), WORD.split(other)
-    if ours[::2] == theirs[::2]:
-        for word, twin in zip(WORD.finditer(text), theirs[1::2], strict=True):
-            if word[0] != twin:
-                head, tail = (
-                    (0, 0)
-                    if _ATOM.match(twin)
-                    else _common_prefix_and_suffix(word[0], twin, "[-/_]")
-                )
-                yield RandomSpan(offset + word.start() + head, offset + word.end() - tail, True)
-    elif len(lines := _LINE.findall(text)) == len(twins := _LINE.findall(other)) > 1:
-        for line, twin in zip(lines, twins, strict=True):
-            yield from find_generated_spans(line, twin, offset)
+    if _punctuation(text) == _punctuation(other):
+        for word, twin in zip(WORD.finditer(text), WORD.findall(other), strict=True):
+            if word[0] == twin:
+                continue
+            head = tail = 0
+            if not _ATOM.match(twin):  # in a name such as `app-x7k2p`, the prefix is fixed
+                head, tail = _common_prefix_and_suffix(word[0], twin, "[-/_]")
+            yield RandomSpan(offset + word.start() + head, offset + word.end() - tail, True)
+        return
+    # A password with punctuation, as from `randAscii`, breaks the pattern of words in its line.
+    lines, other_lines = _LINE.findall(text), _LINE.findall(other)
+    if len(lines) == len(other_lines) > 1:
+        for line, other_line in zip(lines, other_lines, strict=True):
+            yield from find_generated_spans(line, other_line, offset)
             offset += len(line)
     else:
         head, tail = _common_prefix_and_suffix(text, other, r"\W")
         yield RandomSpan(offset + head, offset + len(text) - tail)
+
+
+def _punctuation(text: str) -> list[str]:
+    """Return the texts between the words. `split` alternates them with the words."""
+    return WORD.split(text)[::2]
 
 
 def _common_prefix_and_suffix(one: str, other: str, separator: str) -> tuple[int, int]:
@@ -59,9 +65,13 @@ def _common_prefix_and_suffix(one: str, other: str, separator: str) -> tuple[int
         return match[0] if match else ""
 
     head = common_prefix(one, other)
-    head = head if _FIXED.search(head) else ""
-    tail = common_prefix(one[len(head) :][::-1], other[len(head) :][::-1])
-    return len(head), len(tail) if head or _FIXED.search(tail) else 0
+    if not _FIXED.search(head):
+        head = ""
+    rest, other_rest = one[len(head) :], other[len(head) :]
+    tail = common_prefix(rest[::-1], other_rest[::-1])
+    if not head and not _FIXED.search(tail):
+        tail = ""
+    return len(head), len(tail)
 
 
 def has_fixed_text(text: str, spans: Sequence[RandomSpan]) -> bool:
@@ -96,17 +106,18 @@ class _Words:
     def enclosing_lines(self, slot: int) -> tuple[str, ...]:
         """Return the enclosing lines: those that are indented less, and an INI header."""
         number = self.text.count("\n", 0, self.slot_start_offset(slot))
-        own, found = self._text_lines[number], []
+        own = self._text_lines[number]
+        enclosing = []
         depth = len(own) - len(own.lstrip())
         if own.lstrip().startswith("- "):  # a list item that begins with the value
-            found += self._text_lines[number + 1 : number + 2]
+            enclosing += self._text_lines[number + 1 : number + 2]
         for line in reversed(self._text_lines[:number]):
             if re.fullmatch(r"\s*\[.+\]\s*", line):
-                return (*found, line.strip())
+                return (*enclosing, line.strip())
             if line.strip() and (indent := len(line) - len(line.lstrip())) < depth:
-                found.append(line.strip())
+                enclosing.append(line.strip())
                 depth = indent
-        return tuple(found)
+        return tuple(enclosing)
 
 
 def previous_generated_parts(
@@ -116,21 +127,22 @@ def previous_generated_parts(
 
     A span grows to its entire word if the previous word cannot be divided like the new one.
     """
-    new, old, parts = _Words(text), _Words(previous), []
+    new, old = _Words(text), _Words(previous)
+    parts = []
     for span in spans:
         slot = sum(match.end() <= span.start for match in new.matches)
-        part, found = "", _find_matching_word_position(new, slot, old)
-        if found is not None and not span.is_word:
-            part = _rest_of_line(
-                text, span, text[new.slot_start_offset(slot) : span.start], old, found
-            )
-        elif found is not None and found < len(old.words):
-            word = new.matches[slot]
+        old_slot = _find_matching_word_position(new, slot, old)
+        part = ""
+        if old_slot is not None and not span.is_word:
+            head = text[new.slot_start_offset(slot) : span.start]
+            part = _rest_of_line(text, span, head, old, old_slot)
+        elif old_slot is not None and old_slot < len(old.words):
+            word, old_word = new.matches[slot], old.words[old_slot]
             head, tail = text[word.start() : span.start], text[span.end : word.end()]
-            part = _generated_part(old.words[found], head, span.end - span.start, tail)
-            new.words[slot] = old.words[found]  # context for the next part
+            part = _generated_part(old_word, head, span.end - span.start, tail)
+            new.words[slot] = old_word  # context for the next part
             if not part:
-                parts.append((RandomSpan(*word.span(), True), old.words[found]))
+                parts.append((RandomSpan(*word.span(), True), old_word))
                 continue
         parts.append((span, part))
     return parts
@@ -138,30 +150,33 @@ def previous_generated_parts(
 
 def _find_matching_word_position(new: _Words, slot: int, old: _Words) -> int | None:
     """Match a slot by its preceding word, then its section, then more preceding words."""
-    ours, theirs = list(range(len(new.words) + 1)), list(range(len(old.words) + 1))
+    new_slots = list(range(len(new.words) + 1))
+    old_slots = list(range(len(old.words) + 1))
 
-    def narrow_candidates(key: Callable[[_Words, int], Hashable]) -> bool:
-        wanted = key(new, slot)
-        ours[:] = (each for each in ours if key(new, each) == wanted)
-        theirs[:] = (each for each in theirs if key(old, each) == wanted)
-        return len(ours) == len(theirs) == 1
+    def narrow_candidates(context: Callable[[_Words, int], Hashable]) -> bool:
+        """Keep the slots with the same context, and return whether one is left on each side."""
+        wanted = context(new, slot)
+        new_slots[:] = [rival for rival in new_slots if context(new, rival) == wanted]
+        old_slots[:] = [rival for rival in old_slots if context(old, rival) == wanted]
+        return len(new_slots) == len(old_slots) == 1
 
-    if narrow_candidates(lambda side, at: side.preceding_words(at, 1)) or narrow_candidates(
-        _Words.enclosing_lines
-    ):
-        return theirs[0]
-    is_reshaped = len(ours) != len(theirs)
+    if narrow_candidates(partial(_Words.preceding_words, count=1)):
+        return old_slots[0]
+    # `password =` occurs under both `[db]` and `[cache]`.
+    if narrow_candidates(_Words.enclosing_lines):
+        return old_slots[0]
+    is_reshaped = len(new_slots) != len(old_slots)
     for count in range(2, MAX_CONTEXT):
-        if narrow_candidates(lambda side, at, n=count: side.preceding_words(at, n)):  # type: ignore[misc]
-            # Earlier lines may belong to a neighbour, if an entry was inserted or removed.
-            is_far = (
-                "\n"
-                in new.text[
-                    new.slot_start_offset(max(0, slot - count + 1)) : new.slot_start_offset(slot)
-                ]
-            )
-            agrees = new.words[slot + 1 : slot + 4] == old.words[theirs[0] + 1 : theirs[0] + 4]
-            return theirs[0] if agrees or not (is_reshaped and is_far) else None
+        if not narrow_candidates(partial(_Words.preceding_words, count=count)):
+            continue
+        old_slot = old_slots[0]
+        # Earlier lines may belong to a neighbour, if an entry was inserted or removed.
+        context_start = new.slot_start_offset(max(0, slot - count + 1))
+        spans_lines = "\n" in new.text[context_start : new.slot_start_offset(slot)]
+        continues_alike = new.words[slot + 1 : slot + 4] == old.words[old_slot + 1 : old_slot + 4]
+        if is_reshaped and spans_lines and not continues_alike:
+            return None
+        return old_slot
     return None
 
 
@@ -173,7 +188,10 @@ def _generated_part(word: str, head: str, length: int, tail: str) -> str:
     start, end = re.escape(head), re.escape(tail)
     patterns = [f"{start}{part}[-/_].*"] if head else []
     patterns += f"(?:.*[-/_])?{part}{end}", f"{start}(.+){end}"
-    return next((match[1] for each in patterns if (match := re.fullmatch(each, word))), "")
+    for pattern in patterns:
+        if match := re.fullmatch(pattern, word):
+            return match[1]
+    return ""
 
 
 def _rest_of_line(text: str, span: RandomSpan, head: str, old: _Words, slot: int) -> str:
@@ -181,6 +199,8 @@ def _rest_of_line(text: str, span: RandomSpan, head: str, old: _Words, slot: int
     rest, tail = old.text[old.slot_start_offset(slot) :], text[span.end :]
     if "\n" not in text[span.start : span.end]:
         rest, tail = rest.partition("\n")[0], tail.partition("\n")[0]
-    comma = ",?" if tail.strip(",") else ""  # JSON gains one when a key is appended
-    pattern = f"{re.escape(head)}(.+){re.escape(tail.removesuffix(',') if comma else tail)}{comma}"
-    return match[1] if (match := re.fullmatch(pattern, rest, re.DOTALL)) else ""
+    end = re.escape(tail)
+    if tail.strip(","):  # a line of JSON gains a comma when a key is appended
+        end = re.escape(tail.removesuffix(",")) + ",?"
+    match = re.fullmatch(f"{re.escape(head)}(.+){end}", rest, re.DOTALL)
+    return match[1] if match else ""

@@ -11,15 +11,16 @@ import base64
 import json
 import re
 import textwrap
-from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import groupby
 from typing import Final, NamedTuple
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
+from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.identity import Identity, document_identity
@@ -52,6 +53,7 @@ MIN_WORD: Final = 6
 MIN_PART: Final = 4
 """Heuristic: shorter generated parts may be equal by chance, and are kept only in their place."""
 _CHECKSUM = re.compile(r"[0-9a-f]{40}|[0-9a-f]{64}")
+_LONG_WORD = re.compile(r"\w{4,}")
 _DATA: Final = ("data", "stringData")
 _REPLACED: Final = "a generated value was replaced, because its previous place is unclear"
 _UNVERIFIED: Final = "this salted hash was kept unverified; if its password changed, it is outdated"
@@ -100,47 +102,59 @@ class _GeneratedValue:
 
     def find_previous_parts(self, previous: str) -> None:
         """Split the scalar into fixed and generated parts, and look those up in `previous`."""
-        texts = [self.scalar.text, self.other, previous]
-        if all(decoded := [decode_base64_text(text) for text in texts[:2]]):
-            texts = [*decoded, decode_base64_text(previous)]
-        self.text, other, before = texts
+        self.text, other, before = self.scalar.text, self.other, previous
+        decoded, decoded_other = decode_base64_text(self.text), decode_base64_text(other)
+        if decoded and decoded_other:
+            self.text, other, before = decoded, decoded_other, decode_base64_text(previous)
         self.spans = list(find_generated_spans(self.text, other))
-        if sorted(WORD.findall(self.text)) == sorted(WORD.findall(other)):  # only the order varies
-            is_same = sorted(WORD.findall(self.text)) == sorted(WORD.findall(before))
-            self.spans, self.parts = (
-                [RandomSpan(0, len(self.text))],
-                [before if is_same else self.text],
-            )
+        if _has_same_words(self.text, other):
+            # Only the order varies, as in `keys .Values.map | join ","`.
+            self.spans = [RandomSpan(0, len(self.text))]
+            self.parts = [before if _has_same_words(self.text, before) else self.text]
         elif has_fixed_text(self.text, self.spans):
-            spans, self.parts = map(
-                list, zip(*previous_generated_parts(self.text, self.spans, before), strict=True)
-            )
-            if spans != self.spans and not PLACEHOLDER.search(before):
-                self.problem = _FROZEN
-            self.spans = spans
-            for number, word in enumerate(self.generated_words):
-                # Between two parts with punctuation, the span may cover fixed words.
-                fixed = set(re.findall(r"\w{4,}", word)) & set(re.findall(r"\w{4,}", other))
-                if not self.spans[number].is_word and any(
-                    w not in self.parts[number] for w in fixed
-                ):
-                    self.parts[number] = ""
+            self._find_parts_between_fixed_text(other, before)
         else:
-            self.text = self.text if before or not previous else self.scalar.text
-            self.spans, self.parts = [RandomSpan(0, len(self.text))], [before or previous]
+            if previous and not before:  # the previous value is not base64, so keep it as it is
+                self.text = self.scalar.text
+            self.spans = [RandomSpan(0, len(self.text))]
+            self.parts = [before or previous]
+
+    def _find_parts_between_fixed_text(self, other: str, before: str) -> None:
+        located = previous_generated_parts(self.text, self.spans, before)
+        spans = [span for span, _ in located]
+        self.parts = [part for _, part in located]
+        has_grown = spans != self.spans
+        if has_grown and not PLACEHOLDER.search(before):
+            self.problem = _FROZEN
+        self.spans = spans
+        other_words = set(_LONG_WORD.findall(other))
+        for number, generated in enumerate(self.generated_words):
+            if self.spans[number].is_word:
+                continue
+            # Between two parts with punctuation, the span may cover fixed words. The previous
+            # part would drop those that upstream has added.
+            fixed_words = other_words.intersection(_LONG_WORD.findall(generated))
+            if any(word not in self.parts[number] for word in fixed_words):
+                self.parts[number] = ""
 
     def apply_kept_values(self, values: Mapping[str, str]) -> None:
         """Compute `result` from the kept values."""
-        parts = [
-            values.get(word) or part or _substitute_values(word, values)
-            for word, part in zip(self.generated_words, self.parts, strict=True)
-        ]
+        parts = []
+        has_unknown_part = False
+        for word, previous_part in zip(self.generated_words, self.parts, strict=True):
+            part = values.get(word) or previous_part or _substitute_values(word, values)
+            parts.append(part)
+            if part == word:
+                has_unknown_part = True
         self.result = replace_spans(self.text, self.spans, parts)
         if self.text != self.scalar.text:
             self.result = _encode_base64(self.result)
-        is_unknown = any(a == b for a, b in zip(parts, self.generated_words, strict=True))
-        if is_unknown and PLACEHOLDER.fullmatch(self.old):  # changed or removed locally
+        if has_unknown_part and PLACEHOLDER.fullmatch(self.old):  # changed or removed locally
             self.result = self.old
+
+
+def _has_same_words(text: str, other: str) -> bool:
+    return sorted(WORD.findall(text)) == sorted(WORD.findall(other))
 
 
 def keep_generated_values(
@@ -151,71 +165,100 @@ def keep_generated_values(
     local: supplies the generated parts of an edited secret, of which the base has only a digest.
     passwords: inputs of the render, which a salted hash may be made from.
     """
-    found = list(_find_generated_values(first, second))
+    generated = list(_find_generated_values(first, second))
     previous = PreviousResources(base, first)
-    edited = _previous_values(found, PreviousResources(local, first))
-    values: dict[str, str] = {}
-    for each, (text, source) in _previous_values(found, previous).items():
-        each.old, each.source = text, source
-    for each in found:
-        is_masked = PLACEHOLDER.fullmatch(each.old)
-        each.find_previous_parts("" if is_masked else each.old)
-        if is_masked and each in edited and has_fixed_text(each.text, each.spans):
-            each.find_previous_parts(edited[each][0])
-            each.problem = each.problem if all(each.parts) else _FROZEN
-        pairs = zip(each.generated_words, each.parts, strict=True)
-        values = {a: b for a, b in pairs if b and len(a) >= MIN_PART} | values
-    _renew_hashes(found, values, [*passwords, *_secret_texts(first)])
-    for each in found:
-        each.apply_kept_values(values)
+    kept_words = _find_kept_words(generated, previous, PreviousResources(local, first))
+    _renew_hashes(generated, kept_words, [*passwords, *_secret_texts(first)])
+    for value in generated:
+        value.apply_kept_values(kept_words)
     if base is not local:  # an adopted copy has edits, so differences prove no change
-        _renew_checksums(found, previous, _write_kept_values(first, found))
-    files = _write_kept_values(first, found)
-    _flag_regenerated_values(found, base, files)
-    names: dict[bool, list[str]] = defaultdict(list)
-    for each in found:
-        name = " ".join((each.identity.kind, each.identity.name, *each.steps[-1:]))
-        names[each.result == each.scalar.text].append(printable(name))
-    warnings = [
-        MergeWarning("generated-value", each.file, str(each.identity), each.steps, each.problem)
-        for each in found
-        if each.problem
-    ]
-    return Stabilized(files, names[False], names[True], warnings)
+        _renew_checksums(generated, previous, _write_kept_values(first, generated))
+    files = _write_kept_values(first, generated)
+    _flag_regenerated_values(generated, base, files)
+
+    stabilized = Stabilized(files, kept=[], new=[], warnings=[])
+    for value in generated:
+        name = printable(" ".join((value.identity.kind, value.identity.name, *value.steps[-1:])))
+        if value.result == value.scalar.text:
+            stabilized.new.append(name)
+        else:
+            stabilized.kept.append(name)
+        if value.problem:
+            place = value.file, str(value.identity), value.steps
+            stabilized.warnings.append(MergeWarning("generated-value", *place, value.problem))
+    return stabilized
+
+
+def _find_kept_words(
+    generated: Sequence[_GeneratedValue], base: PreviousResources, local: PreviousResources
+) -> dict[str, str]:
+    """Look up the previous parts of each value, and map each generated word to the one to keep."""
+    local_values = _previous_values(generated, local)
+    for value, (text, source) in _previous_values(generated, base).items():
+        value.old, value.source = text, source
+    kept_words: dict[str, str] = {}
+    for value in generated:
+        is_masked = PLACEHOLDER.fullmatch(value.old)
+        value.find_previous_parts("" if is_masked else value.old)
+        if is_masked and value in local_values and has_fixed_text(value.text, value.spans):
+            local_text, _ = local_values[value]
+            value.find_previous_parts(local_text)
+            if not all(value.parts):
+                value.problem = _FROZEN
+        own_words = {}
+        for word, part in zip(value.generated_words, value.parts, strict=True):
+            if part and len(word) >= MIN_PART:
+                own_words[word] = part
+        kept_words = own_words | kept_words  # the first value that has a word decides
+    return kept_words
 
 
 def _find_generated_values(first: Files, second: Files) -> Iterator[_GeneratedValue]:
     for file in sorted(first.keys() & second.keys()):
         if first[file] == second[file]:
             continue
-        for number, (one, other) in enumerate(
-            zip(split_into_documents(first[file]), split_into_documents(second[file]), strict=False)
-        ):
-            if one.text == other.text:
+        parts, other_parts = split_into_documents(first[file]), split_into_documents(second[file])
+        for number, (part, other_part) in enumerate(zip(parts, other_parts, strict=False)):
+            if part.text == other_part.text:
                 continue
             with suppress(DocumentError):
-                ours, theirs = (list(walk_scalars(part.document.root)) for part in (one, other))
-                if sorted(s.text for _, s in ours) == sorted(s.text for _, s in theirs):
-                    continue  # only the order varies
-                twins = dict(theirs)
-                place = file, number, document_identity(one) or Identity("", ""), one.document
-                for steps, scalar in dict(ours).items():
-                    if steps in twins and twins[steps].text != scalar.text:
-                        yield _GeneratedValue(*place, steps, scalar, twins[steps].text)
+                identity = document_identity(part) or Identity("", "")
+                for steps, scalar, other in _differing_scalars(part.document, other_part.document):
+                    yield _GeneratedValue(
+                        file, number, identity, part.document, steps, scalar, other
+                    )
+
+
+def _differing_scalars(
+    document: Document, other: Document
+) -> Iterator[tuple[Steps, nodes.Scalar, str]]:
+    """Yield each scalar that the other render has with a different text, and that text."""
+    scalars = list(walk_scalars(document.root))
+    other_scalars = list(walk_scalars(other.root))
+    texts = sorted(scalar.text for _, scalar in scalars)
+    other_texts = sorted(scalar.text for _, scalar in other_scalars)
+    if texts == other_texts:
+        return  # only the order varies
+    twins = dict(other_scalars)
+    for steps, scalar in dict(scalars).items():
+        if steps in twins and twins[steps].text != scalar.text:
+            yield steps, scalar, twins[steps].text
 
 
 def _previous_values(
-    found: Sequence[_GeneratedValue], previous: PreviousResources
+    generated: Sequence[_GeneratedValue], previous: PreviousResources
 ) -> dict[_GeneratedValue, tuple[str, str]]:
     """Return the text and spelling that each value has in another version."""
-    result = {}
-    for _, group in groupby(found, lambda each: (each.file, each.part)):
-        wanted = {each.scalar: each for each in group}
-        some = next(iter(wanted.values()))
-        if document := previous.find_counterpart(some.file, some.identity):
-            for new, old in matching_scalars(some.document.root, document.root, list(wanted)):
-                result[wanted[new]] = old.text, scalar_source(document, old)
-    return result
+    previous_values = {}
+    for _, in_document in groupby(generated, lambda value: (value.file, value.part)):
+        by_scalar = {value.scalar: value for value in in_document}
+        first = next(iter(by_scalar.values()))
+        counterpart = previous.find_counterpart(first.file, first.identity)
+        if not counterpart:
+            continue
+        for new, old in matching_scalars(first.document.root, counterpart.root, list(by_scalar)):
+            previous_values[by_scalar[new]] = old.text, scalar_source(counterpart, old)
+    return previous_values
 
 
 def _secret_texts(files: Files) -> Iterator[str]:
@@ -236,89 +279,111 @@ def _decoded_entries(document: Document) -> dict[str, str]:
 
 
 def _renew_hashes(
-    found: Sequence[_GeneratedValue], values: dict[str, str], passwords: Sequence[str]
+    generated: Sequence[_GeneratedValue], kept_words: dict[str, str], passwords: Sequence[str]
 ) -> None:
-    """Correct the hashes in `values` whose password changed, and flag the unverified ones."""
-    generated = [word for each in found for word in each.generated_words if len(word) >= MIN_WORD]
-    for word in dict.fromkeys(generated):
-        if word in values and re.fullmatch(SALTED_HASH, word):
-            candidates = [*passwords, *generated]
-            if now := hash_of_current_password(
-                word, values[word], candidates, lambda p: _substitute_values(p, values)
-            ):
-                values[word] = now
-            else:
-                for each in found:
-                    each.problem = each.problem or _UNVERIFIED * (word in each.generated_words)
+    """Correct the hashes in `kept_words` whose password changed, and flag the unverified ones."""
+    words = []
+    for value in generated:
+        words += [word for word in value.generated_words if len(word) >= MIN_WORD]
+    candidates = [*passwords, *words]
+    kept_password = partial(_substitute_values, values=kept_words)
+    for word in dict.fromkeys(words):
+        if word not in kept_words or not re.fullmatch(SALTED_HASH, word):
+            continue
+        current_hash = hash_of_current_password(word, kept_words[word], candidates, kept_password)
+        if current_hash:
+            kept_words[word] = current_hash
+            continue
+        for value in generated:
+            if word in value.generated_words and not value.problem:
+                value.problem = _UNVERIFIED
 
 
 def _renew_checksums(
-    found: Sequence[_GeneratedValue], previous: PreviousResources, files: Files
+    generated: Sequence[_GeneratedValue], previous: PreviousResources, files: Files
 ) -> None:
     """Renew checksums if the data that they may cover has changed."""
-    has_generated = {(each.file, each.identity.kind) for each in found}
+    has_generated = {(value.file, value.identity.kind) for value in generated}
     for file, identity, part in list_resources(files):
-        if identity.kind not in ("Secret", "ConfigMap") or not (
-            old := previous.find_counterpart(file, identity)
-        ):
+        if identity.kind not in ("Secret", "ConfigMap"):
+            continue
+        old = previous.find_counterpart(file, identity)
+        if old and (file, identity.kind) in has_generated and _has_changed_data(old, part):
+            # A checksum annotation restarts pods, so it must change when the data does.
+            for value in generated:
+                if value.is_checksum:
+                    value.result = value.scalar.text
+
+
+def _has_changed_data(old: Document, new: Part) -> bool:
+    try:
+        before, after = _decoded_entries(old), _decoded_entries(new.document)
+    except DocumentError:
+        return False
+    for key in before.keys() | after.keys():
+        is_masked = PLACEHOLDER.search(before.get(key, ""))
+        if before.get(key) != after.get(key) and not is_masked:
+            return True
+    return False
+
+
+def _flag_regenerated_values(
+    generated: Sequence[_GeneratedValue], base: Files, files: Files
+) -> None:
+    """Flag new generated words if a word of the same shape vanished from that kind of resource.
+
+    Heuristic: a password whose key was renamed looks like this, and was replaced by mistake.
+    """
+    vanished_shapes: dict[str, set[object]] = {}
+    for value in generated:
+        result = decode_base64_text(value.result) or value.result
+        new_shapes = set()
+        for word, previous_part in zip(value.generated_words, value.parts, strict=True):
+            if not previous_part and word in result and len(word) >= MIN_WORD:
+                new_shapes.add(_word_shape(word))
+        if not new_shapes or value.is_checksum:
+            continue
+        kind = value.identity.kind
+        if kind not in vanished_shapes:
+            vanished = _words_of_kind(base, kind) - _words_of_kind(files, kind)
+            vanished_shapes[kind] = set(map(_word_shape, vanished))
+        if new_shapes & vanished_shapes[kind]:
+            value.problem = _REPLACED
+
+
+def _word_shape(word: str) -> object:
+    """Return what two results of one generator share: a PEM label, or the length and case."""
+    if word.startswith("-----"):
+        return word[:30]
+    return len(word), word == word.lower()
+
+
+def _words_of_kind(files: Files, kind: str) -> set[str]:
+    words: set[str] = set()
+    for _, identity, part in list_resources(files):
+        if identity.kind != kind:
             continue
         with suppress(DocumentError):
-            before, after = _decoded_entries(old), _decoded_entries(part.document)
-            changed = {
-                key
-                for key in before.keys() | after.keys()
-                if before.get(key) != after.get(key) and not PLACEHOLDER.search(before.get(key, ""))
-            }
-            for each in found if changed and (file, identity.kind) in has_generated else ():
-                each.result = each.scalar.text if each.is_checksum else each.result
+            for steps, scalar in walk_scalars(part.document.root):
+                if steps[:1] != ("metadata",):
+                    text = decode_base64_text(scalar.text) or scalar.text
+                    words.update(WORD.findall(text), re.split(r"[\s\"']+", text), [text])
+    return words
 
 
-def _flag_regenerated_values(found: Sequence[_GeneratedValue], base: Files, files: Files) -> None:
-    """Flag new generated words if a word of the same shape vanished from that kind of resource."""
-
-    def value_format_key(word: str) -> object:
-        return word[:30] if word.startswith("-----") else (len(word), word == word.lower())
-
-    def generated_words_of_kind(side: Files, kind: str) -> set[str]:
-        words = set()
-        for _, identity, part in list_resources(side):
-            with suppress(DocumentError):
-                for steps, scalar in (
-                    walk_scalars(part.document.root) if identity.kind == kind else ()
-                ):
-                    if steps[:1] != ("metadata",):
-                        text = decode_base64_text(scalar.text) or scalar.text
-                        words |= {*WORD.findall(text), *re.split(r"[\s\"']+", text), text}
-        return words
-
-    gone: dict[str, set[object]] = {}
-    for each in found:
-        result, kind = decode_base64_text(each.result) or each.result, each.identity.kind
-        pairs = zip(each.generated_words, each.parts, strict=True)
-        new = [w for w, part in pairs if not part and w in result and len(w) >= MIN_WORD]
-        if new and not each.is_checksum:
-            if kind not in gone:
-                gone[kind] = set(
-                    map(
-                        value_format_key,
-                        generated_words_of_kind(base, kind) - generated_words_of_kind(files, kind),
-                    )
-                )
-            each.problem = (
-                each.problem if gone[kind].isdisjoint(map(value_format_key, new)) else _REPLACED
-            )
-
-
-def _write_kept_values(first: Files, found: Sequence[_GeneratedValue]) -> Files:
-    files, spellings = dict(first), {each.old: each.source for each in found if each.old}
-    for file, in_file in groupby(found, lambda each: each.file):
+def _write_kept_values(first: Files, generated: Sequence[_GeneratedValue]) -> Files:
+    files = dict(first)
+    spellings = {value.old: value.source for value in generated if value.old}
+    for file, in_file in groupby(generated, lambda value: value.file):
         texts = [part.text for part in split_into_documents(first[file])]
-        for part, in_part in groupby(in_file, lambda each: each.part):
-            edited = [each for each in in_part if each.result != each.scalar.text]
-            if edits := {
-                each.scalar: _format_like_render(each, each.result, spellings) for each in edited
-            }:
-                texts[part] = replace_scalars(edited[0].document, edits)
+        for number, in_document in groupby(in_file, lambda value: value.part):
+            kept = [value for value in in_document if value.result != value.scalar.text]
+            if not kept:
+                continue
+            edits = {}
+            for value in kept:
+                edits[value.scalar] = _format_like_render(value, value.result, spellings)
+            texts[number] = replace_scalars(kept[0].document, edits)
         files[file] = with_document_texts(first[file], texts)
     return files
 
@@ -345,14 +410,17 @@ def _format_like_render(value: _GeneratedValue, text: str, spellings: Mapping[st
     source = value.document.text[value.scalar.start : value.scalar.end].rstrip()
     if PLACEHOLDER.fullmatch(text):
         return text
-    endings = [len(each) - len(each.rstrip("\n")) for each in (text, value.scalar.text)]
-    if (
-        (block := re.match(r"(\|[+-]?\n)( +)\S", source))
-        and endings[0] == endings[1]
-        and text == text.lstrip()
-    ):
-        return block[1] + textwrap.indent(text.rstrip("\n"), block[2], lambda line: line != "\n")
+    block = re.match(r"(\|[+-]?\n)( +)\S", source)
+    # The block's header states how the text ends, and cannot express leading whitespace.
+    ends_alike = _count_final_newlines(text) == _count_final_newlines(value.scalar.text)
+    if block and ends_alike and text == text.lstrip():
+        header, indent = block.groups()
+        return header + textwrap.indent(text.rstrip("\n"), indent, lambda line: line != "\n")
     if value.scalar.style in ("", "'") and re.fullmatch(r"[A-Za-z][\w+/=.:@-]{5,}[\w+/=]", text):
         return f"{value.scalar.style}{text}{value.scalar.style}"
     quoted = json.dumps(text, ensure_ascii=False)
     return quoted if value.scalar.style == '"' else spellings.get(text, quoted)
+
+
+def _count_final_newlines(text: str) -> int:
+    return len(text) - len(text.rstrip("\n"))
