@@ -9,7 +9,7 @@ from __future__ import annotations
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
-from itertools import accumulate, filterfalse, pairwise, takewhile
+from itertools import filterfalse, pairwise, takewhile
 from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.document import nodes
@@ -75,28 +75,37 @@ def rebuild_template(
     added: the new documents, each with the index of its predecessor, or -1.
     match_items: the merge's list matcher, which this layer cannot import.
     """
-    before, body = split_header(template.yaml.removeprefix(BOM))
-    rebuilt = _TemplateRebuilder(template, before, header.removeprefix(BOM), match_items)
-    parts = Stream(body, first_line=before.count("\n"), has_header=False).parts
+    old_header, body = split_header(template.yaml.removeprefix(BOM))
+    rebuilt = _TemplateRebuilder(template, old_header, header.removeprefix(BOM), match_items)
+    parts = Stream(body, first_line=old_header.count("\n"), has_header=False).parts
     starts = [rebuilt.add_document(*pair) for pair in zip(parts, kept, strict=True)]
     positions = rebuilt.hidden_line_positions()
     rows = _interleave_hidden_lines(rebuilt.lines_with_original_tags(), template.hidden, positions)
     ends = [*starts[1:], len(rebuilt.lines)]
     rows = _insert_new_documents(rows, starts[0], ends, added, rebuilt.newline)
-    texts = [t if t.endswith("\n") else t + rebuilt.newline for t, _, _ in rows[:-1]]
-    text = "".join(texts) + rows[-1].text
+    texts = [_with_final_newline(row.text, rebuilt.newline) for row in rows[:-1]]
+    texts.append(rows[-1].text)
+    text = "".join(texts)
     if _lines_after_trim_tags(text) != _lines_after_trim_tags(template.source.removeprefix(BOM)):
         raise UnsafeTemplate
-    numbers = [*zip(rows, accumulate((t.count("\n") for t in texts), initial=1), strict=True)]
-    enclosed, uneven = (
-        set(rebuilt.new_lines_inside_blocks(positions)),
-        set(rebuilt.unevenly_changed_branches(positions)),
-    )
-    return Restored(
-        BOM * template.source.startswith(BOM) + text,
-        [number for row, number in numbers if not row.hidden and row.line in enclosed],
-        [number for row, number in numbers if row.hidden in uneven],
-    )
+    if template.source.startswith(BOM):
+        text = BOM + text
+
+    enclosed_lines = set(rebuilt.new_lines_inside_blocks(positions))
+    uneven_statements = set(rebuilt.unevenly_changed_branches(positions))
+    enclosed, uneven = [], []
+    number = 1
+    for row, row_text in zip(rows, texts, strict=True):
+        if row.hidden in uneven_statements:
+            uneven.append(number)
+        elif not row.hidden and row.line in enclosed_lines:
+            enclosed.append(number)
+        number += row_text.count("\n")
+    return Restored(text, enclosed, uneven)
+
+
+def _with_final_newline(text: str, newline: str) -> str:
+    return text if text.endswith("\n") else text + newline
 
 
 class _TemplateRebuilder:
@@ -119,27 +128,29 @@ class _TemplateRebuilder:
 
     def add_document(self, part: Part, text: str | None) -> int:
         """Append the new text of a document, and return its first line."""
-        start, first, lines = len(self.lines), part.first_line, lines_of(part.text)
-        has_hidden = self._has_hidden_lines(first - 1, first + len(lines))
-        marker = f"---{self.newline}" * has_start_marker(part.text)
+        old_start, new_start = part.first_line, len(self.lines)
+        old_lines = lines_of(part.text)
+        has_hidden = self._has_hidden_lines(old_start - 1, old_start + len(old_lines))
+        marker = f"---{self.newline}" if has_start_marker(part.text) else ""
         if text is None:  # a condition may rely on the separator
-            text = marker * has_hidden
+            text = marker if has_hidden else ""
         elif has_start_marker(text) != bool(marker):
             text = marker + strip_start_marker(text)
-        self.lines += lines_of(text)
+        new_lines = lines_of(text)
+        self.lines += new_lines
         if marker and text:
-            old, new = ([t[:3] for t in side].index("---") for side in (lines, lines_of(text)))
-            self._spans.append(_Span(first + old, first + old, start + new, start + new))
+            old_marker = old_start + _start_marker_index(old_lines)
+            new_marker = new_start + _start_marker_index(new_lines)
+            self._spans.append(_Span(old_marker, old_marker, new_marker, new_marker))
         if has_hidden or TAG.search(part.text):
-            self._before, self._after = part.document, Document(text, first_line=start)
-            if self._before.root and self._after.root:
-                roots = self._before.root, self._after.root
-                self._record_entry_position(*roots, self._line_span(*roots))
-        elif text:
-            self._spans.append(
-                _Span(first, first + len(lines) - 1, start, len(self.lines) - 1, True)
-            )
-        return start
+            self._before, self._after = part.document, Document(text, first_line=new_start)
+            old_root, new_root = self._before.root, self._after.root
+            if old_root and new_root:
+                self._record_entry_position(old_root, new_root, self._line_span(old_root, new_root))
+        elif text:  # a document without tags moves as one piece
+            old_end, new_end = old_start + len(old_lines) - 1, len(self.lines) - 1
+            self._spans.append(_Span(old_start, old_end, new_start, new_end, is_leaf=True))
+        return new_start
 
     def _has_hidden_lines(self, after: int, until: int) -> bool:
         return bisect_right(self._hidden_lines, after) < bisect_right(self._hidden_lines, until)
@@ -162,17 +173,25 @@ class _TemplateRebuilder:
         span = self._line_span(old, new)._replace(is_leaf=True)
         self._spans.append(span)
         if self._has_hidden_lines(span.start, span.end):
+            # Statements inside a block scalar can be placed only if its lines are the same.
             self._require_unchanged(span)
-            lines = enumerate(range(span.start, span.end + 1), span.new_start)
-            self._spans += (_Span(line, line, moved, moved) for moved, line in lines)
+            for new_line, old_line in enumerate(range(span.start, span.end + 1), span.new_start):
+                self._spans.append(_Span(old_line, old_line, new_line, new_line))
+        if isinstance(old, Scalar) and isinstance(new, Scalar):
+            self._record_unquoted_source(old, new, span)
+
+    def _record_unquoted_source(self, old: Scalar, new: Scalar, span: _Span) -> None:
+        """Plan to remove the quotes that were added to read an expression as YAML."""
         source = self._template.quoted.get((span.start, self._before.geometry.column(old.start)))
-        if source and isinstance(old, Scalar) and isinstance(new, Scalar) and TAG.search(new.text):
-            is_plain = old.text in source and _PLAIN.fullmatch(TAG.sub("", new.text))
-            if span.new_start != span.new_end or not (is_plain or new.text == old.text):
-                raise UnsafeTemplate
-            column = self._after.geometry.column(new.start)
-            written = source.replace(old.text, new.text)
-            self._sources.append((span.new_start, column, column + new.end - new.start, written))
+        if not source or not TAG.search(new.text):
+            return
+        is_plain = old.text in source and _PLAIN.fullmatch(TAG.sub("", new.text))
+        needs_no_quotes = is_plain or new.text == old.text
+        if span.new_start != span.new_end or not needs_no_quotes:
+            raise UnsafeTemplate
+        column = self._after.geometry.column(new.start)
+        written = source.replace(old.text, new.text)
+        self._sources.append((span.new_start, column, column + new.end - new.start, written))
 
     def _match_entries(self, old: nodes.Collection, new: nodes.Collection, parent: _Span) -> None:
         pairs = _matching_entry_indexes(old, new, self._match_items)
@@ -189,9 +208,10 @@ class _TemplateRebuilder:
                 self._pinned.remove(pin)
             self._record_entry_position(before.value, after.value, span)
         added = sorted(set(range(len(new.entries))).difference(pairs.values()))
-        lost = (entry.value.end for i, entry in enumerate(old.entries) if i not in pairs)
-        last = self._before.line_number(max(lost, default=0))
-        if added and not isinstance(old, Mapping) and self._has_hidden_lines(parent.start, last):
+        lost_ends = [entry.value.end for i, entry in enumerate(old.entries) if i not in pairs]
+        last_lost_line = self._before.line_number(max(lost_ends, default=0))
+        may_have_lost_conditional = self._has_hidden_lines(parent.start, last_lost_line)
+        if added and not isinstance(old, Mapping) and may_have_lost_conditional:
             raise UnsafeTemplate  # the new item may be a conditional one that upstream edited
         for j in added:
             if count_tags(new.entries[j].value.data).keys() & self._tags:
@@ -206,25 +226,33 @@ class _TemplateRebuilder:
         """Return, for each hidden line, the number of merged lines before it."""
         if self._pinned:
             raise UnsafeTemplate  # an entry was deleted, but its alternative was not
-        found, blocks, floor = [], [len(self._old)], 0
+        positions = []
+        block_starts = [len(self._old)]  # the first item stands for "outside all blocks"
+        floor = 0
         for hidden in self._template.hidden:
-            low, high = self._hidden_line_bounds(hidden.line, blocks[-max(hidden.closes, 1)])
+            block_start = block_starts[-max(hidden.closes, 1)]
+            low, high = self._hidden_line_bounds(hidden.line, block_start)
+            # A block stays narrow: it opens as late and closes as early as it can. Comments and
+            # blank lines that were inside it stay inside.
             if hidden.opens and not hidden.closes and not hidden.emits:
-                trivia = _count_leading_trivia(self._old[hidden.line :])
-                position = max(
-                    high - min(trivia, _count_leading_trivia(self.lines[low:high][::-1])), floor
-                )
+                old_trivia = _count_leading_trivia(self._old[hidden.line :])
+                new_trivia = _count_leading_trivia(self.lines[low:high][::-1])
+                position = max(high - min(old_trivia, new_trivia), floor)
             else:
-                low = self._move_below_new_children(hidden, low, high) if hidden.emits else low
-                trivia = _count_leading_trivia(self._old[: hidden.line][::-1])
-                position = floor = max(
-                    low + min(trivia, _count_leading_trivia(self.lines[low:high])), floor
-                )
+                if hidden.emits:
+                    low = self._move_below_new_children(hidden, low, high)
+                old_trivia = _count_leading_trivia(self._old[: hidden.line][::-1])
+                new_trivia = _count_leading_trivia(self.lines[low:high])
+                position = floor = max(low + min(old_trivia, new_trivia), floor)
             if not low <= position <= high:
                 raise UnsafeTemplate  # entries moved across the statement
-            found.append(position)
-            blocks[len(blocks) - hidden.closes :] = [hidden.line] * hidden.opens
-        return [*accumulate(reversed(found), min)][::-1]
+            positions.append(position)
+            del block_starts[len(block_starts) - hidden.closes :]
+            block_starts += [hidden.line] * hidden.opens
+        # Hidden lines keep their order, so an opening that came late yields to the next line.
+        for index in reversed(range(len(positions) - 1)):
+            positions[index] = min(positions[index], positions[index + 1])
+        return positions
 
     def _hidden_line_bounds(self, line: int, block: int) -> tuple[int, int]:
         """Return the positions that keep a hidden line of a block between the same nodes."""
@@ -262,14 +290,16 @@ class _TemplateRebuilder:
 
     def unevenly_changed_branches(self, positions: list[int]) -> Iterator[Hidden]:
         """Yield each `else` with YAML on both sides, of which the merge changed only one."""
-        was_changed: dict[Hidden, bool] = {}
+        changed_above: dict[Hidden, bool] = {}
         for opener, closer, lines in self._template_blocks(positions):
-            if before := [*filterfalse(is_blank_or_comment, self._old[opener.line : closer.line])]:
-                was_changed[closer] = before != [
-                    *filterfalse(is_blank_or_comment, self.lines[lines])
-                ]
-                if was_changed.get(opener, was_changed[closer]) != was_changed[closer]:
-                    yield opener
+            before = _without_trivia(self._old[opener.line : closer.line])
+            if not before:
+                continue
+            is_changed = before != _without_trivia(self.lines[lines])
+            changed_above[closer] = is_changed
+            # An `else` closes one branch and opens the next.
+            if opener in changed_above and changed_above[opener] != is_changed:
+                yield opener
 
     def new_lines_inside_blocks(self, positions: list[int]) -> Iterator[int]:
         """Yield the lines of new entries that lie in a block although their parent does not."""
@@ -292,6 +322,14 @@ def _entry_line(document: Document, collection: nodes.Collection, index: int) ->
     return document.line_number(document.geometry.entry_start(collection, index))
 
 
+def _start_marker_index(lines: Sequence[str]) -> int:
+    return [line[:3] for line in lines].index("---")
+
+
+def _without_trivia(lines: Sequence[str]) -> list[str]:
+    return list(filterfalse(is_blank_or_comment, lines))
+
+
 def _count_leading_trivia(lines: Sequence[str]) -> int:
     """Count the leading blank lines and comments."""
     return sum(1 for _ in takewhile(is_blank_or_comment, lines))
@@ -302,8 +340,12 @@ def _matching_entry_indexes(
 ) -> dict[int, int]:
     """Match the entries of a collection before and after the merge, by index."""
     if isinstance(old, Mapping) and isinstance(new, Mapping):
-        found = ((i, new.index(key_data(entry))) for i, entry in enumerate(old.entries))
-        return {i: j for i, j in found if j >= 0}
+        pairs = {}
+        for old_index, entry in enumerate(old.entries):
+            new_index = new.index(key_data(entry))
+            if new_index >= 0:
+                pairs[old_index] = new_index
+        return pairs
     old_items = [entry.value.data for entry in old.entries]
     new_items = [entry.value.data for entry in new.entries]
     return match_items(old_items, new_items)
@@ -320,31 +362,50 @@ class _Row(NamedTuple):
 def _interleave_hidden_lines(
     lines: list[str], hidden: list[Hidden], positions: list[int]
 ) -> list[_Row]:
-    rows = [_Row(h.text, position, h) for h, position in zip(hidden, positions, strict=True)]
-    return sorted(rows + [_Row(t, i) for i, t in enumerate(lines)], key=lambda row: row.line)
+    rows = []
+    for hidden_line, position in zip(hidden, positions, strict=True):
+        rows.append(_Row(hidden_line.text, position, hidden_line))
+    rows += [_Row(text, number) for number, text in enumerate(lines)]
+    # The sort is stable, so a hidden line stays before the merged line with its number.
+    return sorted(rows, key=lambda row: row.line)
 
 
 def _insert_new_documents(
     rows: list[_Row], top: int, ends: list[int], added: Sequence[tuple[int, str]], newline: str
 ) -> list[_Row]:
     """Insert each new document at the first separator after its predecessor outside all blocks."""
-    steps = (row.hidden.opens - row.hidden.closes if row.hidden else 0 for row in rows)
-    depths = accumulate(steps, initial=0)
-    outside = {
-        row.line: i for i, (row, depth) in enumerate(zip(rows, depths, strict=False)) if not depth
-    }
+    outside = _rows_outside_blocks(rows)
     outside[ends[-1]] = len(rows)
     first = next((i for i, row in enumerate(rows) if row.hidden or row.line >= top), 0)
-    trims = rows[first].hidden and rows[first].text.lstrip()[2:3] == "-"
-    new: dict[int, list[_Row]] = defaultdict(list)
-    for after, text in added:
-        text = text if text.endswith("\n") else text + newline
-        if after < 0 and not trims:
-            new[first].append(_Row(f"{strip_start_marker(text)}---{newline}", -1))
-        else:
-            index = next(outside[end] for end in ends[max(after, 0) :] if end in outside)
-            new[index].append(_Row(f"---{newline}" * (not has_start_marker(text)) + text, -1))
-    return [r for i, row in enumerate(rows) for r in (*new[i], row)] + new[len(rows)]
+    # `{{-` would join a separator above it to the first line of the template.
+    starts_with_trim = rows[first].hidden and rows[first].text.lstrip()[2:3] == "-"
+    separator = f"---{newline}"
+    inserted: dict[int, list[_Row]] = defaultdict(list)
+    for predecessor, text in added:
+        text = _with_final_newline(text, newline)
+        if predecessor < 0 and not starts_with_trim:
+            inserted[first].append(_Row(strip_start_marker(text) + separator, -1))
+            continue
+        if not has_start_marker(text):
+            text = separator + text
+        index = next(outside[end] for end in ends[max(predecessor, 0) :] if end in outside)
+        inserted[index].append(_Row(text, -1))
+    result = []
+    for index, row in enumerate(rows):
+        result += [*inserted[index], row]
+    return result + inserted[len(rows)]
+
+
+def _rows_outside_blocks(rows: list[_Row]) -> dict[int, int]:
+    """Map each merged line to the last row at it before which no block is open."""
+    outside = {}
+    depth = 0
+    for index, row in enumerate(rows):
+        if not depth:
+            outside[row.line] = index
+        if row.hidden:
+            depth += row.hidden.opens - row.hidden.closes
+    return outside
 
 
 def _lines_after_trim_tags(text: str) -> list[tuple[int, bool, bool]]:
