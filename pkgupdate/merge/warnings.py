@@ -35,10 +35,10 @@ HINTS: Final = {
     "possible-duplicate": "Keep both only if they do different jobs, and check their order.",
     "stale-copy": "Repeat the changes in the copy if it needs them.",
     "unmirrored-image": "Use your mirror; `pkgupdate update --remember` then makes it a rule.",
-    "new-rule": "Restore any exception that you want; later updates keep it.",
     "unlisted-file": "List it in a kustomization, or delete it.",
     "version-downgrade": "Keep the local value, or use --prefer-newer.",
     "render-pending": "Run `pkgupdate render` and review the result.",
+    "new-rule": "Restore any exception that you want; later updates keep it.",
     "unchecked-merge": "Run `pkgupdate check` online, or look for leftovers in `pkgupdate diff`.",
 }
 """The name of every check, with its default remedy. Reports list warnings in this order."""

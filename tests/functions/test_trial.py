@@ -15,7 +15,9 @@ PIPELINE = "pipeline:\n  mutators:\n  - {image: set-annotations:v0.1.4, configMa
 def test_additions_to_a_rendered_package_need_a_render(tmp_path, run, monkeypatch, is_rendered):
     site = Site(tmp_path, run, monkeypatch)
     original = {"Kptfile": kptfile("base", more=PIPELINE), "a.yaml": config_map("a", k="v")}
-    site.prepare(original, {"b.yaml": config_map("b", k="v")}, {})
+    # A step that upstream leaves alone would act as a rule, and need no render.
+    changed = kptfile("base", more=PIPELINE.replace("team: a", "team: b"))
+    site.prepare(original, {"Kptfile": changed, "b.yaml": config_map("b", k="v")}, {})
     if is_rendered:
         assert run("render", "base").code == 0
         site.use.commit({})

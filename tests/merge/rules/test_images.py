@@ -56,7 +56,7 @@ CASES = {
     "both, tag locally": ("a.io/shop:1", "b.io/shop:1", "c.io/shop:3", "c.io/shop:3", "kept"),
     "both, tag upstream": ("a.io/shop:1", "b.io/shop:2", "c.io/shop:1", "c.io/shop:2", "applied"),
     "both, the same tag": ("a.io/shop:1", "b.io/shop:2", "c.io/shop:2", "c.io/shop:2", "kept"),
-    "different image": ("a/shop:1", "a/shop:2", "a/web:1", "a/shop:2", "collision"),
+    "different image": ("a/shop:1", "a/shop:2", "a/web:1", "a/web:2", "collision"),
     "no reference": ("a/shop:1", "a/shop:2", "$(REG)/shop:1", "a/shop:2", "collision"),
 }
 
@@ -233,7 +233,7 @@ SPREAD = {
         "k/shop 1",
         "k/shop 2",
         "k/web 1",
-        "k/shop 2",
+        "k/web 2",
         "exclusive",
     ),
     "different image upstream, tag locally": (
@@ -254,7 +254,7 @@ SPREAD = {
 @pytest.mark.parametrize("fields", ["newName newTag", "repository tag"])
 @pytest.mark.parametrize("name", SPREAD)
 def test_image_split_over_several_fields_merges_as_one(name: str, fields: str) -> None:
-    """No image that nobody wrote, with the tag of another one: as in a field `image`."""
+    """An image gets the tag of a different one only in a collision, as in a field `image`."""
 
     def images(reference: str) -> str:
         name, version = zip(fields.split(), reference.split(), strict=True)
@@ -343,7 +343,7 @@ def test_kustomize_image_name_is_used_without_new_name(new_name: str, collides: 
 
     ours = f"newName: {new_name}\n  newTag: v1"
     merged = merge(images("newTag: v1"), images("newTag: v2"), images(ours))
-    assert merged.text == images("newTag: v2" if collides else ours.replace("v1", "v2"))
+    assert merged.text == images(ours.replace("v1", "v2"))
     notes = [d.note for d in merged.collisions]
     assert notes == (["newTag and newName"] if collides else [])
 

@@ -40,7 +40,7 @@ def warnings_for(original, upstream, local=None, policy=None):
 
 
 def test_every_check_has_a_hint():
-    assert ["build-failed", *CHECKS, "unchecked-merge"] == list(HINTS)
+    assert ["build-failed", *CHECKS, "new-rule", "unchecked-merge"] == list(HINTS)
     assert all(HINTS.values())
 
 
