@@ -159,6 +159,7 @@ def _field_groups(
         versions = maps.map(lambda side: {key: side[key] for key in version if key in side})
         is_one_part_each = names.original == names.upstream and versions.original == versions.local
         if is_one_part_each and not about:
+            local_name: dict[Value, Value]
             local_name = {key: value for key, value in maps.local.items() if key in fields}
             group = group._replace(proposal={**local_name, **versions.upstream})
         return (group,)

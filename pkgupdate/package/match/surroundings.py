@@ -147,7 +147,7 @@ class MatchContext:
         """
         before, after = map(_namespaces_by_object, self._versions)
         known = {*chain(*before.values())}
-        destinations = defaultdict(set)
+        destinations: dict[str, set[str]] = defaultdict(set)
         for name, spaces in before.items():
             now = after.get(name, set())
             for space in spaces - now if len(spaces) == 1 else ():
