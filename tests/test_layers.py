@@ -10,7 +10,17 @@ import pytest
 
 PROGRAM = Path(__file__).parents[1] / "pkgupdate"
 LAYERS = (
-    ("errors", "file_names", "lines", "locks", "preload", "regex", "repository", "scratch"),
+    (
+        "errors",
+        "file_names",
+        "lines",
+        "listing",
+        "locks",
+        "preload",
+        "regex",
+        "repository",
+        "scratch",
+    ),
     ("paths",),
     ("profiles",),
     ("credentials",),

@@ -240,7 +240,10 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ),
     ),
     ("builds/check.py", CONFINED): (
-        ("(before if before.folders else after).is_unrestricted", "after.is_unrestricted"),
+        (
+            "(needed.after if needed.is_new else needed.before).is_unrestricted",
+            "needed.after.is_unrestricted",
+        ),
     ),
     ("builds/kustomize.py", CONFINED): (
         ("sanitize_program_output(cause, secrets)", "sanitize_program_output(cause)"),

@@ -1,16 +1,15 @@
-"""Build the kustomizations that an update affects, and report each finding once."""
+"""Build the kustomizations that an update affects, before and after it, and compare the output."""
 
 from __future__ import annotations
 
 import os
-from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from concurrent.futures import Future, ThreadPoolExecutor
 from functools import cached_property
 from typing import Final, NamedTuple
 
-from pkgupdate.builds.comparison import HIDDEN_CHANGE, BuildComparison, BuildVersion
+from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
+from pkgupdate.builds.findings import BuildReport, Findings
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildOutput, BuildSkipped
 from pkgupdate.builds.outcome import Build
@@ -20,67 +19,20 @@ from pkgupdate.builds.resources import (
     deployable_resources,
     source_resources,
 )
-from pkgupdate.builds.usage import Reader
+from pkgupdate.builds.targets import RepositoryUpdate, Target, Targets
+from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.unlisted import NOT_LISTED, new_files_not_listed
-from pkgupdate.package.model.sources import is_below
-from pkgupdate.package.tree import Tree
-from pkgupdate.printable import printable
 from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.references.index import Manifest
 
+__all__ = ["MAX_BUILDS", "BuildReport", "RepositoryUpdate", "check_builds"]
+
 MAX_BUILDS: Final = 100
-_MAX_NAMED: Final = 3
-"""How many builds or fields a note names."""
-_CONFIRMED_BY: Final = {
-    "stale-override": ("stale-override", "build-failed"),
-    "immutable-field": ("immutable-field",),
-}
-"""For checks that also predict kustomize from the files, the findings that replace a prediction."""
 _CRD: Final = "CustomResourceDefinition"
-
-
-class RepositoryUpdate(NamedTuple):
-    """A repository around the package in the folder `package`.
-
-    original: with upstream's previous version in place of the package.
-    files: the package before the update. changed: the paths in it that the update changes.
-    """
-
-    package: str
-    original: Reader
-    before: Reader
-    after: Reader
-    files: Tree
-    changed: Sequence[str]
-
-
-@dataclass
-class BuildReport:
-    """The result of all builds. `warnings` includes those about the files that remain relevant."""
-
-    warnings: list[MergeWarning]
-    builds: list[Build] = field(default_factory=list)
-    notes: list[str] = field(default_factory=list)
-
-
-@dataclass(eq=False)
-class _Target:
-    """A kustomization's inputs before and after the update, and its output once it is built."""
-
-    inputs: tuple[BuildInputs, BuildInputs]
-    is_outside: bool
-    built: list[list[Manifest] | None] = field(default_factory=lambda: [None, None])
-
-    @property
-    def folder(self) -> str:
-        return self.inputs[1].folder
-
-    @property
-    def name(self) -> str:
-        return self.folder or "."
 
 
 def check_builds(
@@ -90,305 +42,312 @@ def check_builds(
     known: Sequence[MergeWarning],
     *,
     is_enabled: bool,
+    builds_all: bool = False,
 ) -> BuildReport:
     """Build the affected kustomizations among `folders`.
 
     known: the warnings about the package's files. All warnings have paths from the package.
+    builds_all: also build the package's kustomizations that the repository does not use.
     """
-    return _BuildCheck(update, folders, policy, known).check_affected_builds(is_enabled=is_enabled)
+    targets = Targets(update, folders)
+    findings = Findings(update.package, policy, known)
+    findings.add_about_files(_unlisted_new_files(update, targets))
+    check = _BuildCheck(update, targets, policy, findings)
+    deployed, unused = targets.select()
+    if builds_all:
+        deployed, unused = deployed + unused, []
+    affected = list(filter(check.is_affected, deployed))
+    if affected and not (is_enabled and check.builder.command):
+        why = "neither kustomize nor kubectl is on PATH" if is_enabled else "`build` is off"
+        findings.add_note(f"builds were skipped: {why}")
+        return findings.report([])
+    builds = check.build_and_compare(affected)
+    if is_enabled:
+        findings.note_unused(list(filter(check.is_affected, unused)))
+    return findings.report(builds)
+
+
+class _Jobs(NamedTuple):
+    """The two builds of a target. There is no earlier one if the kustomization is new."""
+
+    before: Future[BuildOutput] | None
+    after: Future[BuildOutput]
 
 
 class _BuildCheck:
     def __init__(
-        self,
-        update: RepositoryUpdate,
-        folders: Iterable[str],
-        policy: Policy,
-        known: Sequence[MergeWarning],
+        self, update: RepositoryUpdate, targets: Targets, policy: Policy, findings: Findings
     ) -> None:
-        self._update, self._policy = update, policy
-        self._builder = Builder()
-        self._report = BuildReport(list(known))
-        self._known = list(known)
-        # The builds that have each finding. The list is empty for a finding about the files.
-        self._seen: dict[object, list[_Target]] = {warning[:4]: [] for warning in known}
-        targets = (
-            _Target(
-                (find_build_inputs(folder, update.before), find_build_inputs(folder, update.after)),
-                is_outside=not self._is_inside_package(folder),
-            )
-            for folder in folders
-        )
-        self._targets = [target for target in targets if self._uses_package(target)]
+        self._update, self._targets = update, targets
+        self._policy, self._findings = policy, findings
+        self.builder = Builder()
+        self._pool = ThreadPoolExecutor(min(os.cpu_count() or 1, 8))
+        self._jobs: dict[Target, _Jobs] = {}
 
-    def check_affected_builds(self, *, is_enabled: bool) -> BuildReport:
-        self._add_new_findings(self._report_unlisted_new_files())
-        affected = [t for t in self._targets if t.inputs[0].files != t.inputs[1].files]
-        if self._targets and self._changed_crds[1]:  # any build may have custom resources
-            affected += [target for target in self._targets if target not in affected]
-        if affected and not (is_enabled and self._builder.command):
-            why = "neither kustomize nor kubectl is on PATH" if is_enabled else "`build` is off"
-            self._report.notes.append(f"builds were skipped: {why}")
-        elif affected:
-            self._build_all_targets(affected)
-        self._report.warnings = list(map(self._with_affected_build_names, self._report.warnings))
-        return self._report
+    def is_affected(self, target: Target) -> bool:
+        """Any build may have custom resources of a CRD that changed."""
+        return target.has_changed_inputs or bool(self._changed_crds.after)
 
-    def _with_affected_build_names(self, warning: MergeWarning) -> MergeWarning:
-        """Name all builds with a finding, since each may need its own fix."""
-        others = ", ".join(target.name for target in self._seen.get(warning[:4], [])[1:])
-        suffix = f" (this also affects {others})" if others else ""
-        return warning._replace(message=warning.message + suffix)
-
-    def _is_inside_package(self, path: str) -> bool:
-        return is_below(f"{path}/", self._update.package)
-
-    def _uses_package(self, target: _Target) -> bool:
-        before, after = target.inputs
-        paths = (target.folder, *before.named, *after.named)
-        return (
-            bool(after.folders)
-            and not after.is_component
-            and any(map(self._is_inside_package, paths))
-        )
-
-    def _included_bases(self, target: _Target, side: int) -> list[_Target]:
-        """Return the kustomizations that one version of a build includes, the nearest first."""
-        folders = target.inputs[side].folders - {target.folder}
-        bases = (base for base in self._targets if base.folder in folders)
-        return sorted(bases, key=lambda base: -len(base.inputs[side].folders))
-
-    def _build_all_targets(self, affected: Sequence[_Target]) -> None:
-        # Local overlays have priority under the limit. Each one follows the bases that it needs.
-        ordered: dict[_Target, None] = {}
-        for target in sorted(affected, key=lambda target: not target.is_outside):
-            bases = (
-                *reversed(self._included_bases(target, 1)),
-                *reversed(self._included_bases(target, 0)),
-            )
-            ordered |= dict.fromkeys(base for base in bases if base in affected) | {target: None}
-        targets, builds = list(ordered), self._report.builds
-        pool = ThreadPoolExecutor(min(os.cpu_count() or 1, 8))
+    def build_and_compare(self, deployed: Sequence[Target]) -> list[Build]:
+        """Check the deployed kustomizations, and the bases that they cannot speak for."""
+        builds: dict[Target, Build] = {}
+        pending = self._with_customized_bases(deployed)
         try:
-            jobs = [(t, pool.submit(self._build_both_versions, t)) for t in targets[:MAX_BUILDS]]
-            for target, job in jobs:
-                try:
-                    builds.append(self._evaluate_build(target, *job.result()))
-                except BuildSkipped as reason:
-                    builds.append(Build(target.name, "skipped", str(reason)))
+            while pending:
+                within_limit = pending[: max(0, MAX_BUILDS - len(builds))]
+                for target in within_limit:
+                    self._start_with_layers(target)
+                for target in within_limit:
+                    builds[target] = self._evaluate(target)
+                for target in pending[len(within_limit) :]:
+                    limit = f"the limit of {MAX_BUILDS} builds is reached"
+                    builds[target] = Build(target.name, "skipped", limit)
+                unchecked = [t for t in within_limit if builds[t].status in ("skipped", "broken")]
+                bases = (base for t in unchecked for base in self._targets.direct_bases(t))
+                pending = [
+                    b for b in dict.fromkeys(bases) if b not in builds and self.is_affected(b)
+                ]
         finally:
-            pool.shutdown(cancel_futures=True)
-        limit = f"the limit of {MAX_BUILDS} builds is reached"
-        builds += (Build(target.name, "skipped", limit) for target in targets[MAX_BUILDS:])
-        builds.sort()
-        self._report.notes += _skipped_builds_note(builds)
+            # Each build is a job of its own, so that after Ctrl-C no further one starts.
+            self._pool.shutdown(cancel_futures=True)
+        return list(builds.values())
 
-    def _build_both_versions(self, target: _Target) -> tuple[BuildOutput | None, BuildOutput]:
-        """Build both versions. There is no earlier output if the kustomization is new."""
-        before, after = target.inputs
-        # Files outside a kustomization's folder are allowed only if the user already reads some.
-        is_unrestricted = (before if before.folders else after).is_unrestricted
-        new = self._builder.build(after, is_unrestricted=is_unrestricted)
-        if not before.folders:
-            return None, new
-        return self._builder.build(before, is_unrestricted=is_unrestricted), new
+    def _with_customized_bases(self, deployed: Sequence[Target]) -> list[Target]:
+        """Put each build after its customized bases, whose overrides only their own build shows.
 
-    def _evaluate_build(self, target: _Target, old: BuildOutput | None, new: BuildOutput) -> Build:
-        target.built = [
-            built_resources(output.text, inputs) if output and not output.error else None
-            for output, inputs in zip((old, new), target.inputs, strict=True)
-        ]
-        before = self._run_build_of_side(target, 0) if old else self._files_outside_builds(target)
-        if new.error and before and (old or not new.needs_plugins):
+        The repository's own overlays have priority under the limit.
+        """
+        ordered: dict[Target, None] = {}
+        for target in sorted(deployed, key=lambda target: not target.is_outside):
+            bases = self._targets.bases_of(target.before) + self._targets.bases_of(target.after)
+            for base in reversed(bases):
+                # An overlay that may read any file would hide that upstream starts to do so.
+                reads_outside = base.after.is_unrestricted and not base.before.is_unrestricted
+                if self.is_affected(base) and (reads_outside or self._targets.is_customized(base)):
+                    ordered[base] = None
+            ordered[target] = None
+        return list(ordered)
+
+    def _layer_bases(self, target: Target) -> list[Target]:
+        """Return the bases whose output is needed to see what a kustomization overrides.
+
+        Upstream may drop its own overrides, so its builds need none. A base that only lists files
+        gives what is in those files.
+        """
+        if not self._targets.is_customized(target):
+            return []
+        layers = []
+        for base in self._targets.direct_bases(target):
+            if base.before.changes_resources or base.after.changes_resources:
+                layers += [base, *self._layer_bases(base)]
+        return layers
+
+    def _start_with_layers(self, target: Target) -> None:
+        for needed in (*self._layer_bases(target), target):
+            if needed in self._jobs:
+                continue
+            # Files outside its folder are allowed only if the user's build already reads some.
+            is_unrestricted = (needed.after if needed.is_new else needed.before).is_unrestricted
+            build = self.builder.build
+            after = self._pool.submit(build, needed.after, is_unrestricted=is_unrestricted)
+            before = None
+            if needed.before.files == needed.after.files:
+                before = after
+            elif not needed.is_new:
+                before = self._pool.submit(build, needed.before, is_unrestricted=is_unrestricted)
+            self._jobs[needed] = _Jobs(before, after)
+
+    def _evaluate(self, target: Target) -> Build:
+        jobs = self._jobs[target]
+        try:
+            new = jobs.after.result()
+            before = self._version_before(target)
+        except BuildSkipped as reason:
+            return Build(target.name, "skipped", str(reason))
+        # A new kustomization that needs a plugin breaks nothing that was built before.
+        if new.error and before and not (target.is_new and new.needs_plugins):
             message = f"the build of {target.name} now fails: {new.error}"
-            self._add_new_findings([MergeWarning("build-failed", "", "", (), message)], target)
+            failure = MergeWarning("build-failed", "", "", (), message)
+            self._findings.add_about_build([failure], target)
             return Build(target.name, "failed", new.error)
         if new.needs_plugins:
-            raise BuildSkipped("needs Helm or a plugin")
+            return Build(target.name, "skipped", "needs Helm or a plugin")
         if new.error:
             return Build(target.name, "broken", new.error)
         if before is None:
             return Build(target.name, "changed", "nothing to compare with")
-        count = self._compare_build_outputs(target, before)
-        message = f"{count} resource{'s' * (count > 1)} changed" if count else ""
-        return Build(target.name, "changed" if count else "unchanged", message)
+        layers = [self._output_after(b) for b in self._layers_in(target, target.after)]
+        count = self._compare(target, before, _version(new, target.after, layers))
+        if not count:
+            return Build(target.name, "unchanged")
+        noun = "resource" if count == 1 else "resources"
+        return Build(target.name, "changed", f"{count} {noun} changed")
 
-    def _run_build_of_side(self, target: _Target, side: int) -> BuildVersion | None:
-        if (built := target.built[side]) is None:
+    def _version_before(self, target: Target) -> BuildVersion | None:
+        """Return what was deployed before the update; None if that is unknown."""
+        job = self._jobs[target].before
+        if job is None:
+            return self._files_outside_builds(target)
+        output = job.result()
+        if output.error:
             return None
-        files = source_resources(target.inputs[side])
-        bases = (base.built[side] or () for base in self._included_bases(target, side))
-        return BuildVersion(built, Layers([*bases, files]), Layers([files]))
+        layers = [self._output_before(b) for b in self._layers_in(target, target.before)]
+        return _version(output, target.before, layers)
 
-    def _files_outside_builds(self, target: _Target) -> BuildVersion | None:
+    def _layers_in(self, target: Target, inputs: BuildInputs) -> list[Target]:
+        """Return the `_layer_bases` that one version of a build has, the nearest first."""
+        layers = self._layer_bases(target)
+        return [base for base in self._targets.bases_of(inputs) if base in layers]
+
+    def _output_before(self, base: Target) -> list[Manifest]:
+        return _resources_if_built(self._jobs[base].before, base.before)
+
+    def _output_after(self, base: Target) -> list[Manifest]:
+        return _resources_if_built(self._jobs[base].after, base.after)
+
+    def _files_outside_builds(self, target: Target) -> BuildVersion | None:
         """Return what was deployed before a new kustomization: the files that no build had."""
-        used = {path for other in self._targets for path in other.inputs[0].resources}
-        paths = sorted(target.inputs[1].resources - used)
-        files = [m for path in paths for m in _read_resources(self._update.before, path)]
-        return BuildVersion(files, Layers([files]), Layers([files])) if files else None
+        used = {path for other in self._targets.all for path in other.before.resources}
+        resources = []
+        for path in sorted(target.after.resources - used):
+            resources += _read_resources(self._update.before, path)
+        if not resources:
+            return None
+        return BuildVersion(resources, Layers([resources]), Layers([resources]))
 
-    def _compare_build_outputs(self, target: _Target, before: BuildVersion) -> int:
+    def _compare(self, target: Target, before: BuildVersion, after: BuildVersion) -> int:
         """Add the findings of a working build, and return the number of changed resources."""
-        after, update = self._run_build_of_side(target, 1), self._update
-        assert after
         comparison = BuildComparison(
             target.name,
             before,
             after,
             lambda: self._build_with_upstream_overrides(target, before),
-            lambda path: _read_resources(update.original, path),
-            may_patch_schemas=any(
-                "openAPIV3Schema" in decode_lenient(inputs.files[path].content)
-                for inputs in target.inputs
-                for path in inputs.non_resource_files
-            ),
+            lambda path: _read_resources(self._update.original, path),
+            may_patch_schemas=_mentions_schemas(target.before) or _mentions_schemas(target.after),
         )
-        old, new = (
-            {
-                path: inputs.files[path]
-                for path in inputs.non_resource_files
-                if not self._is_inside_package(path)
-            }
-            for inputs in target.inputs
-        )
-        # A Git merge can also edit an overlay. The change of an override is then deliberate.
-        is_edited = any(old[path] != new[path] for path in old.keys() & new.keys())
-        found = [] if is_edited else list(comparison.override_warnings())
-        if comparison.changed_resource_count or self._changed_crds[1]:
+        warnings: list[MergeWarning] = []
+        if not self._is_overlay_edited(target):
+            warnings += comparison.override_warnings()
+        if comparison.changed_resource_count or self._changed_crds.after:
             base = self._without_local_overlays(target, before)
-            found += comparison.resource_warnings(base, self._changed_crds, self._policy)
-        self._add_new_findings(found, target)
+            warnings += comparison.resource_warnings(base, self._changed_crds, self._policy)
+        self._findings.add_about_build(warnings, target)
         return comparison.changed_resource_count
 
-    def _is_customized(self, target: _Target) -> bool:
-        """Return whether a kustomization or patch of the build is local, or was edited locally."""
-        inputs, original = target.inputs[0], self._update.original
-        return target.is_outside or any(
-            original(path) != inputs.files[path] for path in inputs.non_resource_files
-        )
+    def _is_overlay_edited(self, target: Target) -> bool:
+        """A Git merge can also edit an overlay. The change of an override is then deliberate."""
+        for path in target.before.non_resource_files & target.after.non_resource_files:
+            is_changed = target.before.files[path] != target.after.files[path]
+            if is_changed and not self._update.is_in_package(path):
+                return True
+        return False
 
     def _build_with_upstream_overrides(
-        self, target: _Target, before: BuildVersion
+        self, target: Target, before: BuildVersion
     ) -> Sequence[Manifest]:
         """Return a build that has the overrides which came from upstream, and are its to drop."""
-        if not self._is_customized(target):
+        if not self._targets.is_customized(target):
             return before.built
-        read = (
-            self._reader_with_old_components(target) if target.is_outside else self._update.original
-        )
+        read: Reader | None = self._update.original
+        if target.is_outside:
+            read = self._reader_with_old_components(target)
         inputs = find_build_inputs(target.folder, read) if read else None
         if not inputs or inputs.obstacle or not inputs.folders:
             return []
-        output = self._builder.build(inputs, is_unrestricted=inputs.is_unrestricted)
+        try:
+            output = self.builder.build(inputs, is_unrestricted=inputs.is_unrestricted)
+        except BuildSkipped:
+            return []  # every lost override is then reported, also upstream's own
         return built_resources(output.text, inputs)
 
-    def _reader_with_old_components(self, target: _Target) -> Reader | None:
+    def _reader_with_old_components(self, target: Target) -> Reader | None:
         """Undo the update only in the components that an overlay uses; None if none changed.
 
         Unlike a base, a component has no build of its own that would show its overrides.
         """
-        inputs, update = target.inputs[0], self._update
-        bases = (base.inputs[0] for base in self._included_bases(target, 0) if not base.is_outside)
-        paths = inputs.non_resource_files.difference(*(base.files for base in bases))
-        old = {
-            p for p in paths if self._is_inside_package(p) and update.after(p) != inputs.files[p]
-        }
-        return (lambda p: inputs.files[p] if p in old else update.after(p)) if old else None
+        update, paths = self._update, target.before.non_resource_files
+        for base in self._targets.bases_of(target.before):
+            if not base.is_outside:
+                paths -= base.before.files.keys()
+        old_files: dict[str, RepositoryFile] = {}
+        for path in filter(update.is_in_package, paths):
+            if update.after(path) != target.before.files[path]:
+                old_files[path] = target.before.files[path]
+        if not old_files:
+            return None
+        return lambda path: old_files.get(path) or update.after(path)
 
-    def _without_local_overlays(self, target: _Target, before: BuildVersion) -> Iterable[Manifest]:
+    def _without_local_overlays(self, target: Target, before: BuildVersion) -> Iterable[Manifest]:
         """Return the resources as upstream's own kustomizations left them."""
-        if not self._is_customized(target):
+        if not self._targets.is_customized(target):
             return before.built
-        bases = (base for base in self._included_bases(target, 0) if not self._is_customized(base))
-        return Layers(
-            [*(base.built[0] or () for base in bases), before.files.resources_from_nearest_layer]
-        ).resources_from_nearest_layer
+        layers = [
+            self._output_before(base)
+            for base in self._layers_in(target, target.before)
+            if not self._targets.is_customized(base)
+        ]
+        layers.append(before.files.resources_from_nearest_layer)
+        return Layers(layers).resources_from_nearest_layer
 
     @cached_property
-    def _changed_crds(self) -> Sequence[Sequence[Manifest]]:
-        """The CRDs in the package's changed files, before and after."""
+    def _changed_crds(self) -> ChangedCrds:
         update = self._update
-        paths = [join_path(update.package, path) for path in update.changed]
-        paths = [p for p in paths if (f := update.after(p)) and _CRD.encode() in f.content]
-        return [
-            [m for path in paths for m in _read_resources(read, path) if m.kind == _CRD]
-            for read in (update.before, update.after)
-        ]
+        crds = ChangedCrds([], [])
+        for path in (join_path(update.package, changed) for changed in update.changed):
+            file = update.after(path)
+            if file and _CRD.encode() in file.content:
+                crds.before.extend(
+                    m for m in _read_resources(update.before, path) if m.kind == _CRD
+                )
+                crds.after.extend(m for m in _read_resources(update.after, path) if m.kind == _CRD)
+        return crds
 
-    def _report_unlisted_new_files(self) -> Iterator[MergeWarning]:
-        """Report new files that overlays miss because they list the package's files one by one."""
-        update, outside = self._update, [t.inputs for t in self._targets if t.is_outside]
-        direct = (old for old, _ in outside if not any(map(self._is_inside_package, old.folders)))
-        listed = {relative_path(path, update.package) for old in direct for path in old.resources}
-        reached = {path for _, new in outside for path in new.named}
-        paths = {path: join_path(update.package, path) for path in update.changed if listed}
-        added = [
-            path
-            for path, full in paths.items()
-            if full not in reached
-            and not update.before(full)
-            and _read_resources(update.after, full)
-        ]
-        for path in new_files_not_listed(added, update.files.entries.keys(), listed):
-            yield MergeWarning("unlisted-file", paths[path], "", (), NOT_LISTED.format(path))
 
-    def _add_new_findings(
-        self, findings: Iterable[MergeWarning], target: _Target | None = None
-    ) -> None:
-        """Report the findings that neither the files nor an earlier build had."""
-        package, home = self._update.package, target.inputs[1].kustomization if target else ""
-        placed = [w._replace(file=relative_path(w.file or home, package)) for w in findings]
-        new = [warning for warning in placed if warning[:4] not in self._seen]
-        hidden = [warning for warning in new if warning.check == HIDDEN_CHANGE]
-        new = [warning for warning in new if warning.check != HIDDEN_CHANGE]
-        for key in {warning[:4] for warning in placed if warning.check != HIDDEN_CHANGE}:
-            builds = self._seen.get(key)
-            if builds is None:
-                self._seen[key] = [target] if target else []
-            elif (
-                builds and target and not any(b.folder in target.inputs[1].folders for b in builds)
-            ):
-                builds.append(target)
-        new = apply_warning_rules(new, self._policy)
-        self._report.warnings += new
-        if target:
-            self._drop_predicted_warnings(target, new)
-            self._report.notes += _hidden_changes_note(target.name, hidden)
+def _version(
+    output: BuildOutput, inputs: BuildInputs, layers: Sequence[Sequence[Manifest]]
+) -> BuildVersion:
+    """Pair a finished build with the bases and files that it started from."""
+    files = source_resources(inputs)
+    built = built_resources(output.text, inputs)
+    return BuildVersion(built, Layers([*layers, files]), Layers([files]))
 
-    def _drop_predicted_warnings(self, target: _Target, shown: Sequence[MergeWarning]) -> None:
-        """Drop the warnings about a build's kustomizations and patches that the build confirms."""
-        files = {
-            relative_path(path, self._update.package)
-            for path in target.inputs[1].non_resource_files
-        }
-        for prediction in self._known:
-            checks = _CONFIRMED_BY.get(prediction.check, ()) if prediction.file in files else ()
-            if prediction in self._report.warnings and any(
-                w.check in checks and w.is_fatal >= prediction.is_fatal for w in shown
-            ):
-                self._report.warnings.remove(prediction)
+
+def _resources_if_built(job: Future[BuildOutput] | None, inputs: BuildInputs) -> list[Manifest]:
+    try:
+        output = job.result() if job else None
+    except BuildSkipped:
+        return []
+    return built_resources(output.text, inputs) if output and not output.error else []
+
+
+def _mentions_schemas(inputs: BuildInputs) -> bool:
+    texts = (decode_lenient(inputs.files[path].content) for path in inputs.non_resource_files)
+    return any("openAPIV3Schema" in text for text in texts)
 
 
 def _read_resources(read: Reader, path: str) -> list[Manifest]:
-    is_manifest = path.endswith((".yaml", ".yml", ".json"))
-    return deployable_resources(path, file.content) if is_manifest and (file := read(path)) else []
+    file = read(path) if path.endswith(MANIFEST_SUFFIXES) else None
+    return deployable_resources(path, file.content) if file else []
 
 
-def _abbreviate_names(names: Sequence[str]) -> str:
-    more = f" and {len(names) - _MAX_NAMED} more" if len(names) > _MAX_NAMED else ""
-    return printable(", ".join(names[:_MAX_NAMED]) + more)
-
-
-def _hidden_changes_note(name: str, hidden: Sequence[MergeWarning]) -> Iterator[str]:
-    if fields := [warning.text.removesuffix(f": {warning.message}") for warning in hidden]:
-        yield f"{printable(name)} hides upstream's change to {_abbreviate_names(fields)}"
-
-
-def _skipped_builds_note(builds: Iterable[Build]) -> Iterator[str]:
-    by_reason = defaultdict(list)
-    for build in builds:
-        if build.status == "skipped":
-            by_reason[build.message].append(build.path)
-    if by_reason:
-        reasons = (f"{_abbreviate_names(paths)} ({reason})" for reason, paths in by_reason.items())
-        yield f"builds were skipped: {'; '.join(reasons)}"
+def _unlisted_new_files(update: RepositoryUpdate, targets: Targets) -> Iterator[MergeWarning]:
+    """Report new files that overlays miss because they list the package's files one by one."""
+    listed: set[str] = set()
+    reached: set[str] = set()
+    for target in targets.all:
+        if not target.is_outside:
+            continue
+        reached |= target.after.named
+        if not any(map(update.is_in_package, target.before.folders)):
+            listed |= {relative_path(path, update.package) for path in target.before.resources}
+    if not listed:
+        return
+    added = []
+    for path in update.changed:
+        full_path = join_path(update.package, path)
+        is_new = full_path not in reached and not update.before(full_path)
+        if is_new and _read_resources(update.after, full_path):
+            added.append(path)
+    for path in new_files_not_listed(added, update.files.entries.keys(), listed):
+        full_path = join_path(update.package, path)
+        yield MergeWarning("unlisted-file", full_path, "", (), NOT_LISTED.format(path))

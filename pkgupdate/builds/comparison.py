@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from pkgupdate.builds.fields import FieldVersions, overridden_fields
 from pkgupdate.builds.resources import Layers, match_previous_resources
@@ -39,6 +39,13 @@ HIDDEN_CHANGE: Final = "hidden-change"
 _HIDES_EDIT: Final = "Move the edit into the kustomization, or remove the override."
 
 
+class ChangedCrds(NamedTuple):
+    """The CRDs in the package's changed files. They may be deployed by another build."""
+
+    before: list[Manifest]
+    after: list[Manifest]
+
+
 @dataclass
 class BuildVersion:
     """One version of a build: its output, what it starts from, and the resources in its files."""
@@ -46,6 +53,10 @@ class BuildVersion:
     built: Sequence[Manifest]
     bases: Layers
     files: Layers
+
+    def with_crds(self, crds: Iterable[Manifest]) -> list[Manifest]:
+        """Return the built resources, and those of some CRDs that this build does not read."""
+        return [*self.built, *(crd for crd in crds if not self.files.find_source_resource(crd))]
 
 
 @dataclass
@@ -89,14 +100,14 @@ class BuildComparison:
             old,
             new,
         )
-        if not any(
-            _describe_override(field, path) for path, field in self._changed_fields(versions)
-        ):
+        changed = self._changed_fields(versions)
+        if not any(_describe_override(field, path) for path, field in changed):
             return  # without building the unedited package
-        twin = self._upstream_counterparts.get(old)
-        for path, field in self._changed_fields(versions, twin):
-            is_upstreams = twin is not None and field.unedited == field.old_built
-            if (problem := _describe_override(field, path)) and not is_upstreams:
+        counterpart = self._upstream_counterparts.get(old)
+        for path, field in self._changed_fields(versions, counterpart):
+            problem = _describe_override(field, path)
+            is_upstreams = counterpart is not None and field.unedited == field.old_built
+            if problem and not is_upstreams:
                 check = HIDDEN_CHANGE if problem == HIDDEN_CHANGE else "stale-override"
                 yield self._make_warning(check, new, path, f"the build of {self.name} {problem}")
 
@@ -116,9 +127,8 @@ class BuildComparison:
             is_edited = field.unedited != field.old_source
             if is_edited and field.starts_overriding and not _only_adds_affix(field, path):
                 message = f"the build of {self.name} now overrides this local value"
-                yield self._make_warning("stale-override", new, path, message)._replace(
-                    hint=_HIDES_EDIT
-                )
+                warning = self._make_warning("stale-override", new, path, message)
+                yield warning._replace(hint=_HIDES_EDIT)
 
     def _report_undeleted_resources(self) -> Iterator[MergeWarning]:
         """Report resources that a local patch used to delete."""
@@ -131,46 +141,39 @@ class BuildComparison:
         )
         used = {self.before.bases.find_source_resource(old) for old in self.before.built}
         for new in added:
-            old = (
-                earlier.get(source)
-                if (source := self.after.bases.find_source_resource(new))
-                else None
-            )
+            source = self.after.bases.find_source_resource(new)
+            old = earlier.get(source) if source else None
             if old is None or old in used:
-                continue
-            if not (unedited := self.upstreams()) or old in map(
-                self.before.bases.find_source_resource, unedited
-            ):
+                continue  # upstream added it, or the build had it under another name
+            upstream_built = self.upstreams()
+            upstream_sources = map(self.before.bases.find_source_resource, upstream_built)
+            was_deleted_by_upstream = bool(upstream_built) and old not in upstream_sources
+            if not was_deleted_by_upstream:
                 message = f"the build of {self.name} no longer removes this resource"
                 yield self._make_warning("stale-override", new, (), message)
 
     def resource_warnings(
-        self, base: Iterable[Manifest], crds: Sequence[Sequence[Manifest]], policy: Policy
+        self, base: Iterable[Manifest], crds: ChangedCrds, policy: Policy
     ) -> Iterator[MergeWarning]:
         """Run the checks of a merge on the built resources.
 
         base: the resources before local overlays change them, which reveals moves and mirrors.
-        crds: the package's changed CRDs, before and after. They may be deployed by another build.
         """
-        before, after = (
-            [*version.built, *(crd for crd in extra if not version.files.find_source_resource(crd))]
-            for version, extra in zip((self.before, self.after), crds, strict=True)
-        )
-        sides = Sides(
-            _resources_as_tree(base), _resources_as_tree(before), _resources_as_tree(before)
-        )
-        by_id = {m.id: (m, side) for side in (self.before, self.after) for m in side.built}
+        before = _resources_as_tree(self.before.with_crds(crds.before))
+        after = _resources_as_tree(self.after.with_crds(crds.after))
+        sides = Sides(_resources_as_tree(base), before, before)
+        built_by_id = {m.id: (m, side) for side in (self.before, self.after) for m in side.built}
         policy = replace(policy, warning_rules=_RESOURCE_CHECKS)
-        for warning in check_result(sides, _resources_as_tree(after), policy):
+        for warning in check_result(sides, after, policy):
             warning = warning._replace(
                 file=warning.file.removesuffix(".yaml"),
                 message=f"{warning.message}, in the build of {self.name}",
             )
-            if warning.resource in by_id:
-                built, version = by_id[warning.resource]
-                yield warning._replace(
-                    resource=(version.files.find_source_resource(built) or built).id
-                )
+            if warning.resource in built_by_id:
+                # Name the resource as its file does, without a prefix or hash.
+                built, version = built_by_id[warning.resource]
+                source = version.files.find_source_resource(built) or built
+                yield warning._replace(resource=source.id)
             elif not warning.resource:
                 yield warning
 

@@ -39,6 +39,7 @@ class BuildInputs:
     secrets: the files that a `secretGenerator` reads.
     obstacle: why the build must not run.
     is_unrestricted: a kustomization reads a file outside its folder, as Flux allows.
+    changes_resources: a kustomization does more than list files and bases.
     """
 
     folder: str
@@ -51,6 +52,7 @@ class BuildInputs:
     is_unrestricted: bool = False
     is_component: bool = False
     kustomization: str = ""
+    changes_resources: bool = False
 
     @property
     def non_resource_files(self) -> set[str]:
@@ -83,8 +85,10 @@ class _InputCollector:
             for data in self._read_mappings(text):
                 if folder == self.inputs.folder:
                     self.inputs.is_component = Kustomization(path, data).is_component
-                if user is not None and data.keys() - _ONLY_LISTS:  # could compose an address
-                    self.inputs.obstacle = "generates the configuration of a plugin"
+                if data.keys() - _ONLY_LISTS:
+                    self.inputs.changes_resources = True
+                    if user is not None:  # it could compose an address
+                        self.inputs.obstacle = "generates the configuration of a plugin"
                 self._add_references(data, folder, user)
             self.inputs.kustomization = path  # the outermost call comes last
 
@@ -143,14 +147,22 @@ class _InputCollector:
             steps = path.split("/")
             if path.startswith("/") or steps[0] == ".." or ".git" in steps:
                 break
-            prefixes = ("/".join(steps[:count]) for count in range(1, len(steps) + 1))
-            link = next(((p, f) for p in prefixes if (f := self._read(p)) and f.is_link), None)
+            link = self._first_link(steps)
             if link is None:
                 return path
-            self.inputs.files[link[0]] = link[1]
-            rest = path[len(link[0]) :]
-            path = join_path(posixpath.dirname(link[0]), os.fsdecode(link[1].content) + rest)
+            link_path, file = link
+            self.inputs.files[link_path] = file
+            rest = path.removeprefix(link_path)
+            path = join_path(posixpath.dirname(link_path), os.fsdecode(file.content) + rest)
         self.inputs.obstacle = "references a path outside the repository"
+        return None
+
+    def _first_link(self, steps: Sequence[str]) -> tuple[str, RepositoryFile] | None:
+        for count in range(1, len(steps) + 1):
+            prefix = "/".join(steps[:count])
+            file = self._read(prefix)
+            if file and file.is_link:
+                return prefix, file
         return None
 
 

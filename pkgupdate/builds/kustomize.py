@@ -63,9 +63,11 @@ class Builder:
     """The installed kustomize. `command` is empty if there is none."""
 
     def __init__(self) -> None:
-        commands = (("kustomize", "build"), ("kubectl", "kustomize"))
-        found = ((path, verb) for name, verb in commands if (path := shutil.which(name)))
-        self.command: tuple[str, ...] = next(found, ())
+        self.command: tuple[str, ...] = ()
+        for name, verb in (("kustomize", "build"), ("kubectl", "kustomize")):
+            if path := shutil.which(name):
+                self.command = (path, verb)
+                break
         self._deadline = time.monotonic() + SECONDS_IN_TOTAL
 
     def build(self, inputs: BuildInputs, *, is_unrestricted: bool) -> BuildOutput:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from itertools import chain
 from typing import Final, NamedTuple
 
 from pkgupdate.printable import printable
@@ -37,9 +38,9 @@ class Build(NamedTuple):
 
 def final_build_results(steps: Iterable[Iterable[Build]]) -> tuple[Build, ...]:
     """Return each kustomization's last result in a walk. A later step does not hide a change."""
-    found: dict[str, Build] = {}
-    for build in (build for step in steps for build in step):
-        earlier = found.get(build.path, build)
-        is_kept = (earlier.status, build.status) in (("changed", "unchanged"), ("failed", "broken"))
-        found[build.path] = earlier if is_kept else build
-    return tuple(sorted(found.values()))
+    by_path: dict[str, Build] = {}
+    for build in chain.from_iterable(steps):
+        earlier = by_path.get(build.path, build)
+        if (earlier.status, build.status) not in (("changed", "unchanged"), ("failed", "broken")):
+            by_path[build.path] = build
+    return tuple(sorted(by_path.values()))

@@ -34,16 +34,16 @@ def built_resources(output: str, inputs: BuildInputs) -> list[Manifest]:
 
 
 def _source_file(text: str, inputs: BuildInputs) -> str:
-    origin = found[1] if (found := _ORIGIN.search(text)) else ""
+    annotation = _ORIGIN.search(text)
+    origin = annotation[1] if annotation else ""
     if path := _PATH.search(origin):
         return origin_path(path[1])
     if "Generator\n" in origin:
         return GENERATED
     # A JSON patch that sets all of `metadata.annotations` becomes the origin itself.
     built = _built_resource(text, GENERATED)
-    source = _best_source_by_name(
-        (m for m in source_resources(inputs) if m.kind == built.kind), built
-    )
+    same_kind = [source for source in source_resources(inputs) if source.kind == built.kind]
+    source = _best_source_by_name(same_kind, built)
     return source.file if source and not _HASH.search(built.name) else GENERATED
 
 
@@ -120,7 +120,12 @@ class Layers:
     def find_source_resource(self, built: Manifest) -> Manifest | None:
         """Return the nearest input of a resource, whose name may have got a prefix or suffix."""
         layers = list(self._by_file.get((built.kind, built.file), {}).values())
-        if named := [m for layer in layers if (m := _best_source_by_name(layer, built))]:
-            return max(named, key=lambda m: len(_name_without_hash(m)))
-        is_unique = all(len(layer) == 1 for layer in layers)  # a patch renamed it
-        return layers[0][0] if layers and is_unique and built.file else None
+        matches = [_best_source_by_name(layer, built) for layer in layers]
+        if named := [source for source in matches if source]:
+            return max(named, key=lambda source: len(_name_without_hash(source)))
+        # A patch renamed it. It is still known if its file has no other resource of its kind.
+        is_only_one = bool(layers) and all(len(layer) == 1 for layer in layers)
+        if not is_only_one or built.file == GENERATED:
+            return None
+        (source,) = layers[0]
+        return source

@@ -66,9 +66,12 @@ def reader_with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
 
 def parse_ls_files(listing: str) -> list[str]:
     """Return the kustomizations and symlinks in `Checkout.ls_files_output`."""
-    ends = (found.end() - 1 for found in _KUSTOMIZATION.finditer(listing))
-    records = (listing[listing.rfind("\0", 0, end) + 1 : end] for end in ends)
-    paths = (record[2:] if record[0] == "?" else record.partition("\t")[2] for record in records)
+    paths = []
+    for name in _KUSTOMIZATION.finditer(listing):  # faster than splitting a large listing
+        end = name.end() - 1
+        record = listing[listing.rfind("\0", 0, end) + 1 : end]
+        is_untracked = record.startswith("?")
+        paths.append(record[2:] if is_untracked else record.partition("\t")[2])
     return [*filter(is_kustomization, paths), *_LINK.findall(listing)]
 
 
@@ -88,7 +91,7 @@ def kustomizations_using_package(
                 links[path] = join_path(folder, os.fsdecode(file.content))
             if is_kustomization(path):
                 texts[folder] = texts.get(folder, b"") + file.content.replace(b"\0", b"")  # UTF-16
-    found: set[str] = set()
+    all_users: set[str] = set()
     pending = [package]
     while pending:
         target = pending.pop()
@@ -98,9 +101,9 @@ def kustomizations_using_package(
         ]
         texts = {folder: text for folder, text in texts.items() if folder not in users}
         links = {path: to for path, to in links.items() if path not in aliases}
-        found |= users
+        all_users |= users
         pending += (*users, *aliases)
-    return sorted(found)
+    return sorted(all_users)
 
 
 def _folders_mentioning(target: str, texts: Mapping[str, bytes]) -> set[str]:

@@ -207,6 +207,10 @@ def update_options(
         bool | None,
         _declare_flag("--build/--no-build", "Check the kustomize builds that use the package."),
     ] = None,
+    build_all: Annotated[
+        bool | None,
+        _declare_flag("--build-all/--no-build-all", "Also build the package's unused overlays."),
+    ] = None,
 ) -> None:
     """Update strategy."""
 

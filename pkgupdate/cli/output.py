@@ -10,6 +10,7 @@ from pkgupdate.cli import console
 from pkgupdate.cli.exit_codes import render_error
 from pkgupdate.cli.options import Format
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.package.tree import Tree
@@ -17,7 +18,6 @@ from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
-from pkgupdate.report.display import abbreviate_names
 from pkgupdate.report.report import (
     Changelog,
     PackageLine,

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.fleet.overview import outcome_table_rows, package_label, summary_line
 from pkgupdate.fleet.status import status_rows
-from pkgupdate.report.display import abbreviate_names
+from pkgupdate.listing import abbreviate_names
 from pkgupdate.report.markdown import escape, escape_html, table_lines
 
 if TYPE_CHECKING:

@@ -35,10 +35,11 @@ from pkgupdate.fleet.survey import open_member_repository
 from pkgupdate.fleet.targets import packages_updated_by_parent
 from pkgupdate.fleet.updating import update_repository
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.listing import abbreviate_names
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
-from pkgupdate.report.display import abbreviate_names, count
+from pkgupdate.report.display import count
 from pkgupdate.report.fitting import WIDTH
 from pkgupdate.settings.config import load_config
 from pkgupdate.upstream.address import normalize_directory

@@ -9,8 +9,9 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.overview import format_location, render_name_table, short_names, version_text
 from pkgupdate.fleet.targets import fetch_histories
 from pkgupdate.kptfile.kptfile import format_upstream, normalized_source
+from pkgupdate.listing import abbreviate_names
 from pkgupdate.report.as_json import API_VERSION, error_json
-from pkgupdate.report.display import abbreviate_names, count
+from pkgupdate.report.display import count
 from pkgupdate.upstream.address import normalize_directory
 
 if TYPE_CHECKING:

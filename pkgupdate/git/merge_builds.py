@@ -59,4 +59,11 @@ def check_merged_builds(
     changed = [path for path, entry in merged.items() if files.entries.get(path) != entry]
     original = reader_with_tree(before, package, state.base.subtree(package))
     update = RepositoryUpdate(package, original, before, after, files, changed)
-    return check_builds(update, folders, config.policy(), known, is_enabled=config["build"])
+    return check_builds(
+        update,
+        folders,
+        config.policy(),
+        known,
+        is_enabled=config["build"],
+        builds_all=config["build_all"],
+    )

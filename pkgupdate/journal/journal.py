@@ -49,6 +49,7 @@ from pkgupdate.journal.state import (
     require_no_unfinished_change,
     state_error,
 )
+from pkgupdate.listing import abbreviate_names
 from pkgupdate.locks import open_file
 from pkgupdate.package.write_check import check_write
 from pkgupdate.settings.policy_file import POLICY_FILES
@@ -479,5 +480,4 @@ def _recovery_blocked_error(paths: list[str]) -> PkgUpdateError:
 
 
 def _abbreviate_paths(paths: list[str]) -> str:
-    more = len(paths) - _MAX_NAMES
-    return ", ".join(paths[:_MAX_NAMES]) + (f" and {more} more" if more > 0 else "")
+    return abbreviate_names(paths, most=_MAX_NAMES)

@@ -9,6 +9,7 @@ from shlex import join
 from typing import Final
 
 from pkgupdate import profiles
+from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.checks.refusals import oversized_in_file
@@ -24,9 +25,7 @@ _CRD: Final = "CustomResourceDefinition"
 
 def kubectl_apply_command(folder: str, files: Mapping[str, FileState]) -> str:
     """Return the command, or an empty string if the package has other YAML than resources."""
-    found = list_resources(
-        {p: s for p, s in files.items() if p.endswith((".yaml", ".yml", ".json"))}
-    )
+    found = list_resources({p: s for p, s in files.items() if p.endswith(MANIFEST_SUFFIXES)})
     apply = ["kubectl", "apply"]
     apply += ["--server-side"] * any(
         any(oversized_in_file(file, part.text)) for file, _, part in found

@@ -66,7 +66,12 @@ def check_deployment(
         original = reader_with_tree(original, path_in(package, directory).rstrip("/"), tree)
     update = RepositoryUpdate(package, original, before, after, planned.before, changed)
     return check_builds(
-        update, folders, options.policy, planned.warnings, is_enabled=bool(options.build)
+        update,
+        folders,
+        options.policy,
+        planned.warnings,
+        is_enabled=bool(options.build),
+        builds_all=options.build_all,
     )
 
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import ApplyError, DocumentError, PackageError, PolicyError, UpstreamError
+from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.journal import system_calls
 from pkgupdate.journal.folder import Folder, Found, open_directory
 from pkgupdate.journal.state import lock_package
@@ -45,8 +46,6 @@ from pkgupdate.upstream.address import Address, move_path_prefix_into_ref
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
     from pkgupdate.sources.addresses import SourceAddress
-
-_MANIFEST_SUFFIXES = (".yaml", ".yml", ".json")
 
 
 def get_package(
@@ -84,7 +83,7 @@ def get_package(
         _write_new_package(root, plan.changes)
     plan.notes.extend(lfs_notes(plan.changes))
     is_inside = dest and root != dest.absolute() and not (dest / KPTFILE).exists()
-    if is_inside and any(file.suffix in _MANIFEST_SUFFIXES for file in root.parent.iterdir()):
+    if is_inside and any(file.suffix in MANIFEST_SUFFIXES for file in root.parent.iterdir()):
         plan.notes.append(f"{dest} already has manifests; {_adopt_hint(root.parent, address)}")
     return plan
 
@@ -167,7 +166,7 @@ def _resolve_destination(address: Address, dest: Path | None) -> Path:
     if root.is_dir() and not _holds_this_package(root, address):
         directory = address.directory.strip("/") or address.public_repo.replace(":", "/")
         root /= directory.rstrip("/").rpartition("/")[2]
-        if root.suffix in _MANIFEST_SUFFIXES:
+        if root.suffix in MANIFEST_SUFFIXES:
             root = root.with_suffix("")
     if os.path.lexists(root):
         is_package = (root / KPTFILE).is_file()

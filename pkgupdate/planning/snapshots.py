@@ -11,6 +11,7 @@ from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, blob_id, read_file_state
 from pkgupdate.planning.repositories import Repositories
@@ -250,9 +251,7 @@ def _check_has_resources(old: Files, new: Files) -> None:
 
 
 def _abbreviate_names(names: Iterable[str]) -> str:
-    unique = list(dict.fromkeys(names))
-    more = len(unique) - _LISTED
-    return ", ".join(unique[:_LISTED]) + (f" and {more} more" if more > 0 else "")
+    return abbreviate_names(list(dict.fromkeys(names)), most=_LISTED)
 
 
 def _version_warnings(old: Base, new: Base, given: SourceInput) -> Iterator[str]:

@@ -16,6 +16,7 @@ from pkgupdate.adoption.features import (
     split_documents,
 )
 from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
@@ -77,9 +78,8 @@ def untracked_files(
             )
             found.warnings.append(warning)
     if skipped := [name for name in fresh if name not in found.added]:
-        more = f" and {len(skipped) - MAX_LISTED} more" * (len(skipped) > MAX_LISTED)
-        names = printable(", ".join(skipped[:MAX_LISTED]))
-        found.notes.append(f"upstream has new files, which were not added: {names}{more}")
+        names = printable(abbreviate_names(skipped, most=MAX_LISTED))
+        found.notes.append(f"upstream has new files, which were not added: {names}")
     return found
 
 

@@ -72,7 +72,7 @@ class UpdateOptions(NamedTuple):
     after_merge: when rendering, amends the root package's merge. See `StepReplay`.
     has_policy: a policy file applies, whose settings upstream must not override.
     build: build the kustomizations that use the package. False notes that builds were skipped;
-        None does not look for any.
+        None does not look for any. build_all: also the package's unused ones.
     planned: the unwritten changes to other packages in this run, by folder, which builds include.
     moved: the successors of upstream paths, where renames are ambiguous; empty means deleted.
     range: selects the root package's version if `ref` is None. Hooks and replays leave it unset.
@@ -122,6 +122,7 @@ class UpdateOptions(NamedTuple):
     remember: bool = False
     policy_files: Sequence[SettingsFile] = ()
     is_one_of_several: bool = False
+    build_all: bool = False
 
     @classmethod
     def from_config(
@@ -154,6 +155,7 @@ class UpdateOptions(NamedTuple):
             has_policy=bool(config.policies),
             policy_files=config.policies,
             build=config["build"],
+            build_all=config["build_all"],
             customize=config.customize,
         )
 

@@ -366,14 +366,6 @@ def count(number: int, noun: str, plural: str = "") -> str:
     return f"{number} {noun if number == 1 else plural or noun + 's'}"
 
 
-def abbreviate_names(names: Sequence[str], *, everybody: bool = False, most: int = 2) -> str:
-    """Return the first names, and how many more there are."""
-    more = len(names) - most
-    if everybody or more <= 0:
-        return ", ".join(names)
-    return f"{', '.join(names[:most])} and {more} more"
-
-
 def fit_table(
     width: int | None, head: Sequence[str], rows: Sequence[Sequence[str]]
 ) -> tuple[str, list[str]]:

@@ -11,6 +11,7 @@ from shlex import quote
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
+from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
@@ -26,7 +27,7 @@ from pkgupdate.report.collided import (
     urgency_key,
     value_lines,
 )
-from pkgupdate.report.display import abbreviate_names, count, cut_around_difference
+from pkgupdate.report.display import count, cut_around_difference
 from pkgupdate.report.grouping import (
     Row,
     Section,

@@ -14,6 +14,7 @@ from pkgupdate.document.nodes import Mapping as Map
 from pkgupdate.document.nodes import Sequence as List
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.errors import DocumentError
+from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.inspect.text_trees import copy_fetch_metadata
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
@@ -175,7 +176,7 @@ class _VersionTexts:
 
     @cached_property
     def _resources_in_other_files(self) -> dict[str, str]:
-        paths = [path for path in self._tree.entries if path.endswith((".yaml", ".yml", ".json"))]
+        paths = [path for path in self._tree.entries if path.endswith(MANIFEST_SUFFIXES)]
         return {name: text for path in paths for name, text in self._resource_texts(path) if name}
 
 

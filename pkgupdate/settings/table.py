@@ -64,6 +64,7 @@ SETTINGS: Final = (
     Setting("conflict_markers", "bool", False),
     Setting("fail_on_warning", "bool", False),
     Setting("build", "bool", True),
+    Setting("build_all", "bool", False),
     Setting("merge_comments", "bool", True),
     Setting("recurse", "bool", True),
     Setting(

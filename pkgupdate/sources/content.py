@@ -20,6 +20,7 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import NULL
 from pkgupdate.errors import DocumentError, PkgUpdateError, UpstreamError
+from pkgupdate.file_names import YAML_SUFFIXES
 from pkgupdate.limits import LIMITS, check_size_limit, read_limited
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
@@ -27,7 +28,6 @@ from pkgupdate.printable import printable
 from pkgupdate.sources.source import Download, Files, bad_content_error
 
 DEFAULT_NAME: Final = "manifests.yaml"
-_YAML: Final = (".yaml", ".yml")
 _HTML = re.compile(r"\s*<(?:!doctype|!--|html|head|body|\?xml)", re.IGNORECASE)
 _RESOURCE = re.compile(r"^kind: ", re.MULTILINE)
 _LOG_LINES = re.compile(
@@ -71,7 +71,7 @@ def unpack_download(content: bytes, name: str, folder: str = "") -> Download:
     file = name.removesuffix(".gz").rpartition("/")[2]
     state = FileState.whole(FileKind.FILE, plain)
     return Download(
-        {file if file.endswith(_YAML) else DEFAULT_NAME: state}, is_file=True, notes=notes
+        {file if file.endswith(YAML_SUFFIXES) else DEFAULT_NAME: state}, is_file=True, notes=notes
     )
 
 

@@ -15,6 +15,7 @@ from typing import Any, Final
 from pkgupdate.credentials import password_name_pattern
 from pkgupdate.document.stream import Part, Stream, strip_start_marker
 from pkgupdate.errors import Location, PackageError, UpstreamError
+from pkgupdate.file_names import YAML_SUFFIXES
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.limits import check_size_limit
 from pkgupdate.package.model.identity import document_identity
@@ -314,7 +315,7 @@ def split_render(output: bytes) -> tuple[Files, list[str]]:
             path = "/".join(
                 p for p in source[1].strip().split("/") if p not in ("charts", "templates")
             )
-            path += "" if path.endswith((".yaml", ".yml")) else ".yaml"
+            path += "" if path.endswith(YAML_SUFFIXES) else ".yaml"
         if is_teardown_hook(text):
             omitted.append(str(document_identity(Part(text, path, 1))))
         elif _CONTENT.search(text) and not is_never_deployed(text):

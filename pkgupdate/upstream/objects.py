@@ -12,6 +12,7 @@ from itertools import islice
 from typing import Literal, NamedTuple, NoReturn
 
 from pkgupdate.errors import UpstreamError
+from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.limits import LIMITS
 from pkgupdate.printable import printable
 from pkgupdate.upstream.cache import CacheDamaged
@@ -276,7 +277,7 @@ class TreeLister:
     def _raise_missing_directory(self, commit: str, directory: str, repo: str) -> NoReturn:
         """Raise `directory-missing`, suggesting similar paths in that commit."""
         wanted = directory.strip("/")
-        kind = "file" if wanted.endswith((".yaml", ".yml", ".json")) else "directory"
+        kind = "file" if wanted.endswith(MANIFEST_SUFFIXES) else "directory"
         paths = self._list_directories(commit)
         if kind == "file":
             folders = {path: self.find_entry(commit, path) for path in ("", *paths)}

@@ -72,7 +72,7 @@ def test_broken_overlay_stops_the_update(site):
     ((name, file, _, message),) = site.warnings()
     assert (name, file) == ("build-failed", "../prod/kustomization.yaml")
     assert message.startswith("the build of prod now fails: resource with name web does not")
-    assert statuses(site.report()) == {"base": "changed", "prod": "failed"}
+    assert statuses(site.report()) == {"prod": "failed"}
     done = site.run("update", "base@v2", "--fail-on-warning")
     assert (done.code, git(site.use.path, "status", "--porcelain")) == (3, "")
     assert "build prod: fails after the update" in done.out
@@ -89,7 +89,7 @@ def test_overlay_that_was_already_broken_does_not_warn(site):
 def test_indirect_users_are_built_and_a_finding_appears_once(site):
     local = overlay(WITHOUT_SECRETS) | overlay("namePrefix: eu-\n", "sites/eu", "../../prod")
     site.prepare(BASE, NEW_RULE, local | overlay("", "other/base", "../../elsewhere/base"))
-    assert set(statuses(site.report())) == {"base", "prod", "sites/eu"}
+    assert set(statuses(site.report())) == {"prod", "sites/eu"}
     assert site.warnings() == [
         ("stale-override", "role.yaml", "rules[1]", "the build of prod now removes this"),
         ("stale-override", "role.yaml", "rules[2]", "the build of prod no longer removes this"),
@@ -152,7 +152,7 @@ def test_working_overrides_do_not_warn(site):
     )
     report = site.report()
     assert (report["warnings"], report["notes"]) == ([], [])
-    assert report["builds"][1]["message"] == "3 resources changed"
+    assert report["builds"][0]["message"] == "3 resources changed"
 
 
 @pytest.mark.parametrize("edit", ["", "commonAnnotations: {team: a}\n"])
@@ -394,9 +394,9 @@ def test_hook_checks_overrides_if_a_merge_updates_two_packages(site):
 
 def test_builds_over_the_limit_are_skipped(site, monkeypatch):
     site.prepare(BASE, NEW_TAG, overlay() | overlay(folder="test"))
-    monkeypatch.setattr(check, "MAX_BUILDS", 2)
+    monkeypatch.setattr(check, "MAX_BUILDS", 1)
     assert site.report()["notes"] == [
-        "builds were skipped: test (the limit of 2 builds is reached)"
+        "builds were skipped: test (the limit of 1 builds is reached)"
     ]
     kustomize._run_kustomize.cache_clear()
     monkeypatch.setattr(kustomize, "SECONDS_PER_BUILD", 0)
@@ -416,7 +416,7 @@ def test_build_check_uses_kubectl_if_kustomize_is_missing(site, programs):
     site.prepare(BASE, RENAMED, overlay(SCALED))
     (programs / "kustomize").unlink()
     (programs / "kubectl").symlink_to(program("kubectl"))
-    assert statuses(site.report()) == {"base": "changed", "prod": "failed"}
+    assert statuses(site.report()) == {"prod": "failed"}
 
 
 def test_unused_package_has_no_builds_and_no_note(site):

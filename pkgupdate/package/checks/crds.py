@@ -8,6 +8,7 @@ from functools import lru_cache
 from typing import Any, Final
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
+from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split_manifests
 from pkgupdate.package.checks.excerpts import abridge_manifest, without_unused_schemas
 from pkgupdate.package.checks.patches import is_patch
@@ -20,7 +21,6 @@ from pkgupdate.regex import regex
 CRD: Final = "CustomResourceDefinition"
 _KEY: Final = regex(r"""\b(\w++)["']?\s*+:""")
 _META: Final = ("apiVersion", "kind", "metadata")
-_ENDINGS: Final = (".yaml", ".yml", ".json")
 _MAX_SHOWN: Final = 200
 _UNKNOWN: Final = "the CRD has no such field, so the server drops or refuses it"
 
@@ -63,7 +63,7 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def _crds_by_name(paths: set[str], text_of: Callable[[str], str]) -> dict[str, Manifest]:
-    texts = ((path, text_of(path)) for path in sorted(paths) if path.endswith(_ENDINGS))
+    texts = ((path, text_of(path)) for path in sorted(paths) if path.endswith(MANIFEST_SUFFIXES))
     return {crd.name: crd for path, text in texts if CRD in text for crd in _find_crds(path, text)}
 
 

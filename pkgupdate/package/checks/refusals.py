@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from pkgupdate import profiles
+from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split_manifests
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.index import Manifest
@@ -35,7 +36,7 @@ def removed_apis(ctx: CheckContext) -> Iterator[Finding]:
 
 def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report the first resources that need server-side apply. Later ones are not reported."""
-    paths = [c.path for c in ctx.changes if c.path.endswith((".yaml", ".yml", ".json"))]
+    paths = [c.path for c in ctx.changes if c.path.endswith(MANIFEST_SUFFIXES)]
     large = [
         p for p in paths if _may_exceed_annotation_limit(ctx.full_text(p)) and not ctx.is_ignored(p)
     ]

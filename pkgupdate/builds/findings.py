@@ -1,0 +1,145 @@
+"""Collect the findings of all builds, so that each is reported once."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple
+
+from pkgupdate.builds.comparison import HIDDEN_CHANGE
+from pkgupdate.builds.outcome import Build
+from pkgupdate.builds.targets import Target
+from pkgupdate.listing import abbreviate_names
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.paths import Path
+from pkgupdate.printable import printable
+from pkgupdate.references.files import relative_path
+
+_MAX_NAMED: Final = 3
+"""How many builds or fields a note names."""
+_CONFIRMED_BY: Final = {
+    "stale-override": ("stale-override", "build-failed"),
+    "immutable-field": ("immutable-field",),
+}
+"""For checks that also predict kustomize from the files, the findings that replace a prediction."""
+
+
+@dataclass
+class BuildReport:
+    """The result of all builds. `warnings` includes those about the files that remain relevant."""
+
+    warnings: list[MergeWarning]
+    builds: list[Build] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+
+
+class _Subject(NamedTuple):
+    """What a finding is about. Its message differs between builds."""
+
+    check: str
+    file: str
+    resource: str
+    path: Path
+
+
+def _subject(warning: MergeWarning) -> _Subject:
+    return _Subject(warning.check, warning.file, warning.resource, warning.path)
+
+
+class Findings:
+    """The warnings and notes so far. Paths in the result start at the package.
+
+    known: the warnings about the package's files.
+    """
+
+    def __init__(self, package: str, policy: Policy, known: Sequence[MergeWarning]) -> None:
+        self._package, self._policy, self._known = package, policy, known
+        self._warnings = list(known)
+        self._notes: list[str] = []
+        # The builds that have each finding. The list is empty for a finding about the files.
+        self._builds_by_subject: dict[_Subject, list[Target]] = {_subject(w): [] for w in known}
+
+    def add_about_files(self, warnings: Iterable[MergeWarning]) -> None:
+        """Add findings that need no build. Their paths start at the top of the repository."""
+        placed = self._placed(warnings, "")
+        self._warnings += self._new_warnings(placed)
+        for warning in placed:
+            self._builds_by_subject.setdefault(_subject(warning), [])
+
+    def add_about_build(self, warnings: Iterable[MergeWarning], target: Target) -> None:
+        """Add the findings of a build that neither the files nor an earlier build had."""
+        placed = self._placed(warnings, target.after.kustomization)
+        hidden = [warning for warning in placed if warning.check == HIDDEN_CHANGE]
+        placed = [warning for warning in placed if warning.check != HIDDEN_CHANGE]
+        new = self._new_warnings(placed)
+        self._warnings += new
+        for subject in set(map(_subject, placed)):
+            builds = self._builds_by_subject.setdefault(subject, [target])
+            # Fixing a base also fixes the builds that include it.
+            is_inherited = any(build.folder in target.after.folders for build in builds)
+            if builds and not is_inherited:
+                builds.append(target)
+        self._drop_predictions(target, new)
+        if hidden:
+            fields = [warning.text.removesuffix(f": {warning.message}") for warning in hidden]
+            self.add_note(f"{target.name} hides upstream's change to {_names(fields)}")
+
+    def add_note(self, note: str) -> None:
+        """Add a note, which may contain any file name."""
+        self._notes.append(printable(note))
+
+    def note_unused(self, targets: Sequence[Target]) -> None:
+        """Say which kustomizations were left out on purpose."""
+        if targets:
+            names = _names([target.name for target in targets])
+            self.add_note(
+                f"not built, since this repository does not use them: {names}; "
+                "--build-all builds them"
+            )
+
+    def report(self, builds: Iterable[Build]) -> BuildReport:
+        """Finish the report."""
+        builds = sorted(builds)
+        skipped = defaultdict(list)
+        for build in builds:
+            if build.status == "skipped":
+                skipped[build.message].append(build.path)
+        if skipped:
+            reasons = [f"{_names(paths)} ({reason})" for reason, paths in skipped.items()]
+            self.add_note(f"builds were skipped: {'; '.join(reasons)}")
+        return BuildReport(list(map(self._with_other_builds, self._warnings)), builds, self._notes)
+
+    def _placed(self, warnings: Iterable[MergeWarning], default_file: str) -> list[MergeWarning]:
+        return [
+            warning._replace(file=relative_path(warning.file or default_file, self._package))
+            for warning in warnings
+        ]
+
+    def _new_warnings(self, warnings: Iterable[MergeWarning]) -> list[MergeWarning]:
+        new = [w for w in warnings if _subject(w) not in self._builds_by_subject]
+        return apply_warning_rules(new, self._policy)
+
+    def _drop_predictions(self, target: Target, shown: Sequence[MergeWarning]) -> None:
+        """Drop the warnings about a build's kustomizations and patches that the build confirms."""
+        files = {relative_path(path, self._package) for path in target.after.non_resource_files}
+        for prediction in self._known:
+            if prediction.file not in files or prediction not in self._warnings:
+                continue
+            checks = _CONFIRMED_BY.get(prediction.check, ())
+            # A warning that the policy makes fatal must not be replaced by a milder one.
+            if any(w.check in checks and w.is_fatal >= prediction.is_fatal for w in shown):
+                self._warnings.remove(prediction)
+
+    def _with_other_builds(self, warning: MergeWarning) -> MergeWarning:
+        """Name all builds with a finding, since each may need its own fix."""
+        others = self._builds_by_subject.get(_subject(warning), [])[1:]
+        if not others:
+            return warning
+        names = ", ".join(target.name for target in others)
+        return warning._replace(message=f"{warning.message} (this also affects {names})")
+
+
+def _names(names: Sequence[str]) -> str:
+    return abbreviate_names(names, most=_MAX_NAMED)

@@ -1,0 +1,141 @@
+"""The kustomizations that use a package, and the choice of those that an update builds."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from functools import cache
+from typing import NamedTuple
+
+from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
+from pkgupdate.builds.usage import Reader
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.document.merge_comment import is_fetched_copy
+from pkgupdate.package.comparison import diff_trees
+from pkgupdate.package.model.sources import is_below
+from pkgupdate.package.tree import MemoryTree, Tree
+
+
+class RepositoryUpdate(NamedTuple):
+    """A repository around the package in the folder `package`.
+
+    original: with upstream's previous version in place of the package.
+    files: the package before the update. changed: the paths in it that the update changes.
+    """
+
+    package: str
+    original: Reader
+    before: Reader
+    after: Reader
+    files: Tree
+    changed: Sequence[str]
+
+    def is_in_package(self, path: str) -> bool:
+        """Return whether a path from the top of the repository is the package or in it."""
+        return is_below(f"{path}/", self.package)
+
+
+@dataclass(eq=False)
+class Target:
+    """A kustomization's inputs before and after the update."""
+
+    before: BuildInputs
+    after: BuildInputs
+    is_outside: bool
+
+    @property
+    def folder(self) -> str:
+        """The folder, from the top of the repository."""
+        return self.after.folder
+
+    @property
+    def name(self) -> str:
+        """The folder as reports show it."""
+        return self.folder or "."
+
+    @property
+    def is_new(self) -> bool:
+        """Whether the update adds the kustomization."""
+        return not self.before.folders
+
+    @property
+    def has_changed_inputs(self) -> bool:
+        """Whether the update changes a file that the build reads."""
+        return self.before.files != self.after.files
+
+
+class Selection(NamedTuple):
+    """The builds that nothing else includes: those that are deployed, and those left out."""
+
+    deployed: list[Target]
+    unused: list[Target]
+
+
+class Targets:
+    """The kustomizations among some folders that are in the package or read its files."""
+
+    def __init__(self, update: RepositoryUpdate, folders: Iterable[str]) -> None:
+        self._update = update
+        self.all: list[Target] = []
+        for folder in folders:
+            before = find_build_inputs(folder, update.before)
+            after = find_build_inputs(folder, update.after)
+            target = Target(before, after, is_outside=not update.is_in_package(folder))
+            if self._uses_package(target):
+                self.all.append(target)
+        self._is_edited = cache(self._has_local_edits)
+
+    def _uses_package(self, target: Target) -> bool:
+        if not target.after.folders or target.after.is_component:
+            return False
+        paths = (target.folder, *target.before.named, *target.after.named)
+        return any(map(self._update.is_in_package, paths))
+
+    def select(self) -> Selection:
+        """Choose what is deployed.
+
+        Kubeflow ships overlays for a dozen platforms, and a team uses one. If the repository has
+        its own users of the package, only a local edit shows that another overlay is in use too.
+        """
+        included = {base for target in self.all for base in self.bases_of(target.after)}
+        own = [target for target in self.all if target.is_outside]
+        tops = [t for t in self.all if not t.is_outside and t not in included]
+        if not own:
+            return Selection(tops, [])
+        used_files = {path for target in own for path in target.before.files}
+        selection = Selection(own, [])
+        for target in tops:
+            other_files = sorted(target.before.files.keys() - used_files)
+            is_edited = any(map(self._is_edited, other_files))
+            (selection.deployed if is_edited else selection.unused).append(target)
+        return selection
+
+    def bases_of(self, inputs: BuildInputs) -> list[Target]:
+        """Return the kustomizations that one version of a build includes, the nearest first."""
+        folders = inputs.folders - {inputs.folder}
+        bases = [base for base in self.all if base.folder in folders]
+        return sorted(bases, key=lambda base: -len(base.before.folders | base.after.folders))
+
+    def direct_bases(self, target: Target) -> list[Target]:
+        """Return the bases that a kustomization lists itself, before or after the update."""
+        old, new = self.bases_of(target.before), self.bases_of(target.after)
+        old_indirect = {base for outer in old for base in self.bases_of(outer.before)}
+        new_indirect = {base for outer in new for base in self.bases_of(outer.after)}
+        direct = [base for base in old if base not in old_indirect]
+        direct += [base for base in new if base not in new_indirect]
+        return list(dict.fromkeys(direct))
+
+    def is_customized(self, target: Target) -> bool:
+        """Return whether a kustomization or patch of the build is local, or was edited locally."""
+        return target.is_outside or any(map(self._is_edited, target.before.non_resource_files))
+
+    def _has_local_edits(self, path: str) -> bool:
+        original, local = self._update.original(path), self._update.before(path)
+        if original is None or local is None or original == local:
+            return original != local
+        if is_fetched_copy(decode_lenient(local.content), decode_lenient(original.content)):
+            return False
+        # kpt formats and annotates every file that it fetches, which is no edit.
+        name = path.rpartition("/")[2]
+        fetched, current = MemoryTree({name: original.content}), MemoryTree({name: local.content})
+        return bool(diff_trees(fetched, current))
