@@ -20,6 +20,7 @@ MAX_WORK: Final = 200_000
 """The steps for one value. A step on a long text counts once for each 4,096 characters."""
 _NOT_PYTHON: Final = regex(r"\[:\^?\w+:\]|\\[pPQz]")
 """RE2 syntax that Python's regular expressions lack or read differently."""
+_FLAGS_AFTER_ANCHOR: Final = regex(r"\A\^(\(\?[is]+\))")
 _CHARACTERS: Final = ("LITERAL", "NOT_LITERAL", "ANY", "IN")
 
 
@@ -41,6 +42,8 @@ def matches_pattern(pattern: str, text: str) -> bool | None:
 
 @lru_cache(maxsize=256)
 def _parse(pattern: str) -> Any:
+    # RE2 allows flags anywhere, and Python only at the start. Before `^`, they mean the same.
+    pattern = _FLAGS_AFTER_ANCHOR.sub(r"\1^", pattern)
     with warnings.catch_warnings(action="ignore"):  # about syntax that Python may give a meaning
         return _parser.parse(pattern, re.ASCII)  # as in RE2, `\d` and `\w` are ASCII
 

@@ -21,6 +21,11 @@ from pkgupdate.regex import regex
 CRD: Final = "CustomResourceDefinition"
 _KEY: Final = regex(r"""\b(\w++)["']?\s*+:""")
 _META: Final = ("apiVersion", "kind", "metadata")
+_PRESERVES: Final = "x-kubernetes-preserve-unknown-fields"
+_PLACEHOLDER: Final = regex(r"\{\{|\{%|\$\{[A-Za-z_]|\$\([A-Za-z_]\w*\)")
+"""A template's tag, a variable of Flux or envsubst, or one of kustomize."""
+_ABOUT_CONTENT: Final = ("anyOf", "oneOf", "not", "enum", "x-kubernetes-list-type")
+"""The keywords that blame a map or list for a value inside it."""
 _MAX_SHOWN: Final = 200
 _UNKNOWN: Final = "the CRD has no such field, so the server drops or refuses it"
 
@@ -101,12 +106,14 @@ def _find_violations(resource: Manifest, definition: Any) -> Violations:
     schema = value_at_path(entry, "schema.openAPIV3Schema")
     if value_at_path(entry, "subresources.status") is not None:
         data.pop("status", None)
+    from pkgupdate.schema.validation import schema_errors
+
     found: Violations = {}
     stored = _prune_and_default(data, schema, (), found) if isinstance(schema, dict) else None
     # The server refuses a malformed schema, which jsonschema reports with arbitrary errors.
     with suppress(Exception):
-        for error in _validator_class()(schema).iter_errors(stored) if stored else ():
-            if error.instance is not None:  # pruning leaves only the nulls that are allowed
+        for error in schema_errors(schema, stored) if stored else ():
+            if not _depends_on_placeholder(error):
                 at = _path_with_item_names(stored, list(error.absolute_path))
                 is_missing = error.validator == "required"
                 keyword = error.message if is_missing else error.validator
@@ -114,13 +121,21 @@ def _find_violations(resource: Manifest, definition: Any) -> Violations:
     return found
 
 
+def _depends_on_placeholder(error: Any) -> bool:
+    """Return whether an error is about text that is replaced before the server sees it."""
+    if error.validator == "required":  # `{{ key }}: 1` may supply the field
+        return any(_PLACEHOLDER.search(str(key)) for key in error.instance)
+    if isinstance(error.instance, str) or error.validator in _ABOUT_CONTENT:
+        return bool(_PLACEHOLDER.search(str(error.instance)))
+    return False
+
+
 def _prune_and_default(value: Any, schema: Any, at: Path, found: Violations) -> Any:
     """Prune and default a value as the server does before it validates. Record unknown fields."""
     if not isinstance(schema, dict):
         return value
     if isinstance(value, list):
-        items = find_fields(value, "*", at)
-        return [_prune_and_default(item, schema.get("items"), path, found) for path, item in items]
+        return _prune_and_default_items(value, schema, at, found)
     if not isinstance(value, dict) or schema.get("type") not in (None, "object"):
         return value
     fields = {str(path[-1]): field for path, field in find_fields(schema, "properties.*")}
@@ -132,22 +147,44 @@ def _prune_and_default(value: Any, schema: Any, at: Path, found: Violations) -> 
     is_resource = not at or schema.get("x-kubernetes-embedded-resource")
     for key, child in value.items():
         field = fields.get(key, schema.get("additionalProperties") or None)
-        if is_resource and key in _META:
+        if (is_resource and key in _META) or _PLACEHOLDER.search(str(key)):
             result[key] = child
-        elif field is None and not schema.get("x-kubernetes-preserve-unknown-fields"):
+        elif field is None and not schema.get(_PRESERVES):
             found[(*at, key), "unknown"] = _UNKNOWN
-        elif child is not None or value_at_path(field, "nullable"):
+        elif child is not None or value_at_path(field, "nullable") or field is None:
             result[key] = _prune_and_default(child, field, (*at, key), found)
     return result
+
+
+def _prune_and_default_items(items: list[Any], schema: Any, at: Path, found: Violations) -> Any:
+    item_schema = schema.get("items")
+    if not isinstance(item_schema, dict):
+        return items
+    if schema.get(_PRESERVES):  # on an array, it applies to the items
+        item_schema = item_schema | {_PRESERVES: True}
+    result = []
+    for path, item in _items_with_paths(items, at):
+        if item is None and not item_schema.get("nullable"):
+            item = item_schema.get("default")
+        result.append(_prune_and_default(item, item_schema, path, found))
+    return result
+
+
+def _items_with_paths(items: list[Any], at: Path) -> Iterator[tuple[Path, Any]]:
+    """Yield the items of a list with their paths, including the nulls that `find_fields` skips."""
+    present = find_fields(items, "*", at)
+    for index, item in enumerate(items):
+        yield ((*at, index), None) if item is None else next(present)
 
 
 def _path_with_item_names(data: Any, steps: list[str | int]) -> Path:
     """Address list items by name, so that a violation is the same after its item moves."""
     path: Path = ()
     for step in steps:
-        path = (
-            list(find_fields(data, "*", path))[step][0] if isinstance(step, int) else (*path, step)
-        )
+        if isinstance(step, int):
+            path, _ = list(_items_with_paths(data, path))[step]
+        else:
+            path = (*path, step)
         data = data[step]
     return path
 
@@ -156,31 +193,8 @@ def _describe_violation(error: Any) -> str:
     """Describe a violation without the value, which may be secret."""
     if error.validator == "required":
         return f"the CRD refuses it: {error.message}"
+    if str(error.validator).startswith("x-kubernetes-"):
+        return f"the CRD refuses this value: {error.message}"
     rule = str(error.validator_value)
     is_shown = len(rule) <= _MAX_SHOWN and "{'" not in rule
     return f"the CRD refuses this value ({error.validator}{f': {rule}' if is_shown else ''})"
-
-
-@lru_cache(maxsize=1)
-def _validator_class() -> Any:
-    """Return the validator class. OpenAPI 3.0 schemas follow JSON Schema draft 4."""
-    from jsonschema import Draft4Validator, ValidationError, validators
-
-    from pkgupdate.schema.patterns import matches_pattern
-
-    def validate_pattern(_: Any, pattern: str, value: Any, __: Any) -> Iterator[Any]:
-        if isinstance(value, str) and matches_pattern(pattern, value) is False:
-            yield ValidationError("the value does not match the pattern")
-
-    def validate_other_fields(validator: Any, rule: Any, value: Any, schema: Any) -> Any:
-        listed = {"properties": schema.get("properties", {})}
-        return Draft4Validator.VALIDATORS["additionalProperties"](validator, rule, value, listed)
-
-    # CRDs may use neither `$ref`, which could start a download, nor `patternProperties`, which
-    # jsonschema would match by backtracking.
-    keywords = {
-        "pattern": validate_pattern,
-        "additionalProperties": validate_other_fields,
-        **dict.fromkeys(("$ref", "patternProperties"), lambda *_: ()),
-    }
-    return validators.extend(Draft4Validator, keywords)  # type: ignore[no-untyped-call]

@@ -9,6 +9,7 @@ from typing import Final
 from pkgupdate import profiles
 from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split_manifests
+from pkgupdate.package.checks.excerpts import abridge_manifest
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
@@ -16,22 +17,31 @@ from pkgupdate.regex import regex
 MAX_ANNOTATIONS: Final = 262_144
 """The bytes that all annotations may have. Client-side apply stores the whole object in one."""
 _LAYOUT: Final = regex(r"\n *(?:#.*)?")
-_API_VERSION: Final = regex(r"""(?m)^\W*apiVersion["']?: *["']?([\w./]+beta\d)""")
+_API_VERSION: Final = regex(r"""apiVersion["']?: *["']?[\w./]+beta\d""")
 
 
 def removed_apis(ctx: CheckContext) -> Iterator[Finding]:
     """Report resources that are added with, or switched to, an API version that was removed."""
     for old, new in ctx.changed_resources.added_and_edited:
-        version = _API_VERSION.search(new.text) if new.is_built_in else None
-        if not version or (old and version[1] in _API_VERSION.findall(old.text)):
+        version = _beta_version(new)
+        if not version or (old and _beta_version(old) == version):
+            continue
+        removed = (m for m in ctx.changed_resources.removed if m.kind == new.kind)
+        if version in map(_beta_version, removed):  # the package already needed that API
             continue
         for row in profiles.rows("removed_apis", "removed"):
-            kinds = row["versions"].get(version[1], ())
-            if new.kind in kinds and not any(
-                m.kind == new.kind and version[1] in m.text for m in ctx.changed_resources.removed
-            ):
-                message = f"Kubernetes {row['release']} removed {new.kind} from {version[1]}"
+            if new.kind in row["versions"].get(version, ()):
+                message = f"Kubernetes {row['release']} removed {new.kind} from {version}"
                 yield Finding(place_of(new), message, ("apiVersion",))
+
+
+def _beta_version(resource: Manifest) -> str:
+    """Return a built-in resource's own `apiVersion` if the text mentions any beta version."""
+    if not resource.is_built_in or not _API_VERSION.search(resource.text):
+        return ""
+    # The match may be in a comment, or in a reference such as `scaleTargetRef`.
+    own = resource.reduced_to(abridge_manifest(resource.text))
+    return str(value_at_path(own.data, "apiVersion") or "")
 
 
 def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
@@ -50,7 +60,13 @@ def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def _may_exceed_annotation_limit(text: str) -> bool:
-    return len(text) > MAX_ANNOTATIONS * 0.6  # quotes and escapes make JSON longer than YAML
+    # Quotes and escapes make JSON longer than YAML.
+    return len(text) + _html_escape_size(text) > MAX_ANNOTATIONS * 0.6
+
+
+def _html_escape_size(text: str) -> int:
+    """Return the bytes that Go adds by writing `<`, `>` and `&` as `\\u003c` and so on."""
+    return 5 * sum(map(text.count, "<>&"))
 
 
 def oversized_in_file(path: str, text: str) -> Iterator[Manifest]:
@@ -58,20 +74,25 @@ def oversized_in_file(path: str, text: str) -> Iterator[Manifest]:
     for resource in split_manifests(path, text) if _may_exceed_annotation_limit(text) else ():
         if not resource.name or "ServerSideApply=true" in resource.text:
             continue
-        # Parsing is slow, so the text without comments and indentation decides the clear cases.
-        words = (
-            _LAYOUT.sub(" ", resource.text) if _may_exceed_annotation_limit(resource.text) else ""
-        )
-        is_certain = len(words) > MAX_ANNOTATIONS * 1.2
-        if is_certain or (
-            _may_exceed_annotation_limit(words)
-            and _applied_annotations_size(resource) > MAX_ANNOTATIONS
-        ):
+        if _is_oversized(resource):
             yield resource
 
 
+def _is_oversized(resource: Manifest) -> bool:
+    if not _may_exceed_annotation_limit(resource.text):
+        return False
+    # Parsing is slow, so the text without comments and indentation decides the clear cases.
+    words = _LAYOUT.sub(" ", resource.text)
+    if len(words) > MAX_ANNOTATIONS * 1.2:
+        return True
+    # A CRD's indentation is layout. That of a dashboard in a ConfigMap is part of a string.
+    if resource.kind == "CustomResourceDefinition" and not _may_exceed_annotation_limit(words):
+        return False
+    return _applied_annotations_size(resource) > MAX_ANNOTATIONS
+
+
 def _applied_annotations_size(resource: Manifest) -> int:
-    """Return the size of the annotations after `kubectl apply`. Go escapes `<`, `>` and `&`."""
+    """Return the size of the annotations after `kubectl apply`."""
     text = json.dumps(resource.data, separators=(",", ":"), ensure_ascii=False)
     own = len(str(value_at_path(resource.data, "metadata.annotations") or ""))
-    return len(text.encode(errors="replace")) + 5 * sum(map(text.count, "<>&")) + own
+    return len(text.encode(errors="replace")) + _html_escape_size(text) + own

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.package.checks.test_deployment import warnings_for
+from tests.support.schema_cases import field_cases
 
 
 def crd(properties, more="", version="v1"):
@@ -112,6 +113,33 @@ def test_removed_api_is_reported_when_it_is_added():
     assert warnings_for(BUDGET, BUDGET + "spec: {minAvailable: 1}\n") == []
 
 
+@pytest.mark.parametrize(
+    "text",
+    [
+        "# apiVersion: policy/v1beta1\n" + BUDGET.replace("v1beta1", "v1"),
+        BUDGET.replace("v1beta1", "v1") + "spec:\n  owner:\n    apiVersion: policy/v1beta1\n",
+    ],
+    ids=["comment", "nested"],
+)
+def test_only_the_resources_own_api_version_counts_as_removed(text):
+    assert warnings_for({"a.yaml": OLD}, {"a.yaml": OLD, "b.yaml": text}) == []
+
+
+@pytest.mark.parametrize(
+    ("line", "count", "warns"),
+    [
+        (" " * 24 + '"x": 1,', 7_800, True),
+        (" " * 24 + '"x": 1,', 7_000, False),
+        ("<a>", 20_000, True),
+    ],
+    ids=["dashboard", "smaller-dashboard", "html"],
+)
+def test_indentation_and_escapes_inside_a_string_count_towards_the_size(line, count, warns):
+    head = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n  a: |\n    {\n"
+    found = warnings_for(head, head + f"    {line}\n" * count)
+    assert [warning.split()[0] for warning in found] == ["too-large-to-apply"] * warns
+
+
 def padded(size):
     return OLD.replace("on two lines.", "x" * size)
 
@@ -133,3 +161,26 @@ def test_changed_scope_of_a_crd_is_reported():
 def test_patch_of_a_crd_is_not_taken_for_its_earlier_version():
     patch = OLD.partition("spec:")[0] + "spec:\n  conversion: {strategy: None}\n"
     assert warnings_for({"patch.yaml": patch}, {"crd.yaml": OLD}) == []
+
+
+ANYTHING = crd("{}", ", x-kubernetes-preserve-unknown-fields: true")
+
+
+def after_narrowing(properties, spec):
+    local = {"crd.yaml": ANYTHING, "a.yaml": database(spec)}
+    return warnings_for({"crd.yaml": ANYTHING}, {"crd.yaml": crd(properties)}, local)
+
+
+@pytest.mark.parametrize(("spec", "properties", "is_refused"), list(field_cases()))
+def test_value_warns_exactly_if_the_server_refuses_it(spec, properties, is_refused):
+    assert bool(after_narrowing(properties, spec)) == is_refused
+
+
+@pytest.mark.parametrize(
+    "value", ["'${SIZE}'", "'${SIZE:=1}'", "'$(SIZE)'", "'{{ size }}'", "{{ .Values.size }}"]
+)
+def test_expression_or_variable_is_not_validated_as_a_value(value):
+    properties = "{size: {type: integer}, mode: {type: string, enum: [a]}, tls: {type: boolean}}"
+    found = after_narrowing(properties, f"\n  size: {value}\n  mode: {value}\n  tls: maybe")
+    assert all("spec.tls" in warning for warning in found)
+    assert found or value == "{{ .Values.size }}"  # which is not YAML, so nothing is validated
