@@ -159,6 +159,22 @@ def crd_fields(folder: Path, count: int) -> list[str]:
     return _two_versions(folder, old, new)
 
 
+def template_entries(folder: Path, count: int) -> list[str]:
+    """That many variables in a local Go template, half of them conditional."""
+    head = DEPLOYMENT.format(n=0, app="web") + "        env:\n"
+    for side in VALUES:
+        text = head
+        for n in range(count):
+            value = "new" if side == "upstream" and n % 10 == 1 else "old"
+            entry = f"        - name: E{n}\n          value: {value}\n"
+            if side == "local" and n % 2:
+                entry = f"{{{{- if .Values.e{n} }}}}\n{entry}{{{{- end }}}}\n"
+            text += entry
+        (folder / side).mkdir()
+        (folder / side / "web.yaml").write_text(text)
+    return MERGE
+
+
 def outdated(folder: Path, count: int) -> list[str]:
     """That many packages of one upstream, which has a newer version."""
     packages(folder, count)
@@ -197,6 +213,7 @@ ROWS: tuple[tuple[str, Callable[[Path, int], list[str]], int], ...] = (
     ("collisions", collisions, 8_000),
     ("overlays", overlays, 200),
     ("fields in a CRD", crd_fields, 20_000),
+    ("entries in a local template", template_entries, 8_000),
 )
 REPORTED = (warnings, collisions, overlays, crd_fields)
 """The rows that include the text report."""

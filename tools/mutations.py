@@ -42,6 +42,7 @@ MATCH = (
 )
 JOURNAL = "tests/journal/test_journal.py"
 SPLICE = "tests/document/test_edits.py tests/document/test_properties.py tests/merge/test_cases.py"
+TEMPLATES = "tests/package/test_templates.py"
 CONFINED = "tests/builds/test_confinement.py"
 SERVERS = "tests/upstream/test_upstream_failures.py tests/upstream/test_upstream_settings.py"
 
@@ -245,6 +246,12 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
             "needed.after.is_unrestricted",
         ),
     ),
+    ("sources/helm_effects.py", "tests/sources/test_helm_effects.py"): (
+        ("in (_altered_value, _empty_value)", "in (_altered_value,)"),
+        ("in (_altered_value, _empty_value)", "in (_empty_value,)"),
+    ),
+    ("document/template_tags.py", TEMPLATES): ((r"(?:end|else\b|elif\b)", r"(?:end|else\b)"),),
+    ("document/write/template.py", TEMPLATES): (("and may_have_lost_conditional:", "and False:"),),
     ("builds/kustomize.py", CONFINED): (
         ("sanitize_program_output(cause, secrets)", "sanitize_program_output(cause)"),
         (

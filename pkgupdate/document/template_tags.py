@@ -8,7 +8,8 @@ from typing import Final
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.regex import regex
 
-_SUFFIXES: Final = (".j2", ".jinja", ".jinja2", ".tmpl", ".template", ".tpl", ".gotmpl")
+JINJA_SUFFIXES: Final = (".j2", ".jinja", ".jinja2")
+_SUFFIXES: Final = (*JINJA_SUFFIXES, ".tmpl", ".template", ".tpl", ".gotmpl")
 TAG: Final = regex(
     r"""(?s)\{\{(?:"[^"\n]*+"|`[^`\n]*+`|(?!\{\{|\}\}).)*+\}\}"""
     r"|\{%(?:(?!\{%|%\}).)*+%\}|(?<!\$)\{#(?:(?!\{#|#\}).)*+#\}"

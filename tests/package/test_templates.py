@@ -4,6 +4,7 @@ import itertools
 import json
 import random
 import re
+import subprocess
 
 import jinja2
 import pytest
@@ -12,6 +13,7 @@ import yaml
 from pkgupdate.api import merge_package, merge_yaml
 from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import Policy, Target
+from tests.support.conda_programs import program
 
 WEB = """\
 apiVersion: apps/v1
@@ -391,3 +393,94 @@ def test_change_to_a_map_that_two_conditions_set_warns():
     local = within(ports) + within(edit(ports, "c: 1", "c: 3"), "y")
     (warning,) = merge_yaml(ports, edit(ports, "b: 1", "b: 2"), local).warnings
     assert warning.check == "local-template" and "unchanged at line 7" in warning.message
+
+
+def test_elif_branch_is_hidden_like_an_else_branch():
+    branches = within("  replicas: 1\n{% elif y %}\n  replicas: 3\n")
+    local = edit(WEB, "  replicas: 1\n", branches)
+    result = merge_yaml(WEB, BUMPED + "---\n" + account("new"), local)
+    assert not is_by_line(result) and not collisions(result)
+    web, new = render(result.text, x=False, y=True)
+    assert (web["spec"]["replicas"], new["metadata"]["name"]) == (3, "new")
+
+
+@pytest.mark.parametrize("replacement", ["        - name: Z\n          valueFrom: {}\n", C])
+def test_conditional_item_that_upstream_rewrote_is_not_silently_unconditional(replacement):
+    local = edit(WEB, B, within(B))
+    result = merge_yaml(WEB, edit(WEB, B, replacement), local)
+    (web,) = render(result.text, x=False)
+    assert web["spec"]["template"]["spec"]["containers"][0]["env"] == [{"name": "A", "value": "a"}]
+
+
+@pytest.mark.parametrize("trim_blocks", [True, False])
+@pytest.mark.parametrize(
+    "local",
+    [
+        "{%- if x -%}\n" + WEB + "{%- endif %}\n",
+        "{%- if x %}\n" + WEB + "{% endif %}\n",
+        "{#- ours -#}\n" + WEB,
+        edit(WEB, "value: b", "value: {% if x %}b{% else %}c{% endif %}"),
+    ],
+    ids=["both-dashes", "left-dash", "comment", "inline"],
+)
+def test_whitespace_control_joins_no_merged_lines(local, trim_blocks):
+    upstream = "# Copyright\n" + BUMPED + "---\n" + account("new")
+    result = merge_yaml(WEB, upstream, local, name="web.yaml.j2")
+    rendered = jinja2.Template(result.text, trim_blocks=trim_blocks).render(x=True)
+    assert list(yaml.safe_load_all(rendered)) == list(yaml.safe_load_all(upstream))
+    assert "# Copyright\n" in rendered and not result.warnings
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("opening", ["{{- if true -}}", "{{- if true }}", "{{ if true -}}"])
+@pytest.mark.parametrize("header", ["# Copyright\n", "# Copyright\n\n", "# Copyright\n---\n"])
+def test_helm_renders_a_new_header_apart_from_the_resource(tmp_path, opening, header):
+    result = merge_yaml(WEB, header + BUMPED, f"{opening}\n{WEB}{{{{- end }}}}\n")
+    (tmp_path / "templates").mkdir()
+    (tmp_path / "templates/web.yaml").write_text(result.text)
+    (tmp_path / "Chart.yaml").write_text("{apiVersion: v2, name: c, version: 1.0.0}")
+    rendered = subprocess.check_output([program("helm"), "template", tmp_path])
+    assert list(filter(None, yaml.safe_load_all(rendered))) == [yaml.safe_load(BUMPED)]
+
+
+COUNTING = edit(WEB, "value: a", "value: echo ${#items[@]}")
+
+
+@pytest.mark.parametrize(
+    ("name", "local"),
+    [
+        ("web.yaml", within(WEB)),
+        ("web.yaml", edit(WEB, "replicas: 1", "replicas: {{ n }}")),
+        ("web.yaml.j2", edit(WEB, "replicas: 1", 'replicas: "{{ n }}"')),
+    ],
+)
+def test_shell_length_from_upstream_is_reported_in_a_jinja_template(name, local):
+    result = merge_package(
+        {"web.yaml": WEB.encode()}, {"web.yaml": COUNTING.encode()}, {name: local.encode()}
+    )
+    with pytest.raises(jinja2.TemplateSyntaxError):
+        render(result.changes[0].after.content.decode())
+    (warning,) = result.warnings
+    assert warning.check == "local-template" and "{% raw %}" in warning.hint
+
+
+@pytest.mark.parametrize(
+    "local",
+    [edit(WEB, "replicas: 1", "replicas: {{ .Values.n }}"), f"{{% raw %}}\n{WEB}{{% endraw %}}\n"],
+    ids=["go", "raw"],
+)
+def test_shell_length_is_harmless_where_it_opens_no_tag(local):
+    result = merge_yaml(WEB, COUNTING, local)
+    assert "${#items[@]}" in result.text and not result.warnings
+
+
+def test_work_is_linear_in_the_number_of_conditional_items(calls):
+    def merging(count):
+        items = [f"        - name: E{n}\n          value: v{n % 10}\n" for n in range(count)]
+        original = WEB + "".join(items)
+        upstream = original.replace("value: v1\n", "value: new\n")
+        local = within(WEB + "".join(within(item) for item in items))
+        return lambda: merge_yaml(original, upstream, local)
+
+    assert not is_by_line(merging(20)())
+    assert calls(merging(500)) < 12 * calls(merging(50))

@@ -6,10 +6,10 @@ surviving nodes as before, and each block is kept as narrow as its entries allow
 
 from __future__ import annotations
 
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Sequence
-from itertools import filterfalse, pairwise, takewhile
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import filterfalse, takewhile
 from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.document import nodes
@@ -30,6 +30,8 @@ from pkgupdate.document.template import (
 )
 from pkgupdate.document.template_tags import TAG, count_tags
 from pkgupdate.document.values import Value
+from pkgupdate.document.write.template_spans import Span, SpanIndex
+from pkgupdate.document.write.template_whitespace import keep_lines_apart, trims_after, trims_before
 from pkgupdate.lines import detect_newline, indent_width, is_blank_or_comment, lines_of
 from pkgupdate.regex import regex
 
@@ -38,16 +40,6 @@ _INDENT: Final = regex(r"indent\b\D{1,9}(\d{1,3})")
 _PLAIN: Final = regex(r"[\w./:@=+-]*")
 ListMatcher: TypeAlias = Callable[[list[Value], list[Value]], dict[int, int]]
 """Maps the old positions of a list's items to the new ones."""
-
-
-class _Span(NamedTuple):
-    """The first and last line of an entry or value, before the merge and after it."""
-
-    start: int
-    end: int
-    new_start: int
-    new_end: int
-    is_leaf: bool = False
 
 
 class Restored(NamedTuple):
@@ -85,9 +77,8 @@ def rebuild_template(
     rows = _insert_new_documents(rows, starts[0], ends, added, rebuilt.newline)
     texts = [_with_final_newline(row.text, rebuilt.newline) for row in rows[:-1]]
     texts.append(rows[-1].text)
+    texts = keep_lines_apart(template.source.removeprefix(BOM), texts, rebuilt.newline)
     text = "".join(texts)
-    if _lines_after_trim_tags(text) != _lines_after_trim_tags(template.source.removeprefix(BOM)):
-        raise UnsafeTemplate
     if template.source.startswith(BOM):
         text = BOM + text
 
@@ -120,8 +111,8 @@ class _TemplateRebuilder:
         self._tags = count_tags(template.source).keys()
         self._pinned = set(template.pinned)
         self._hidden_lines = [hidden.line for hidden in template.hidden]
-        self._spans = [_Span(i, i, j, j) for i, j in align(lines_of(old_header), lines_of(header))]
-        self._added: list[tuple[int, _Span]] = []
+        self._spans = [Span(i, i, j, j) for i, j in align(lines_of(old_header), lines_of(header))]
+        self._added: list[tuple[int, Span]] = []
         self._sources: list[tuple[int, int, int, str]] = []
         self.lines: list[str] = lines_of(header)
         self.newline = detect_newline(template.source)
@@ -141,7 +132,7 @@ class _TemplateRebuilder:
         if marker and text:
             old_marker = old_start + _start_marker_index(old_lines)
             new_marker = new_start + _start_marker_index(new_lines)
-            self._spans.append(_Span(old_marker, old_marker, new_marker, new_marker))
+            self._spans.append(Span(old_marker, old_marker, new_marker, new_marker))
         if has_hidden or TAG.search(part.text):
             self._before, self._after = part.document, Document(text, first_line=new_start)
             old_root, new_root = self._before.root, self._after.root
@@ -149,17 +140,17 @@ class _TemplateRebuilder:
                 self._record_entry_position(old_root, new_root, self._line_span(old_root, new_root))
         elif text:  # a document without tags moves as one piece
             old_end, new_end = old_start + len(old_lines) - 1, len(self.lines) - 1
-            self._spans.append(_Span(old_start, old_end, new_start, new_end, is_leaf=True))
+            self._spans.append(Span(old_start, old_end, new_start, new_end, is_leaf=True))
         return new_start
 
     def _has_hidden_lines(self, after: int, until: int) -> bool:
         return bisect_right(self._hidden_lines, after) < bisect_right(self._hidden_lines, until)
 
-    def _line_span(self, old: Node, new: Node) -> _Span:
+    def _line_span(self, old: Node, new: Node) -> Span:
         before, after = self._before.line_number, self._after.line_number
-        return _Span(before(old.start), before(old.end), after(new.start), after(new.end))
+        return Span(before(old.start), before(old.end), after(new.start), after(new.end))
 
-    def _record_entry_position(self, old: Node, new: Node, span: _Span) -> None:
+    def _record_entry_position(self, old: Node, new: Node, span: Span) -> None:
         """Record the new position of an entry and its descendants."""
         self._spans.append(span)
         if not is_block(old) or not is_block(new):
@@ -176,11 +167,11 @@ class _TemplateRebuilder:
             # Statements inside a block scalar can be placed only if its lines are the same.
             self._require_unchanged(span)
             for new_line, old_line in enumerate(range(span.start, span.end + 1), span.new_start):
-                self._spans.append(_Span(old_line, old_line, new_line, new_line))
+                self._spans.append(Span(old_line, old_line, new_line, new_line))
         if isinstance(old, Scalar) and isinstance(new, Scalar):
             self._record_unquoted_source(old, new, span)
 
-    def _record_unquoted_source(self, old: Scalar, new: Scalar, span: _Span) -> None:
+    def _record_unquoted_source(self, old: Scalar, new: Scalar, span: Span) -> None:
         """Plan to remove the quotes that were added to read an expression as YAML."""
         source = self._template.quoted.get((span.start, self._before.geometry.column(old.start)))
         if not source or not TAG.search(new.text):
@@ -193,7 +184,7 @@ class _TemplateRebuilder:
         written = source.replace(old.text, new.text)
         self._sources.append((span.new_start, column, column + new.end - new.start, written))
 
-    def _match_entries(self, old: nodes.Collection, new: nodes.Collection, parent: _Span) -> None:
+    def _match_entries(self, old: nodes.Collection, new: nodes.Collection, parent: Span) -> None:
         pairs = _matching_entry_indexes(old, new, self._match_items)
         for i, j in pairs.items():
             before, after = old.entries[i], new.entries[j]
@@ -218,7 +209,7 @@ class _TemplateRebuilder:
                 raise UnsafeTemplate
             self._added.append((_entry_line(self._after, new, j), parent))
 
-    def _require_unchanged(self, span: _Span) -> None:
+    def _require_unchanged(self, span: Span) -> None:
         if self._old[span.start : span.end + 1] != self.lines[span.new_start : span.new_end + 1]:
             raise UnsafeTemplate
 
@@ -229,20 +220,26 @@ class _TemplateRebuilder:
         positions = []
         block_starts = [len(self._old)]  # the first item stands for "outside all blocks"
         floor = 0
+        spans = SpanIndex(self._spans, len(self.lines))
+        # Above `{{- if … -}}`, a new header comment would be joined to the first line of YAML.
+        top = [hidden.text for hidden in self._template.hidden if hidden.line == 0]
+        stays_at_top = any(map(trims_after, top))
         for hidden in self._template.hidden:
             block_start = block_starts[-max(hidden.closes, 1)]
-            low, high = self._hidden_line_bounds(hidden.line, block_start)
+            low, high = spans.bounds(hidden.line, block_start)
             # A block stays narrow: it opens as late and closes as early as it can. Comments and
             # blank lines that were inside it stay inside.
-            if hidden.opens and not hidden.closes and not hidden.emits:
-                old_trivia = _count_leading_trivia(self._old[hidden.line :])
-                new_trivia = _count_leading_trivia(self.lines[low:high][::-1])
+            if hidden.line == 0 and stays_at_top and self._has_only_trivia(low, high):
+                position = low
+            elif hidden.opens and not hidden.closes and not hidden.emits:
+                old_trivia = _count_trivia(self._old, range(hidden.line, len(self._old)))
+                new_trivia = _count_trivia(self.lines, reversed(range(low, high)))
                 position = max(high - min(old_trivia, new_trivia), floor)
             else:
                 if hidden.emits:
-                    low = self._move_below_new_children(hidden, low, high)
-                old_trivia = _count_leading_trivia(self._old[: hidden.line][::-1])
-                new_trivia = _count_leading_trivia(self.lines[low:high])
+                    low = self._move_below_new_children(hidden, spans, low, high)
+                old_trivia = _count_trivia(self._old, reversed(range(hidden.line)))
+                new_trivia = _count_trivia(self.lines, range(low, high))
                 position = floor = max(low + min(old_trivia, new_trivia), floor)
             if not low <= position <= high:
                 raise UnsafeTemplate  # entries moved across the statement
@@ -254,24 +251,19 @@ class _TemplateRebuilder:
             positions[index] = min(positions[index], positions[index + 1])
         return positions
 
-    def _hidden_line_bounds(self, line: int, block: int) -> tuple[int, int]:
-        """Return the positions that keep a hidden line of a block between the same nodes."""
-        ends = (
-            s.new_end if s.end < line and (s.is_leaf or s.start >= block) else s.new_start
-            for s in self._spans
-            if s.start < line
-        )
-        starts = (s.new_start for s in self._spans if s.start >= line)
-        return max(ends, default=-1) + 1, min(starts, default=len(self.lines))
+    def _has_only_trivia(self, start: int, end: int) -> bool:
+        return not _without_trivia(self.lines[start:end])
 
-    def _move_below_new_children(self, hidden: Hidden, low: int, high: int) -> int:
+    def _move_below_new_children(
+        self, hidden: Hidden, spans: SpanIndex, low: int, high: int
+    ) -> int:
         """Move a line that renders entries below the new children of the entry before it."""
-        above = hidden.line - 1 - _count_leading_trivia(self._old[: hidden.line][::-1])
-        span = next((s for s in reversed(self._spans) if above in (s.start, s.end)), None)
+        above = hidden.line - 1 - _count_trivia(self._old, reversed(range(hidden.line)))
+        span = spans.innermost_at(above)
         if above >= 0 and (span is None or not (span.is_leaf or span.start == above)):
             raise UnsafeTemplate
         if span and self._old[above].rstrip().endswith(":"):
-            self._require_unchanged(_Span(above, above, span.new_start, span.new_start))
+            self._require_unchanged(Span(above, above, span.new_start, span.new_start))
         width = _INDENT.search(hidden.text)
         column = int(width[1]) if width else indent_width(hidden.text)
         new = [i for i in range(low, high) if not is_blank_or_comment(self.lines[i])]
@@ -303,12 +295,16 @@ class _TemplateRebuilder:
 
     def new_lines_inside_blocks(self, positions: list[int]) -> Iterator[int]:
         """Yield the lines of new entries that lie in a block although their parent does not."""
-        blocks = [(lines.start, lines.stop) for *_, lines in self._template_blocks(positions)]
-        for line, parent in self._added:
-            if any(
-                a <= line < b and (parent.new_start < a or parent.new_end >= b) for a, b in blocks
-            ):
-                yield line
+        added = sorted(self._added)
+        added_lines = [line for line, _ in added]
+        for _, _, block in self._template_blocks(positions):
+            first, last = (
+                bisect_left(added_lines, block.start),
+                bisect_left(added_lines, block.stop),
+            )
+            for line, parent in added[first:last]:
+                if parent.new_start < block.start or parent.new_end >= block.stop:
+                    yield line
 
     def lines_with_original_tags(self) -> list[str]:
         """Return the merged lines with the expressions as the user wrote them."""
@@ -330,9 +326,10 @@ def _without_trivia(lines: Sequence[str]) -> list[str]:
     return list(filterfalse(is_blank_or_comment, lines))
 
 
-def _count_leading_trivia(lines: Sequence[str]) -> int:
-    """Count the leading blank lines and comments."""
-    return sum(1 for _ in takewhile(is_blank_or_comment, lines))
+def _count_trivia(lines: Sequence[str], numbers: Iterable[int]) -> int:
+    """Count the blank lines and comments with which a run of line numbers begins."""
+    trivia = takewhile(lambda number: is_blank_or_comment(lines[number]), numbers)
+    return len(list(trivia))
 
 
 def _matching_entry_indexes(
@@ -378,7 +375,7 @@ def _insert_new_documents(
     outside[ends[-1]] = len(rows)
     first = next((i for i, row in enumerate(rows) if row.hidden or row.line >= top), 0)
     # `{{-` would join a separator above it to the first line of the template.
-    starts_with_trim = rows[first].hidden and rows[first].text.lstrip()[2:3] == "-"
+    starts_with_trim = rows[first].hidden and trims_before(rows[first].text)
     separator = f"---{newline}"
     inserted: dict[int, list[_Row]] = defaultdict(list)
     for predecessor, text in added:
@@ -406,13 +403,3 @@ def _rows_outside_blocks(rows: list[_Row]) -> dict[int, int]:
         if row.hidden:
             depth += row.hidden.opens - row.hidden.closes
     return outside
-
-
-def _lines_after_trim_tags(text: str) -> list[tuple[int, bool, bool]]:
-    """Describe the line after each tag that removes the whitespace which follows it."""
-    lines = [*filter(str.strip, lines_of(text)), ""]
-    return [
-        (indent_width(below), below.startswith("---"), is_blank_or_comment(below))
-        for line, below in pairwise(lines)
-        if line.rstrip().endswith(("-}}", "-%}", "-#}"))
-    ]

@@ -69,29 +69,46 @@ def _is_yaml(line: str) -> bool:
 def _unchanged_copies(old: list[str], new: list[str]) -> list[int]:
     """Return where the unchanged blocks start that define the same entry as a changed block."""
     before, after = _conditional_blocks(old), _conditional_blocks(new)
+    if len(before) != len(after):
+        return []
+    parents = _parent_lines(before, old)
     changed, unchanged = set(), defaultdict(list)
-    for was, now in zip(before, after, strict=True) if len(before) == len(after) else ():
+    for was, now in zip(before, after, strict=True):
+        entry = _first_entry_of_block(was, parents.get(was.start, -1))
         if was.lines != now.lines:
-            changed.add(_first_entry_of_block(was, old))
-        elif entry := _first_entry_of_block(was, old):
+            changed.add(entry)
+        elif entry:
             unchanged[entry].append(now.start)
     return sorted(start for entry in unchanged if entry in changed for start in unchanged[entry])
 
 
-def _first_entry_of_block(block: _Block, lines: list[str]) -> tuple[object, ...]:
+def _parent_lines(blocks: list[_Block], lines: list[str]) -> dict[int, int]:
+    """Map the start of each block to the line of the key, item or separator that contains it."""
+    depths = {block.start: _indent_depth(block.lines[0]) for block in blocks if block.lines}
+    parents = {}
+    enclosing = [(-1, -1)]  # the depth and number of each line that is still open
+    for number, line in enumerate(lines):
+        if number in depths:
+            shallower = (start for depth, start in reversed(enclosing) if depth < depths[number])
+            parents[number] = next(shallower)
+        if line.startswith("---"):
+            enclosing = [(-1, number)]
+        elif _is_yaml(line):
+            depth = _indent_depth(line)
+            while enclosing[-1][0] >= depth:
+                enclosing.pop()
+            enclosing.append((depth, number))
+    return parents
+
+
+def _first_entry_of_block(block: _Block, parent: int) -> tuple[object, ...]:
     """Identify what a block begins with: a resource, or else an entry and its parent's line."""
     first = block.lines[0] if block.lines else ""
     if first.startswith(("apiVersion:", "kind:")):
         return tuple(sorted(_IDENTITY.findall("".join(block.lines))[:2]))
     if not (entry := _ENTRY.match(first)):
         return ()
-    parents = (
-        i
-        for i in reversed(range(block.start))
-        if lines[i].startswith("---")
-        or (_is_yaml(lines[i]) and _indent_depth(lines[i]) < _indent_depth(first))
-    )
-    return entry[0].rstrip(), next(parents, -1)
+    return entry[0].rstrip(), parent
 
 
 def _indent_depth(line: str) -> int:

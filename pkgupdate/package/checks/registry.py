@@ -80,6 +80,12 @@ def _check_generators(ctx: CheckContext) -> Iterator[Finding]:
     return generators.unapplied_generators(ctx)
 
 
+def _check_template_braces(ctx: CheckContext) -> Iterator[Finding]:
+    from pkgupdate.package.checks import template_braces
+
+    return template_braces.unclosed_openings(ctx)
+
+
 _ACCESS = Note("follows_contents", Rule.EXCLUSIVE)
 _RENAME = Note("follows_contents", Rule.AMBIGUOUS, Subject.RESOURCE, leads=True)
 _COPY = Note("follows_files", Rule.AMBIGUOUS, Subject.RESOURCE)
@@ -155,7 +161,10 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(syntax.unbalanced_templates, when.changes_file_with_word("{{")),
     ],
     # Restoring a template reports the other causes.
-    "local-template": [Probe(conditions.partly_updated_entries, when.changes_files)],
+    "local-template": [
+        Probe(conditions.partly_updated_entries, when.changes_files),
+        Probe(_check_template_braces, when.changes_file_with_word("{#", "{%", "{{")),
+    ],
     "permissions": [Probe(permissions.changed_permissions, when.merges_resources, _ACCESS)],
     "heuristic-match": [Probe(guesses.heuristic_matches, when.has_heuristic_matches)],
     "possible-rename": [
