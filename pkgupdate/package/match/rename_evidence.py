@@ -59,10 +59,23 @@ def confirms_rename(
 def contradicts_rename(around: MatchContext, old: Resource, new: Resource) -> bool:
     """Return whether other resources still use the old name, or already used the new one."""
     before, after = around.resources_by_word
-    return bool(
-        _resources_using_name(after, metadata_name(old), new)
-        or _resources_using_name(before, metadata_name(new), old)
-    )
+    if _resources_using_name(before, metadata_name(new), old):
+        return True
+    users = _resources_using_name(after, metadata_name(old), new)
+    # Charts give one name to a Deployment, its Service and its ServiceAccount. If only the
+    # Deployment is renamed, the remaining uses mean the others, and its selector shows who it is.
+    kinds_with_old_name = {key[1].kind for key in _referrers_with_name(users, metadata_name(old))}
+    if kinds_with_old_name and _is_workload_with_same_selector(old, new):
+        return bool(old.identity and old.identity.kind in kinds_with_old_name)
+    return bool(users)
+
+
+def _is_workload_with_same_selector(old: Resource, new: Resource) -> bool:
+    def selector(resource: Resource) -> set[Feature]:
+        return {(path, text) for path, text in resource.features if "matchLabels" in path[:3]}
+
+    runs_image = any(path[-1:] == ("image",) for path, _ in old.key_strings)
+    return runs_image and bool(selector(old)) and selector(old) == selector(new)
 
 
 def metadata_name(resource: Resource) -> str:

@@ -1,0 +1,35 @@
+"""A renamed workload is followed although resources of other kinds keep its old name."""
+
+import pytest
+
+from pkgupdate.api import merge_package
+
+SERVICE = "apiVersion: v1\nkind: Service\nmetadata:\n  name: shop\nspec:\n  selector: {app: shop}\n"
+WEB = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: shop
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: shop}}
+  template:
+    metadata: {labels: {app: shop}}
+    spec:
+      containers:
+      - name: main
+        image: example.com/web:1
+        args: [serve, --port=80, --workers=2, --log=json]
+        env:
+        - {name: MODE, value: live}
+"""
+EDIT = "        - {name: REGION, value: north}\n"
+
+
+@pytest.mark.parametrize(("selected", "is_followed"), [("shop", True), ("front", False)])
+def test_rename_is_followed_only_if_the_selector_stays(selected, is_followed):
+    renamed = WEB.replace("name: shop", "name: front").replace("web:1", "web:2")
+    renamed = renamed.replace("app: shop", f"app: {selected}")
+    sides = ({"s.yaml": SERVICE.encode(), "w.yaml": t.encode()} for t in (WEB, renamed, WEB + EDIT))
+    (change,) = merge_package(*sides).changes
+    assert (change.after.content.decode() == renamed + EDIT) == is_followed
