@@ -339,12 +339,15 @@ def apply_finding_rules(
 
 def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWarning]:
     """Return the warnings that need no earlier version. `fail` is `--fail-on-warning`."""
+    from pkgupdate.git.expiring_certificates import expiring_certificates
+
     with convert_read_errors(root):
         tree, directory = _package_own_files(root, start)
         found = merge_warnings(root, Sides(EMPTY_TREE, EMPTY_TREE, EMPTY_TREE), tree, fail)
-    return [
-        warning.below(directory) for warning in found if warning.check in _SINGLE_VERSION_CHECKS
-    ]
+        warnings = [warning for warning in found if warning.check in _SINGLE_VERSION_CHECKS]
+        policy = config_after_merge(root, fail).policy()
+        warnings += apply_warning_rules(expiring_certificates(tree), policy)
+    return [warning.below(directory) for warning in warnings]
 
 
 def merge_warnings(

@@ -18,6 +18,7 @@ from functools import partial
 from itertools import groupby
 from typing import Final, NamedTuple
 
+from pkgupdate.certificates import deciding_certificate
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.stream import Part
@@ -167,7 +168,8 @@ def keep_generated_values(
     """
     generated = list(_find_generated_values(first, second))
     previous = PreviousResources(base, first)
-    kept_words = _find_kept_words(generated, previous, PreviousResources(local, first))
+    local_values = _previous_values(generated, PreviousResources(local, first))
+    kept_words = _find_kept_words(generated, previous, local_values)
     _renew_hashes(generated, kept_words, [*passwords, *_secret_texts(first)])
     for value in generated:
         value.apply_kept_values(kept_words)
@@ -186,14 +188,38 @@ def keep_generated_values(
         if value.problem:
             place = value.file, str(value.identity), value.steps
             stabilized.warnings.append(MergeWarning("generated-value", *place, value.problem))
+    stabilized.warnings.extend(_stale_certificates(local_values))
     return stabilized
 
 
+def _stale_certificates(
+    local_values: Mapping[_GeneratedValue, tuple[str, str]],
+) -> Iterator[MergeWarning]:
+    """Compare the certificates that stay with those that `helm upgrade` would have issued."""
+    seen = set()  # an authority appears in the Secret and in each webhook
+    for value, (local_text, _) in local_values.items():
+        rendered = deciding_certificate(value.scalar.text)
+        kept = deciding_certificate(local_text) if rendered else None
+        if not rendered or not kept or kept in seen:
+            continue
+        seen.add(kept)
+        problems = [kept.expiry_problem()]
+        # A host name with a generated part differs between the two renders.
+        other = deciding_certificate(value.other) or rendered
+        if missing := sorted((rendered.hosts & other.hosts) - kept.hosts):
+            problems.append(f"lacks the host names {', '.join(missing)}")
+        if any(problems):
+            message = f"the kept certificate {' and '.join(filter(None, problems))}"
+            place = value.file, str(value.identity), value.steps
+            yield MergeWarning("stale-certificate", *place, message)
+
+
 def _find_kept_words(
-    generated: Sequence[_GeneratedValue], base: PreviousResources, local: PreviousResources
+    generated: Sequence[_GeneratedValue],
+    base: PreviousResources,
+    local_values: Mapping[_GeneratedValue, tuple[str, str]],
 ) -> dict[str, str]:
     """Look up the previous parts of each value, and map each generated word to the one to keep."""
-    local_values = _previous_values(generated, local)
     for value, (text, source) in _previous_values(generated, base).items():
         value.old, value.source = text, source
     kept_words: dict[str, str] = {}
@@ -302,17 +328,32 @@ def _renew_hashes(
 def _renew_checksums(
     generated: Sequence[_GeneratedValue], previous: PreviousResources, files: Files
 ) -> None:
-    """Renew checksums if the data that they may cover has changed."""
+    """Renew checksums if the data that they may cover has changed.
+
+    A checksum annotation restarts pods. One that differs between renders covers a generated
+    value, and may also cover any ConfigMap or Secret that its workload mentions.
+    """
+    checksums = [value for value in generated if value.is_checksum]
     has_generated = {(value.file, value.identity.kind) for value in generated}
     for file, identity, part in list_resources(files):
-        if identity.kind not in ("Secret", "ConfigMap"):
+        if not checksums or identity.kind not in ("Secret", "ConfigMap"):
             continue
         old = previous.find_counterpart(file, identity)
-        if old and (file, identity.kind) in has_generated and _has_changed_data(old, part):
-            # A checksum annotation restarts pods, so it must change when the data does.
-            for value in generated:
-                if value.is_checksum:
-                    value.result = value.scalar.text
+        if not old or not _has_changed_data(old, part):
+            continue
+        for value in checksums:
+            if (file, identity.kind) in has_generated or _mentions(value.document, identity.name):
+                value.result = value.scalar.text
+
+
+def _mentions(workload: Document, name: str) -> bool:
+    """Return whether a pod refers to a name, as in a volume or `--configmap=shop/web`."""
+    word = re.compile(rf"(?<![\w.-]){re.escape(name)}(?![\w.-])")
+    for steps, scalar in walk_scalars(workload.root):
+        is_label = "metadata" in steps or "selector" in steps
+        if not is_label and word.search(scalar.text):
+            return True
+    return False
 
 
 def _has_changed_data(old: Document, new: Part) -> bool:

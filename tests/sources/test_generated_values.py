@@ -13,6 +13,7 @@ import pytest
 import yaml
 
 from tests.sources.test_generators_and_urls import change, documents
+from tests.support.forks import config_map
 
 
 class Generator:
@@ -197,3 +198,21 @@ def test_checksum_changes_only_with_the_configuration(generator, fork, port):
     fork.ok("update", "p@2", *runs(port), "--allow-dirty")
     assert (documents(fork)[1] == before) == (port == "80")
     assert "Nothing to do" in fork.ok("update", "p@2", *runs(port), "--allow-dirty")
+
+
+@pytest.mark.parametrize(("mounted", "is_renewed"), [("settings", True), ("other", False)])
+def test_checksum_over_a_secret_also_follows_the_config_map_of_its_pod(fork, mounted, is_renewed):
+    def run(number, level):
+        checksum = f"name: a\n  annotations: {{checksum/all: {number:a<64}}}\n"
+        text = secret(password=f"Generated{number}Word") + "---\n"
+        text += pod(f"--config={mounted}").replace("name: a\n", checksum)
+        Path(f"../{number}").mkdir()
+        Path(f"../{number}/app.yaml").write_text(text)
+        Path(f"../{number}/config.yaml").write_text(config_map("settings", level=level))
+        return f"--from=../{number}"
+
+    fork.ok("get", run(1, "info"), run(2, "info"), "p@1")
+    fork.edit({})
+    fork.ok("update", "p@2", run(3, "debug"), run(4, "debug"))
+    assert "Generated1Word" in fork.read("app.yaml")
+    assert ("3aaa" in fork.read("app.yaml")) == is_renewed
