@@ -5,3 +5,5 @@ from typing import Final
 YAML_SUFFIXES: Final = (".yaml", ".yml")
 MANIFEST_SUFFIXES: Final = (*YAML_SUFFIXES, ".json")
 """The files that `kubectl apply` reads in a folder."""
+INSTALL_SUFFIX: Final = ".yaml.install"
+"""Holds a chart's install hooks: YAML that kubectl reads only if a command names the file."""

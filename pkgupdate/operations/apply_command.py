@@ -1,77 +1,225 @@
-"""Build the `kubectl` command that deploys a package of plain manifests."""
+"""Build the `kubectl` commands that deploy a package of plain manifests, as Helm would."""
 
 from __future__ import annotations
 
 import json
 import posixpath
-from collections.abc import Mapping
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from functools import cached_property
 from shlex import join
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.file_names import MANIFEST_SUFFIXES
+from pkgupdate.document.encoding import decode
+from pkgupdate.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.package.checks.context import split_manifests
+from pkgupdate.package.checks.excerpts import abridge_manifest
 from pkgupdate.package.checks.refusals import oversized_in_file
+from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.tree import FileState
 from pkgupdate.references.fields import value_at_path
-from pkgupdate.references.index import Manifest, is_built_in_group
-from pkgupdate.sources.previous_values import list_resources
+from pkgupdate.references.index import Manifest
+from pkgupdate.sources.helm_hooks import hook_events, is_kept_on_removal, runs_to_completion
 
 _CRD: Final = "CustomResourceDefinition"
 
 
-def kubectl_apply_command(folder: str, files: Mapping[str, FileState]) -> str:
-    """Return the command, or an empty string if the package has other YAML than resources."""
-    found = list_resources({p: s for p, s in files.items() if p.endswith(MANIFEST_SUFFIXES)})
-    apply = ["kubectl", "apply"]
-    apply += ["--server-side"] * any(
-        any(oversized_in_file(file, part.text)) for file, _, part in found
-    )
-    if kustomizations := [path for path in files if is_kustomization(path)]:
-        return join([*apply, "-k", folder]) if any("/" not in p for p in kustomizations) else ""
-    if not found or not all(identity.kind for _, identity, _ in found):
+class PackageManifests:
+    """One version of a package, as kubectl reads it."""
+
+    def __init__(self, files: Mapping[str, FileState]) -> None:
+        self._files = files
+        options = json.loads(read_kptfile(files[KPTFILE].content).tracking.get("helm") or "{}")
+        self.release_namespace: str = options.get("namespace", "")
+        self.kustomizations = [path for path in files if is_kustomization(path)]
+        self.install_files = sorted(path for path in files if path.endswith(INSTALL_SUFFIX))
+
+    def _texts(self, paths: Iterable[str]) -> Iterator[tuple[str, str]]:
+        for path in sorted(paths):
+            if self._files[path].kind.is_file:
+                yield path, decode(self._files[path].content) or ""
+
+    def _read(self, paths: Iterable[str]) -> list[Manifest]:
+        documents: list[Manifest] = []
+        for path, text in self._texts(paths):
+            documents += [m for m in split_manifests(path, text) if not m.part.is_empty]
+        return documents
+
+    @cached_property
+    def _manifest_paths(self) -> list[str]:
+        return [path for path in self._files if path.endswith(MANIFEST_SUFFIXES)]
+
+    @cached_property
+    def documents(self) -> list[Manifest]:
+        """The documents that `kubectl apply -R` reads, in its order."""
+        return self._read(self._manifest_paths)
+
+    @cached_property
+    def install_hooks(self) -> list[Manifest]:
+        """The documents that only a new cluster needs."""
+        return self._read(self.install_files)
+
+    @cached_property
+    def needs_server_side(self) -> bool:
+        """Whether a resource is too large for client-side apply."""
+        texts = self._texts(self._manifest_paths)
+        return any(any(oversized_in_file(path, text)) for path, text in texts)
+
+    @cached_property
+    def crds(self) -> dict[tuple[str, str], Manifest]:
+        """The CRDs without their schemas, by the group and kind that they define."""
+        crds = {}
+        for document in self.documents:
+            if document.kind == _CRD:
+                crd = document.reduced_to(abridge_manifest(document.text))
+                group = str(value_at_path(crd.data, "spec.group"))
+                crds[group, str(value_at_path(crd.data, "spec.names.kind"))] = crd
+        return crds
+
+    def has_known_scope(self, resource: Manifest) -> bool:
+        """Return whether Kubernetes or the package defines a resource's kind."""
+        return resource.is_built_in or (resource.group, resource.kind) in self.crds
+
+    def is_namespaced(self, resource: Manifest) -> bool:
+        """Return whether a resource lives in a namespace. Unknown kinds usually do."""
+        if resource.is_built_in:
+            return resource.kind not in profiles.names("functions", "cluster_scoped")
+        crd = self.crds.get((resource.group, resource.kind))
+        return not crd or value_at_path(crd.data, "spec.scope") != "Cluster"
+
+    def namespace_of(self, resource: Manifest) -> str:
+        """Return where a resource is deployed; empty if nowhere, or if the context decides."""
+        if not self.is_namespaced(resource):
+            return ""
+        return resource.namespace or self.release_namespace
+
+
+def steps_after_get(folder: str, package: PackageManifests) -> Iterator[str]:
+    """Yield the commands that install a package."""
+    if not (command := _apply_command(folder, package)):
+        return
+    yield f"{command}   # deploys it"
+    if package.install_files:
+        apply = _apply_words(package, package.install_hooks)
+        files = _file_options(folder, package.install_files)
+        yield f"{join([*apply, *files])}   # install hooks: run once, on a new cluster"
+
+
+def steps_after_update(folder: str, old: PackageManifests, new: PackageManifests) -> Iterator[str]:
+    """Yield the commands that bring a cluster from one version to the next, in their order."""
+    if not (command := _apply_command(folder, new)):
+        return
+    # kustomize may rename resources, so their files do not show what to delete.
+    is_plain = not old.kustomizations and not new.kustomizations
+    if is_plain and (delete := _delete_command(old, _changed_hook_jobs(old, new))):
+        yield f"{delete}   # lets the changed hooks run again"
+    is_changed = command != _apply_command(folder, old)
+    yield f"{command}   # deploys it{'; this command has changed' if is_changed else ''}"
+    if not is_plain:
+        return
+    destructive_kinds = profiles.rows("lifecycle", "destructive")[0]["effects"]
+    removed = list(_removed_resources(old, new))
+    with_data = [m for m in removed if m.is_built_in and m.kind in destructive_kinds]
+    if delete := _delete_command(old, [m for m in removed if m not in with_data]):
+        yield f"{delete}   # removes what the package no longer has"
+    if delete := _delete_command(old, with_data):
+        yield f"{delete}   # these were removed too, but may hold data: back it up first"
+
+
+def _apply_command(folder: str, package: PackageManifests) -> str:
+    """Return the command, or an empty string if the package has other YAML than resources.
+
+    People copy it into a pipeline, so it also covers the subfolders and the resources without a
+    namespace that a later version may add.
+    """
+    if package.kustomizations:
+        if all("/" in path for path in package.kustomizations):
+            return ""
+        server_side = ["--server-side"] if package.needs_server_side else []
+        return join(["kubectl", "apply", *server_side, "-k", folder])
+    if not package.documents or not all(document.kind for document in package.documents):
         return ""
-    identities = [identity for _, identity, _ in found]
-    crds = [(file, Manifest(part, None).data) for file, one, part in found if one.kind == _CRD]
-    scopes = {
-        (value_at_path(crd, "spec.group"), value_at_path(crd, "spec.names.kind")): value_at_path(
-            crd, "spec.scope"
-        )
-        for _, crd in crds
-    }
-    namespaces = {i.namespace for i in identities if _is_namespaced(i, scopes)}
-    release = json.loads(read_kptfile(files[KPTFILE].content).tracking.get("helm") or "{}")
+    apply = _apply_words(package, package.documents)
+    command = ""
+    if package.release_namespace and "-n" not in apply:
+        namespace = "--namespace", package.release_namespace
+        command = join(["kubectl", "config", "set-context", "--current", *namespace]) + " && "
+    return command + _prerequisites(folder, package, apply) + join([*apply, "-R", "-f", folder])
+
+
+def _apply_words(package: PackageManifests, resources: Iterable[Manifest]) -> list[str]:
+    words = ["kubectl", "apply"]
+    if package.needs_server_side:
+        words.append("--server-side")
+    # kubectl refuses resources whose namespace differs from `-n`.
+    namespaces = {package.namespace_of(resource) for resource in resources}
+    if package.release_namespace and namespaces <= {"", package.release_namespace}:
+        words += "-n", package.release_namespace
+    return words
+
+
+def _prerequisites(folder: str, package: PackageManifests, apply: list[str]) -> str:
+    """Apply namespaces and CRDs first: kubectl reads files in alphabetical order."""
+    custom = [m for m in package.documents if (m.group, m.kind) in package.crds]
+    used_crds = {package.crds[m.group, m.kind] for m in custom}
+    first_file = package.documents[0].file
+    files = {m.file for m in package.documents if m.kind == "Namespace" and m.file != first_file}
+    files |= {crd.file for crd in used_crds}
+    if not files:
+        return ""
+    command = join([*apply, *_file_options(folder, sorted(files))])
+    # A custom resource in the same file as a new CRD fails the first time.
+    command += "; " if any(m.file in files for m in custom) else " && "
+    if used_crds:
+        names = sorted(f"crd/{crd.name}" for crd in used_crds)
+        command += join(["kubectl", "wait", "--for=condition=Established", *names]) + " && "
+    return command
+
+
+def _file_options(folder: str, paths: Iterable[str]) -> list[str]:
+    options: list[str] = []
+    for path in paths:
+        options += "-f", posixpath.join(folder, path)
+    return options
+
+
+def _removed_resources(old: PackageManifests, new: PackageManifests) -> Iterator[Manifest]:
+    """Yield the objects that `helm upgrade` would delete. In doubt, an object still exists."""
+    remaining = defaultdict(set)
+    for resource in new.documents:
+        group, kind, _, name = resource.cluster_key
+        remaining[group, kind, name].add(new.namespace_of(resource))
+    for resource in filter(is_deployed, old.documents):
+        group, kind, _, name = resource.cluster_key
+        namespace, namespaces = old.namespace_of(resource), remaining[group, kind, name]
+        is_namespace_known = old.has_known_scope(resource) and namespace and "" not in namespaces
+        is_moved = is_namespace_known and namespace not in namespaces
+        if (is_moved or not namespaces) and not is_kept_on_removal(resource):
+            yield resource
+
+
+def _changed_hook_jobs(old: PackageManifests, new: PackageManifests) -> list[Manifest]:
+    """Return the hooks that Helm would delete and create again, because a Job is immutable."""
+    hooks = {m.cluster_key: m for m in new.documents if runs_to_completion(m.kind)}
+    changed = []
+    for resource in filter(is_deployed, old.documents):
+        hook = hooks.get(resource.cluster_key)
+        if hook and hook_events(hook.text) and hook.data != resource.data:
+            changed.append(resource)
+    return changed
+
+
+def _delete_command(package: PackageManifests, resources: Iterable[Manifest]) -> str:
+    by_namespace = defaultdict(list)
+    for resource in resources:
+        kind = ".".join(filter(None, (resource.kind.lower(), resource.group)))
+        by_namespace[package.namespace_of(resource)].append(f"{kind}/{resource.name}")
     commands = []
-    if "" in namespaces and (namespace := release.get("namespace")):
-        if namespaces <= {"", namespace}:
-            apply += ("-n", namespace)
-        else:  # kubectl refuses resources whose namespace differs from `-n`
-            commands.append(
-                ["kubectl", "config", "set-context", "--current", "--namespace", namespace]
-            )
-    everything = [*apply, *["-R"] * any("/" in file for file, _, _ in found), "-f", folder]
-    # kubectl reads files in alphabetical order, and fails on a namespace or kind that comes later.
-    used = {(i.group, i.kind) for i in identities} & scopes.keys()
-    first = {
-        f
-        for f, crd in crds
-        if (value_at_path(crd, "spec.group"), value_at_path(crd, "spec.names.kind")) in used
-    }
-    first |= {
-        f
-        for f, identity, _ in found
-        if identity.kind == "Namespace" and f != min(r[0] for r in found)
-    }
-    if first:
-        paths = (posixpath.join(folder, file) for file in sorted(first))
-        commands.append([*apply, *(word for path in paths for word in ("-f", path))])
-    return " && ".join(map(join, [*commands, everything]))
-
-
-def _is_namespaced(identity: Identity, scopes: Mapping[tuple[str, str], str]) -> bool:
-    if is_built_in_group(identity.group):
-        return identity.kind not in profiles.names("functions", "cluster_scoped")
-    return scopes.get((identity.group, identity.kind)) != "Cluster"
+    for namespace, names in sorted(by_namespace.items()):
+        scope = ["-n", namespace] if namespace else []
+        commands.append(join(["kubectl", "delete", "--ignore-not-found", *scope, *sorted(names)]))
+    return " && ".join(commands)

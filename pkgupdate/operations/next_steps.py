@@ -5,10 +5,14 @@ from __future__ import annotations
 import os
 import shlex
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 
+from pkgupdate.errors import PackageError
+from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import DiskTree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policies import creates_policy_file
@@ -63,6 +67,8 @@ def next_steps(
         for name in (each if len(each) <= FEW else ["PKG"])
     ]
     steps += [f"pkgupdate undo {names}   # {effect}"] if has_undo else []
+    for root, changes in written.items():
+        steps += _deploy_steps(root, list(changes))
     schemas = {
         policy_schema_path(r) for r, changes in written.items() if creates_policy_file(changes)
     }
@@ -84,6 +90,26 @@ def next_steps(
     else:
         look = f"{git} diff"
     return f"{look} -- {where}", *steps
+
+
+def _deploy_steps(root: Path, changes: Sequence[FileChange]) -> list[str]:
+    """Suggest how to deploy a written update of a package that has a stored base."""
+    if not any(change.path == BASE_FILE and change.before for change in changes):
+        return []
+    from pkgupdate.operations.apply_command import PackageManifests, steps_after_update
+
+    tree = DiskTree(root)
+    after = {path: state for path in tree.entries if (state := read_file_state(tree, path))}
+    before = dict(after)
+    for change in changes:
+        if change.before:
+            before[change.path] = change.before
+        else:
+            before.pop(change.path, None)
+    with suppress(PackageError):  # the Kptfile has conflict markers, so nothing can be deployed
+        old, new = PackageManifests(before), PackageManifests(after)
+        return list(steps_after_update(os.path.relpath(root), old, new))
+    return []
 
 
 def add_real_run_command(
@@ -110,11 +136,10 @@ def next_steps_after_get(plan: Plan) -> Iterator[str]:
         add, why = ("add --force", "   # Git ignores some of its files") if hidden else ("add", "")
         yield f"git {add} -- {folder} && git commit --message {message}{why}"
     if is_non_git_source(plan.packages[0].repo):
-        from pkgupdate.operations.apply_command import kubectl_apply_command
+        from pkgupdate.operations.apply_command import PackageManifests, steps_after_get
 
         files = {change.path: change.after for change in plan.changes if change.after}
-        if command := kubectl_apply_command(shlex.split(folder)[0], files):
-            yield f"{command}   # deploys it"
+        yield from steps_after_get(shlex.split(folder)[0], PackageManifests(files))
     if plan.packages[0].repo.startswith("generator::"):
         yield f"pkgupdate update {folder}@LABEL --from -   # merges the next output"
     else:

@@ -99,9 +99,11 @@ def fetch_non_git_versions(
     notes = [*findings.notes, *_version_warnings(old, new, given)] if new != old else []
     warnings = findings.warnings
     if kptfile.source_type == "helm":
-        from pkgupdate.sources.helm_findings import edited_hook_warnings
+        from pkgupdate.sources.helm_findings import edited_hook_warnings, upgrade_only_warnings
 
         warnings += edited_hook_warnings(_file_states(local), original)
+        if old.files and old.version != version:
+            warnings += upgrade_only_warnings(download.upgrade_only, _file_states(local))
         warnings += _check_unused_helm_values(download, old.version, download_version, notes)
     tracking |= {
         "version": version,
@@ -154,6 +156,12 @@ def _upstream_files(
     if new:
         caveat = "; if they depend on kept ones, as a certificate does on its CA, use --rotate"
         notes.append(f"newly generated values: {_abbreviate_names(new)}{caveat if kept else ''}")
+    is_first_fetch = not old.files and own.keys() <= {KPTFILE}
+    if new and is_first_fetch and download.helm:
+        notes.append(
+            "applying this over a live Helm release replaces its generated values. To keep them, "
+            "save `helm get manifest RELEASE` in the folder, and run `pkgupdate adopt --chart`"
+        )
     return files, _Findings(notes, warnings)
 
 

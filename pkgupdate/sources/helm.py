@@ -15,9 +15,10 @@ from typing import Any, Final
 from pkgupdate.credentials import password_name_pattern
 from pkgupdate.document.stream import Part, Stream, strip_start_marker
 from pkgupdate.errors import Location, PackageError, UpstreamError
-from pkgupdate.file_names import YAML_SUFFIXES
+from pkgupdate.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.limits import check_size_limit
+from pkgupdate.listing import abbreviate_names
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
@@ -33,7 +34,8 @@ from pkgupdate.sources.helm_effects import (
     unused_values,
     values_with_source_file,
 )
-from pkgupdate.sources.helm_hooks import is_never_deployed, is_teardown_hook
+from pkgupdate.sources.helm_hooks import is_never_deployed, is_one_time_hook, is_teardown_hook
+from pkgupdate.sources.helm_upgrade import UpgradeDifferences, upgrade_differences
 from pkgupdate.sources.oci import OciSource
 from pkgupdate.sources.programs import run_program
 from pkgupdate.sources.source import (
@@ -51,6 +53,7 @@ _EXACT = re.compile(r"sha\d+:|v?\d+\.\d+\.\d")
 _SOURCE = re.compile(r"\A\s*# Source: [^/\n]+/(.+)")
 _CONTENT = re.compile(r"^[ \t]*[^#\s]", re.MULTILINE)
 _HOOK = re.compile(rb"""helm\.sh/hook["']?:""")
+_LISTED: Final = 8
 _OPTIONS: Final = {
     "releaseName": str,
     "namespace": str,
@@ -164,10 +167,22 @@ class HelmSource:
             trials, given = TrialRenders(render, *outputs), values_with_source_file(self.values)
             apis = _missing_apis(chart, options, trials)
             unused = tuple(unused_values(chart, given, trials))
-        hooks = [path for path, state in first.items() if _HOOK.search(state.content)]
+            on_upgrade = UpgradeDifferences()
+            if chart.distinguishes_upgrades:
+                # Charts that `lookup` their passwords refuse an upgrade without a cluster.
+                with suppress(UpstreamError):
+                    upgrade, _ = split_render(render({}, (), is_upgrade=True))
+                    on_upgrade = upgrade_differences(first, second, upgrade)
+        one_time = [path for path in first if path.endswith(INSTALL_SUFFIX)]
+        hooks = [p for p, state in first.items() if _HOOK.search(state.content)]
+        hooks = [path for path in hooks if path not in one_time]
         notes = {
             "this chart is deprecated": chart.metadata.get("deprecated") == "true",
             f"Helm hooks become ordinary resources: {', '.join(hooks)}": hooks,
+            "hooks that Helm runs only on install are in files that kubectl skips; apply them "
+            f"once to a new cluster: {abbreviate_names(one_time, most=_LISTED)}": one_time,
+            "`helm upgrade` would change or delete these, which are rendered as for an install: "
+            f"{abbreviate_names(on_upgrade.changed, most=_LISTED)}": on_upgrade.changed,
             f"left out hooks that Helm runs only on delete or rollback: {', '.join(omitted)}": (
                 omitted
             ),
@@ -192,6 +207,7 @@ class HelmSource:
             unused=unused,
             passwords=_password_candidates(chart, given),
             secrets=tuple(_secret_values(given)),
+            upgrade_only=on_upgrade.added,
         )
 
     def _pull_chart(self, folder: str, version: str) -> Path:
@@ -208,6 +224,8 @@ class HelmSource:
         options: Mapping[str, Any],
         overrides: Mapping[str, Any],
         apis: Sequence[str],
+        *,
+        is_upgrade: bool = False,
     ) -> bytes:
         """Run `helm template`. `--skip-tests` would also drop a `pre-install,test` hook."""
         apis = [
@@ -221,6 +239,8 @@ class HelmSource:
             f"--api-versions={','.join(apis)}",
             "--include-crds",
         ]
+        if is_upgrade:
+            words.append("--is-upgrade")
         names = {}
         files = [*self.values.items(), ("a trial value", json.dumps(overrides).encode())]
         for number, (name, content) in enumerate(files):
@@ -318,6 +338,8 @@ def split_render(output: bytes) -> tuple[Files, list[str]]:
             path += "" if path.endswith(YAML_SUFFIXES) else ".yaml"
         if is_teardown_hook(text):
             omitted.append(str(document_identity(Part(text, path, 1))))
+        elif is_one_time_hook(text):
+            documents[path.rpartition(".")[0] + INSTALL_SUFFIX].append(text)
         elif _CONTENT.search(text) and not is_never_deployed(text):
             documents[path].append(text)
     check_upstream_paths(frozenset(documents))

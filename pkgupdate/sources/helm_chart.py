@@ -107,3 +107,8 @@ class Chart:
     def queried_api_versions(self) -> list[str]:
         """The APIs that templates look up in `.Capabilities.APIVersions`."""
         return sorted({api for _, text in self._templates for api in _ASKED.findall(text)})
+
+    @property
+    def distinguishes_upgrades(self) -> bool:
+        """Whether a template asks if the release is being installed or upgraded."""
+        return any("IsUpgrade" in text or "IsInstall" in text for _, text in self._templates)

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
 from pkgupdate.errors import DocumentError
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.paths import format_path
 from pkgupdate.printable import printable
@@ -42,3 +43,12 @@ def edited_hook_warnings(local: Files, original: Files) -> Iterator[MergeWarning
                 "but `kubectl apply` would create it at once"
             )
             yield MergeWarning("delete-hook", file, str(identity), (), message)
+
+
+def upgrade_only_warnings(resources: Iterable[str], local: Files) -> Iterator[MergeWarning]:
+    """Warn about what `helm upgrade` would create, such as a migration, unless local has it."""
+    present = {str(identity) for _, identity, _ in list_resources(local)}
+    for resource in resources:
+        if resource not in present:
+            message = "the chart renders this only under `.Release.IsUpgrade`, so it is left out"
+            yield MergeWarning("upgrade-only", KPTFILE, resource, (), message)

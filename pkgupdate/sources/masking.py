@@ -20,7 +20,7 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part
 from pkgupdate.document.values import NULL
 from pkgupdate.errors import DocumentError
-from pkgupdate.file_names import MANIFEST_SUFFIXES
+from pkgupdate.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.secret_lines import Span
@@ -88,7 +88,7 @@ class Masker:
         masked, self._found = dict(files), set()
         for path, state in files.items():
             parts = split_into_documents(state)
-            if path.endswith(MANIFEST_SUFFIXES):
+            if path.endswith((*MANIFEST_SUFFIXES, INSTALL_SUFFIX)):
                 texts = [self._mask_document(part) for part in parts]
             elif path.endswith(".md"):
                 texts = [self._mask_secret_spans(part.text, is_example=True) for part in parts]

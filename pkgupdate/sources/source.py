@@ -32,6 +32,7 @@ class Download(NamedTuple):
     helm: the render options to record. version: the exact version, if the source resolved it.
     unused: the Helm values that have no effect. passwords: inputs that it may have hashed.
     secrets: the inputs that are credentials.
+    upgrade_only: the resources that a chart renders only for `helm upgrade`; not in `files`.
     """
 
     files: Files
@@ -44,6 +45,7 @@ class Download(NamedTuple):
     unused: tuple[UnusedValue, ...] = ()
     passwords: tuple[str, ...] = ()
     secrets: tuple[str, ...] = ()
+    upgrade_only: tuple[str, ...] = ()
 
 
 class Source(Protocol):

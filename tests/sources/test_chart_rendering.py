@@ -1,5 +1,6 @@
 """A chart renders as Helm would deploy it, and no value or hook is mishandled silently."""
 
+import json
 import os
 import re
 import subprocess
@@ -90,7 +91,7 @@ def test_delete_hook_leaves_an_existing_package(fork, charts, monkeypatch, is_ed
 def test_install_hook_that_is_also_a_test_is_written(fork, charts):
     charts.publish("1.0.0", config_map(a=1) + HOOK.replace("EVENT", '"pre-install,test"'))
     get(fork, charts)
-    assert [document["kind"] for document in documents(fork)] == ["ConfigMap", "Job"]
+    assert "kind: Job" in fork.read("manifests.yaml.install")
 
 
 def test_commit_includes_the_values_and_errors_name_them(fork, charts):
@@ -134,7 +135,7 @@ def test_action_merges_a_version_that_renovate_wrote(fork, charts, monkeypatch):
 
 @pytest.mark.parametrize(
     ("other", "command"),
-    [("ns", "apply -n ns -f p"), ("far", "--namespace ns && kubectl apply -f p")],
+    [("ns", "apply -n ns -R -f p"), ("far", "--namespace ns && kubectl apply -R -f p")],
 )
 def test_apply_command_sets_the_release_namespace(fork, charts, other, command):
     placed = config_map(f"b\n  namespace: {other}", a=1)
@@ -227,3 +228,35 @@ def test_secret_value_is_masked_in_the_base_under_any_name(fork, charts):
     data = documents(fork)[0]["data"]
     assert (data["login"], data["basic"], data["size"]) == ("app/Z9-second-word", basic, "large")
     assert "Z9" not in fork.read(BASE)
+
+
+def test_install_hook_neither_stops_an_update_nor_is_applied_again(fork, charts):
+    job = HOOK.replace("EVENT", "post-install").replace("backoffLimit: 1", "template: {a: TAG}")
+    for version in ("1.0.0", "2.0.0"):
+        charts.publish(version, config_map(a=version) + job.replace("TAG", version))
+    assert "kubectl apply -n default -f p/manifests.yaml.install" in get(fork, charts)
+    change(fork, "name: wipe\n", "name: wipe\n  labels: {team: ours}\n", "manifests.yaml.install")
+    shown = fork.ok("update", "p@2.0.0", "--fail-on-warning")
+    assert "-f p/manifests.yaml.install" not in shown and "Job" not in fork.read("manifests.yaml")
+    assert re.search(r"(?s)team: ours.*a: 2.0.0", fork.read("manifests.yaml.install"))
+
+
+def test_what_only_an_upgrade_renders_is_reported(fork, charts):
+    charts.publish("1.0.0", config_map(a=1))
+    migration = "{{ if .Release.IsUpgrade }}\n" + HOOK.replace("EVENT", "pre-upgrade") + "{{ end }}"
+    flag = config_map(a="is-{{ .Release.IsInstall }}")
+    secret = config_map("random", a="a{{ randAlpha 9 }}")
+    charts.publish("2.0.0", f"{flag}---\n{secret}{migration}")
+    get(fork, charts)
+    report = json.loads(fork.ok("update", "p@2.0.0", "--format=json"))
+    (warning,) = report["warnings"]
+    assert (warning["check"], warning["resource"]) == ("upgrade-only", "batch/Job/wipe")
+    (note,) = (note for note in report["notes"] if "`helm upgrade` would change" in note)
+    assert "ConfigMap/" in note and "random" not in note
+
+
+def test_get_says_how_to_keep_the_passwords_of_a_live_release(fork, charts):
+    for version in ("1.0.0", "2.0.0"):
+        charts.publish(version, config_map(a="a{{ randAlpha 9 }}"))
+    assert "helm get manifest" in get(fork, charts)
+    assert "helm get manifest" not in " ".join(fork.ok("update", "p@2.0.0").split())

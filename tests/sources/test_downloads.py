@@ -108,16 +108,18 @@ kind: CustomResourceDefinition
 metadata: {name: as.example.com}
 spec: {group: example.com, names: {kind: A}, scope: Cluster}
 """
+WAIT = "kubectl wait --for=condition=Established crd/as.example.com"
 CUSTOM = "apiVersion: example.com/v1\nkind: A\nmetadata: {name: a}\n"
 
 
 @pytest.mark.parametrize(
     ("files", "command"),
     [
-        ({"a.yaml": config_map(a=1)}, "-f p"),
+        ({"a.yaml": config_map(a=1)}, "-R -f p"),
         ({"a.yaml": config_map(a=1), "b/b.yaml": config_map("b", a=1)}, "-R -f p"),
-        ({"a.yaml": config_map(a="x" * 300_000)}, "--server-side -f p"),
-        ({"a.yaml": CUSTOM, "b.yaml": CRD}, "-f p/b.yaml && kubectl apply -f p"),
+        ({"a.yaml": config_map(a="x" * 300_000)}, "--server-side -R -f p"),
+        ({"a.yaml": CUSTOM, "b.yaml": CRD}, f"-f p/b.yaml && {WAIT} && kubectl apply -R -f p"),
+        ({"a.yaml": f"{CRD}---\n{CUSTOM}"}, f"-f p/a.yaml; {WAIT} && kubectl apply -R -f p"),
         ({"a.yaml": config_map(a=1), "kustomization.yaml": "resources: [a.yaml]\n"}, "-k p"),
     ],
 )

@@ -10,7 +10,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
-from pkgupdate.file_names import YAML_SUFFIXES
+from pkgupdate.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.regex import regex
@@ -54,7 +54,7 @@ def file_type(path: str) -> Route:
     name = path.rpartition("/")[2]
     if name == KPTFILE:
         return Route.KPTFILE
-    if name.endswith(YAML_SUFFIXES) or name in KUSTOMIZATIONS:
+    if name.endswith((*YAML_SUFFIXES, INSTALL_SUFFIX)) or name in KUSTOMIZATIONS:
         return Route.RESOURCES
     return Route.JSON if name.endswith(".json") else Route.PLAIN
 

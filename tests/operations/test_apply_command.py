@@ -1,0 +1,76 @@
+"""The printed commands take a cluster from one version of a package to the next."""
+
+import json
+
+import pytest
+
+from pkgupdate.operations.apply_command import PackageManifests, steps_after_update
+from pkgupdate.package.tree import FileKind, FileState
+
+APPLY = "kubectl apply -n shop -R -f p"
+DELETE = "kubectl delete --ignore-not-found"
+
+
+def resource(kind, name, metadata="", version="v1"):
+    return f"apiVersion: {version}\nkind: {kind}\nmetadata:\n  name: {name}\n{metadata}"
+
+
+def package(*resources, file="a.yaml"):
+    options = json.dumps({"namespace": "shop"})
+    annotations = f"  annotations:\n    pkgupdate.dev/helm: '{options}'\n"
+    texts = {
+        "Kptfile": resource("Kptfile", "p", annotations, "kpt.dev/v1"),
+        "stays.yaml": resource("Service", "web"),
+        file: "---\n".join(resources),
+    }
+    states = {path: FileState.whole(FileKind.FILE, text.encode()) for path, text in texts.items()}
+    return PackageManifests(states)
+
+
+def commands(old, new):
+    return [step.partition("   #")[0] for step in steps_after_update("p", old, new)]
+
+
+def test_renamed_resource_is_deleted_after_the_apply():
+    old, new = (package(resource("CronJob", name, version="batch/v1")) for name in "ab")
+    assert commands(old, new) == [APPLY, f"{DELETE} -n shop cronjob.batch/a"]
+
+
+def test_resource_that_left_a_namespace_is_deleted_there_and_the_new_command_is_flagged():
+    old, new = (package(resource("Secret", "a", f"  namespace: {n}\n")) for n in ("far", "shop"))
+    assert commands(old, new) == [APPLY, f"{DELETE} -n far secret/a"]
+    assert next(steps_after_update("p", old, new)).endswith("this command has changed")
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (resource("Secret", "a"), resource("Secret", "a", "  namespace: shop\n")),
+        (resource("ClusterRole", "a", "  namespace: old\n"), resource("ClusterRole", "a")),
+        (resource("Ingress", "a", "", "extensions/v1"), resource("Ingress", "a", "", "apps/v1")),
+        (resource("X", "a", "  namespace: old\n", "a.io/v1"), resource("X", "a", "", "a.io/v1")),
+        (resource("Secret", "a", "  annotations: {helm.sh/resource-policy: keep}\n"), ""),
+    ],
+    ids=["same-namespace", "cluster-scoped", "other-group", "unknown-scope", "keep"],
+)
+def test_object_that_may_still_be_in_use_is_not_deleted(old, new):
+    assert commands(package(old), package(new)) == [APPLY]
+
+
+def test_crd_from_the_crds_folder_is_not_deleted():
+    crd = resource("CustomResourceDefinition", "as.a.io")
+    assert commands(package(crd, file="crds/a.yaml"), package()) == [APPLY]
+
+
+def test_resource_with_data_has_a_command_of_its_own():
+    old = package(resource("PersistentVolumeClaim", "data"), resource("Secret", "a"))
+    _, plain, with_data = steps_after_update("p", old, package())
+    assert "secret/a" in plain and "data" not in plain
+    assert "persistentvolumeclaim/data" in with_data and "back it up" in with_data
+
+
+def test_changed_upgrade_hook_is_deleted_before_the_apply():
+    hook = resource("Job", "a", "  annotations: {helm.sh/hook: pre-upgrade}\n", "batch/v1")
+    old, new = package(hook + "spec: {a: 1}\n"), package(hook + "spec: {a: 2}\n")
+    assert commands(old, new) == [f"{DELETE} -n shop job.batch/a", APPLY]
+    assert commands(old, old) == [APPLY]
