@@ -25,6 +25,7 @@ from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.checks.privileges import new_privileges
 from pkgupdate.package.checks.unlisted import NOT_LISTED, new_files_not_listed
 from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.references.index import Manifest
@@ -59,7 +60,7 @@ def check_builds(
     affected = list(filter(check.is_affected, deployed))
     if affected and not (is_enabled and check.builder.command):
         why = "neither kustomize nor kubectl is on PATH" if is_enabled else "`build` is off"
-        findings.add_note(f"builds were skipped: {why}")
+        findings.note_nothing_built(why)
         return findings.report([])
     builds = check.build_and_compare(affected)
     if is_enabled:
@@ -232,6 +233,10 @@ class _BuildCheck:
             base = self._without_local_overlays(target, before)
             warnings += comparison.resource_warnings(base, self._changed_crds, self._policy)
         self._findings.add_about_build(warnings, target)
+        if comparison.changed_resource_count:
+            # Only the output shows a privilege that a JSON patch or a newly listed file adds.
+            privileges = new_privileges(before.built, after.built, lambda: after.built)
+            self._findings.add_privileges(privileges, target)
         return comparison.changed_resource_count
 
     def _is_overlay_edited(self, target: Target) -> bool:

@@ -12,7 +12,7 @@ from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.targets import Target
 from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.merge.warnings import NOT_CHECKED, MergeWarning, apply_warning_rules, is_waived
 from pkgupdate.paths import Path
 from pkgupdate.printable import printable
 from pkgupdate.references.files import relative_path
@@ -33,6 +33,7 @@ class BuildReport:
     warnings: list[MergeWarning]
     builds: list[Build] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+    review_reasons: list[MergeWarning] = field(default_factory=list)
 
 
 class _Subject(NamedTuple):
@@ -58,6 +59,7 @@ class Findings:
         self._package, self._policy, self._known = package, policy, known
         self._warnings = list(known)
         self._notes: list[str] = []
+        self._review_reasons: list[MergeWarning] = []
         # The builds that have each finding. The list is empty for a finding about the files.
         self._builds_by_subject: dict[_Subject, list[Target]] = {_subject(w): [] for w in known}
 
@@ -90,6 +92,21 @@ class Findings:
         """Add a note, which may contain any file name."""
         self._notes.append(printable(note))
 
+    def add_privileges(self, privileges: Iterable[MergeWarning], target: Target) -> None:
+        """Add the new privileges in a build's output, unless an earlier build had them."""
+        known = {reason.file for reason in self._review_reasons}
+        for reason in self._placed(privileges, target.after.kustomization):
+            if is_waived(reason.check, self._policy, reason.resource, reason.file):
+                continue
+            if reason.file not in known:
+                self._review_reasons.append(reason)
+
+    def note_nothing_built(self, why: str) -> None:
+        """Record that no build ran, although the update affects some."""
+        message = f"builds were skipped: {why}"
+        self.add_note(message)
+        self._review_reasons.append(MergeWarning(NOT_CHECKED, "", "", (), message))
+
     def note_unused(self, targets: Sequence[Target]) -> None:
         """Say which kustomizations were left out on purpose."""
         if targets:
@@ -109,7 +126,8 @@ class Findings:
         if skipped:
             reasons = [f"{_names(paths)} ({reason})" for reason, paths in skipped.items()]
             self.add_note(f"builds were skipped: {'; '.join(reasons)}")
-        return BuildReport(list(map(self._with_other_builds, self._warnings)), builds, self._notes)
+        warnings = list(map(self._with_other_builds, self._warnings))
+        return BuildReport(warnings, builds, self._notes, self._review_reasons)
 
     def _placed(self, warnings: Iterable[MergeWarning], default_file: str) -> list[MergeWarning]:
         return [

@@ -29,8 +29,8 @@ from pkgupdate.report.report import (
     Changelog,
     PackageLine,
     Report,
+    counts_line,
     package_line,
-    summary_line,
 )
 from pkgupdate.settings.policy_file import policy_schema_path
 
@@ -328,17 +328,18 @@ def _join_message_blocks(blocks: Iterable[str]) -> str:
 
 def _report_blocks(reports: Sequence[Report]) -> Iterator[str]:
     """Yield the report body and its one-line summary."""
+    from pkgupdate.report import several
     from pkgupdate.report.fitting import Page
     from pkgupdate.report.report import PackageReport
-    from pkgupdate.report.several import render_text
     from pkgupdate.report.text import render_body
 
     if len(reports) > 1:
         places = [PackageReport(report.directory or ".", report) for report in reports]
-        rendered = render_text(places, width=_WIDTH, elsewhere=_DIFF)
-        text, _, end = rendered.removesuffix("\n").rpartition("\n")
+        rendered = several.render_text(places, width=_WIDTH, elsewhere=_DIFF)
+        text = rendered.removesuffix("\n").rpartition("\n")[0]
+        end = several.counts_line(places)
     else:
-        page, end = Page(_WIDTH), summary_line(reports[0])
+        page, end = Page(_WIDTH), counts_line(reports[0])
         text = page.render(render_body(reports[0], page, elsewhere=_DIFF))
     yield omit_mentions_and_references(text.strip("\n"))
     yield omit_mentions_and_references(end)

@@ -247,6 +247,8 @@ class Walk:
             changes=tuple(_net_changes(change for report in done for change in report.changes)),
             notes=(*dict.fromkeys(n for report in self.reports for n in report.notes), *notes),
             warnings=tuple(dict.fromkeys(w for report in self.reports for w in report.warnings)),
+            review_reasons=tuple(dict.fromkeys(r for one in done for r in one.review_reasons)),
+            waived=(done or [first])[-1].waived,
             builds=final_build_results(report.builds for report in self.reports),
             next_steps=tuple(next_steps),
             dry_run=self.dry_run,

@@ -49,6 +49,8 @@ class Plan:
     notes: messages for the user that are not merge decisions.
     is_rendered: whether any pipeline function ran.
     builds: the kustomizations that the update affects.
+    review_reasons: new privileges, and what could not be checked. They are not warnings.
+    waived: the names of the reasons for a review that the policy waives for the whole package.
     """
 
     root: Path
@@ -58,6 +60,8 @@ class Plan:
     is_rendered: bool = False
     skipped_functions: list[str] = field(default_factory=list, kw_only=True)
     builds: list[Build] = field(default_factory=list, kw_only=True)
+    review_reasons: list[MergeWarning] = field(default_factory=list, kw_only=True)
+    waived: tuple[str, ...] = field(default=(), kw_only=True)
 
     @property
     def decisions(self) -> list[Decision]:
@@ -238,7 +242,19 @@ def plan_tree(
             from pkgupdate.planning.protected_positions import displaced_protection_notes
 
             plan.notes += displaced_protection_notes(options.policy.protected, plan.changes)
+        if plan.changes:
+            _add_review_reasons(plan, workspace, options)
         return plan
+
+
+def _add_review_reasons(plan: Plan, workspace: Workspace, options: UpdateOptions) -> None:
+    from pkgupdate.planning import review_reasons
+
+    reasons = review_reasons.privileges_of_changes(plan.changes, lambda: workspace.tree(""))
+    for function in plan.skipped_functions:
+        reasons.append(review_reasons.not_checked(f"the function {function} did not run"))
+    plan.review_reasons = review_reasons.without_waived(reasons, options.policy)
+    plan.waived = review_reasons.waived_everywhere(options.policy)
 
 
 def plan_in_checkout(
@@ -275,6 +291,9 @@ def plan_in_checkout(
             plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
             plan.builds = report.builds
             plan.notes += report.notes
+            # A build repeats the privileges that its files already showed.
+            known = {reason.file for reason in plan.review_reasons if reason.file}
+            plan.review_reasons += [r for r in report.review_reasons if r.file not in known]
     return plan
 
 

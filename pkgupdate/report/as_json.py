@@ -12,6 +12,7 @@ from pkgupdate.merge.origin import Origin
 from pkgupdate.printable import redact, sanitize_lines
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import Item, PackageLine, Report, StepLine, change_action
+from pkgupdate.report.verdict import decide_verdict, has_verdict
 from pkgupdate.report.warnings import warning_json
 
 API_VERSION = "pkgupdate.dev/v1alpha1"
@@ -27,7 +28,7 @@ def render_json(report: Report, **extra: Any) -> str:
 def report_json(report: Report) -> dict[str, Any]:
     """Return the report as plain data."""
     counts = report.counts
-    return {
+    data: dict[str, Any] = {
         "apiVersion": API_VERSION,
         "kind": KIND,
         "command": report.command,
@@ -47,7 +48,15 @@ def report_json(report: Report) -> dict[str, Any]:
         "notes": list(report.notes),
         "warnings": [warning_json(warning) for warning in report.warnings],
         "builds": [build._asdict() for build in report.builds],
-    } | ({"steps": [_step_json(step) for step in report.steps]} if report.steps else {})
+    }
+    if report.steps:
+        data["steps"] = [_step_json(step) for step in report.steps]
+    if has_verdict(report):
+        verdict = decide_verdict(report)
+        data["verdict"] = verdict.to_json()
+        for package in data["packages"]:
+            package["verdict"] = verdict.of_package(package["directory"]).to_json()
+    return data
 
 
 def decision_json(item: Item) -> dict[str, Any]:

@@ -41,10 +41,12 @@ from pkgupdate.report.report import (
     PackageLine,
     Report,
     change_action,
+    counts_line,
     package_line,
+    shows_verdict,
     step_text,
-    summary_line,
 )
+from pkgupdate.report.verdict import Verdict, decide_verdict
 from pkgupdate.report.warnings import group_warnings
 from pkgupdate.upstream.remote import Remote, parse_remote
 
@@ -59,6 +61,7 @@ _SHORT_VALUES: Final = 120
 _MAX_NAMED: Final = 50
 """How many omitted collisions are still named."""
 _MAX_COMMITS: Final = 30
+_MAX_REASONS: Final = 30
 _MAX_FILES: Final = 100
 _MAX_MEMBERS: Final = 3
 """How many members of a group are named."""
@@ -72,7 +75,8 @@ def render_markdown(report: Report) -> str:
     """Return the report as GitHub-flavoured Markdown, with the words and counts of the text."""
     blocks = [
         f"## {_render_title(report)}",
-        f"**{escape(summary_line(report))}**",
+        render_verdict(decide_verdict(report)) if shows_verdict(report) else "",
+        f"**{escape(counts_line(report))}**",
         "\n".join(_render_packages(report.packages)),
         "\n".join(f"> **Note:** {escape_prose(note)}" for note in report.notes),
         "\n".join(_render_steps(report)),
@@ -80,6 +84,17 @@ def render_markdown(report: Report) -> str:
         render_details(report, _MAX_SIZE),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
+
+
+def render_verdict(verdict: Verdict) -> str:
+    """Render the verdict with its reasons."""
+    if not verdict.reasons:
+        return "**Verdict: clean.**"
+    lines = ["**Verdict: review.**", ""]
+    for reason in verdict.reasons[:_MAX_REASONS]:
+        lines.append(f"- **{reason.name}**: {escape_prose(reason.text)}")
+    lines += _omitted_count_line(len(verdict.reasons) - _MAX_REASONS)
+    return "\n".join(lines)
 
 
 def revise_collisions_hint(reports: Iterable[Report]) -> str:

@@ -14,6 +14,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import WHOLE, count, one_line
 from pkgupdate.report.message import DOCUMENT, decision_message, is_breaking_crd_change, winner_name
+from pkgupdate.report.verdict import decide_verdict, has_verdict
 from pkgupdate.repository import path_in_repository
 from pkgupdate.secrets import HIDDEN
 from pkgupdate.upstream.refs import is_commit_id
@@ -135,6 +136,7 @@ class Report(NamedTuple):
     steps: the steps of a walk, oldest first.
     versions: upstream's trees for the HTML format, and the local tree if it is not on disk.
     totals: replaces `items` in a report that is made only for its counts.
+    review_reasons, waived: as in `Plan`. `verdict.py` reads them.
     """
 
     command: str
@@ -152,6 +154,8 @@ class Report(NamedTuple):
     warnings: tuple[MergeWarning, ...] = ()
     builds: tuple[Build, ...] = ()
     totals: Counter[Kind] | None = None
+    review_reasons: tuple[MergeWarning, ...] = ()
+    waived: tuple[str, ...] = ()
 
     @property
     def counts(self) -> Counter[Kind]:
@@ -202,8 +206,24 @@ def short_ref(ref: str) -> str:
 
 
 def summary_line(report: Report) -> str:
-    """Summarize the report in one line."""
-    if report.standing and not (report.changes or report.items or report.totals):
+    """Summarize the report in one line, which ends with the verdict of an update."""
+    if shows_verdict(report):
+        return f"{counts_line(report)} {decide_verdict(report).sentence}"
+    return counts_line(report)
+
+
+def shows_verdict(report: Report) -> bool:
+    """Return whether the report is about an update that had something to do."""
+    return has_verdict(report) and not _has_nothing_to_do(report)
+
+
+def _has_nothing_to_do(report: Report) -> bool:
+    return bool(report.standing) and not (report.changes or report.items or report.totals)
+
+
+def counts_line(report: Report) -> str:
+    """Summarize the report in one line, without the verdict."""
+    if _has_nothing_to_do(report):
         return printable(f"Nothing to do: {report.standing}")
     return format_counts(
         len(report.changes), report.counts, dry_run=report.dry_run, warnings=len(report.warnings)
@@ -497,7 +517,9 @@ def report_plan(
         only_counts=only_counts,
         items=items,
     )
-    return report._replace(builds=tuple(plan.builds))
+    return report._replace(
+        builds=tuple(plan.builds), review_reasons=tuple(plan.review_reasons), waived=plan.waived
+    )
 
 
 def _describe_up_to_date(plan: Plan) -> str:

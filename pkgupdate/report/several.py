@@ -23,6 +23,7 @@ from pkgupdate.report.markdown import (
     escape_html,
     escape_prose,
     inline_code,
+    render_verdict,
     revise_collisions_hint,
     table_lines,
 )
@@ -35,9 +36,11 @@ from pkgupdate.report.report import (
     PackageReport,
     Report,
     format_counts,
+    shows_verdict,
 )
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import BY_VERBOSE, render_text_details
+from pkgupdate.report.verdict import Verdict, review_lines, verdict_of_run
 
 KIND: Final = "ReportList"
 _NONE: Final = "-"
@@ -84,6 +87,7 @@ def render_text(
         "\n".join([*filter(None, [page.title(head)]), *rows]),
         "\n".join(f"build {b.report_line}" for p in packages if p.report for b in p.report.builds),
         "\n".join(f"note: {note}" for note in _package_notes(packages)),
+        "\n".join(review_lines(verdict_of_run(packages) or Verdict())),
         page.title(summary_line(packages)),
         "\n".join(f"next: {step}" for step in next_steps),
     ]
@@ -184,8 +188,10 @@ def _without_fork_details(item: Item) -> Item:
 def render_markdown(packages: Sequence[PackageReport]) -> str:
     """Render a pull request body: the table first, and packages with collisions expanded."""
     rows = [[inline_code(row[0]), *map(escape, row[1:])] for row in map(_table_row, packages)]
+    verdict = _shown_verdict(packages)
     blocks = [
-        f"**{escape(summary_line(packages))}**",
+        render_verdict(verdict) if verdict else "",
+        f"**{escape(counts_line(packages))}**",
         "\n".join(table_lines([cell.lower() for cell in _HEAD], rows)),
         "\n".join(f"> **Note:** {escape_prose(note)}" for note in _package_notes(packages)),
         revise_collisions_hint(package.report for package in packages if package.report),
@@ -210,14 +216,16 @@ def render_json(packages: Sequence[PackageReport]) -> str:
         (package.folder, report_json(package.report) if package.report else None, package.error)
         for package in packages
     ]
-    return report_list_json(found)
+    return report_list_json(found, verdict=verdict_of_run(packages))
 
 
 def report_list_json(
     packages: Sequence[tuple[str, dict[str, Any] | None, PkgUpdateError | None]],
+    *,
+    verdict: Verdict | None = None,
 ) -> str:
     """Combine the JSON reports or errors of several packages into one document."""
-    data = {
+    data: dict[str, Any] = {
         "apiVersion": API_VERSION,
         "kind": KIND,
         "packages": [
@@ -225,10 +233,23 @@ def report_list_json(
             for folder, report, error in packages
         ],
     }
+    if verdict:
+        data["verdict"] = verdict.to_json()
     return json.dumps(data, indent=2) + "\n"
 
 
 def summary_line(packages: Sequence[PackageReport]) -> str:
+    """Summarize in one line, which ends with the verdict of the updates."""
+    verdict = _shown_verdict(packages)
+    return f"{counts_line(packages)} {verdict.sentence}" if verdict else counts_line(packages)
+
+
+def _shown_verdict(packages: Sequence[PackageReport]) -> Verdict | None:
+    has_updates = any(shows_verdict(package.report) for package in packages if package.report)
+    return verdict_of_run(packages) if has_updates else None
+
+
+def counts_line(packages: Sequence[PackageReport]) -> str:
     """Summarize in one line: ``3 packages: 2 updated, 1 up to date; 5 files changed: …``."""
     results = Counter(_package_state(package) for package in packages)
     parts = ", ".join(f"{number} {state}" for state, number in results.items())

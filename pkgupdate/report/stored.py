@@ -13,9 +13,12 @@ from pkgupdate.merge.decisions import Kind, MatchedBy, Place, Rule, Ruling, Subj
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import REVIEW_REASONS, MergeWarning
+from pkgupdate.package.tree import MemoryTree
 from pkgupdate.paths import Path, Wildcard, parse_pattern
 from pkgupdate.report.as_json import SIDES
 from pkgupdate.report.report import Item, PackageLine, Report
+from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.report.warnings import read_warning
 
 if TYPE_CHECKING:
@@ -31,7 +34,7 @@ def read_report(
     has the values that JSON cannot represent. Raises ValueError, KeyError, TypeError or
     DocumentError for malformed data.
     """
-    return Report(
+    report = Report(
         command,
         tuple(map(_read_package, data["packages"])),
         tuple(map(_read_item, data["decisions"])),
@@ -42,6 +45,34 @@ def read_report(
         warnings=tuple(map(read_warning, data.get("warnings", ()))),
         builds=tuple(Build(b["path"], b["status"], b["message"]) for b in data.get("builds", ())),
     )
+    return _with_stored_verdict(report, data["verdict"]) if "verdict" in data else _migrated(report)
+
+
+def _with_stored_verdict(report: Report, verdict: Mapping[str, Any]) -> Report:
+    """Restore what the verdict depends on. A reason that it lacks did not apply, or was waived."""
+    stored = [
+        MergeWarning(reason["name"], reason["file"], reason["resource"], (), reason["message"])
+        for reason in verdict["reasons"]
+    ]
+    derived = {(reason.name, reason.message) for reason in decide_verdict(report).reasons}
+    names = {reason.check for reason in stored}
+    return report._replace(
+        review_reasons=tuple(r for r in stored if (r.check, r.message) not in derived),
+        waived=tuple(name for name in REVIEW_REASONS if name not in names),
+    )
+
+
+def _migrated(report: Report) -> Report:
+    """Find the reasons of a plan without a verdict, which has only a note for skipped builds."""
+    from pkgupdate.planning.review_reasons import not_checked, privileges_of_changes
+    from pkgupdate.planning.trees import changed_tree
+
+    reasons = privileges_of_changes(
+        report.changes, lambda: changed_tree(MemoryTree({}), report.changes)
+    )
+    if not report.builds:
+        reasons += [not_checked(n) for n in report.notes if n.startswith("builds were skipped: ")]
+    return report._replace(review_reasons=tuple(reasons))
 
 
 def non_json_values(item: Item) -> dict[str, str]:

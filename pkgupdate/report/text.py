@@ -52,12 +52,15 @@ from pkgupdate.report.report import (
     NAMES,
     Item,
     Report,
+    counts_line,
     package_line,
+    shows_verdict,
     status_letter,
     step_text,
     summary_line,
 )
 from pkgupdate.report.styled import Text, cell_len
+from pkgupdate.report.verdict import decide_verdict, review_lines
 from pkgupdate.report.warnings import group_warnings
 
 _STYLES: Final = {
@@ -99,7 +102,8 @@ def render_text(
         *render_text_details(report, page, verbose=verbose),
         _wrap_lines((f"build {build.report_line}" for build in report.builds), "", page),
         _wrap_lines((f"note: {printable(note)}" for note in report.notes), "yellow", page),
-        _wrap_lines([summary_line(report)], "bold", page),
+        _wrap_lines(review_lines(decide_verdict(report)), "yellow", page),
+        _wrap_lines(_summary_lines(report, page), "bold", page),
         [Text(f"next: {step}") for step in report.next_steps],
     ]
     return page.render(blocks)
@@ -142,6 +146,14 @@ def _render_warnings(report: Report, page: Page) -> Iterator[Text]:
                 Text.assemble("    ", (printable(warning.file), "bold"), "  ", warning.text), 6
             )
         yield from page.wrap(Text(f"    hint: {printable(hint)}", "dim"), 6)
+
+
+def _summary_lines(report: Report, page: Page) -> list[str]:
+    """Return the summary. Wrapping must not split the verdict, which scripts search for."""
+    summary = summary_line(report)
+    if len(summary) <= page.width or not shows_verdict(report):
+        return [summary]
+    return [counts_line(report), decide_verdict(report).sentence]
 
 
 def _wrap_lines(lines: Iterable[str], style: str, page: Page) -> Iterator[Text]:

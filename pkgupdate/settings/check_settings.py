@@ -6,7 +6,7 @@ from typing import Any, Final
 
 from pkgupdate.document.nodes import Node
 from pkgupdate.merge.policy import Target, WarningRule
-from pkgupdate.merge.warnings import HINTS
+from pkgupdate.merge.warnings import HINTS, REVIEW_REASONS
 from pkgupdate.paths import parse_pattern, positional_segments
 from pkgupdate.profiles import Row
 from pkgupdate.settings.field_reader import FieldReader
@@ -37,7 +37,11 @@ def read_warning_rule(reader: FieldReader, node: Node) -> WarningRule:
     fields = {"check": "*", "resource": "*"} | reader.plain_fields(
         node, ("check", "resource", "then")
     )
-    for key, allowed in (("check", ("*", *HINTS, *FINDINGS)), ("then", ("ignore", "warn", "fail"))):
+    checks = ("*", *HINTS, *FINDINGS, *REVIEW_REASONS)
+    # A reason for a review never stops an update.
+    is_reason = fields["check"] in REVIEW_REASONS
+    actions = ("ignore", "warn") if is_reason else ("ignore", "warn", "fail")
+    for key, allowed in (("check", checks), ("then", actions)):
         if fields.get(key) not in allowed:
             hint = did_you_mean(str(fields.get(key)), allowed) or f"use one of {', '.join(allowed)}"
             raise reader.error(

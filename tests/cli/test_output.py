@@ -33,7 +33,8 @@ def test_quiet_prints_a_one_line_result(run: Run, shop: Path) -> None:
     outcome = run(*UPDATE, "-q")
     assert re.fullmatch(r"6 files would change: [^\n]*\.\n", outcome.out)
     assert outcome.err == ""
-    assert f"\n{outcome.out}\nnext: " in run(*UPDATE).out
+    summary = outcome.out.replace(" Verdict", "\nVerdict")  # it is too long for one line
+    assert f"\n{summary}\nnext: " in run(*UPDATE).out
     refused = run("update", "shop@nowhere", "-q")
     assert "error[ref-unknown]" in refused.err
 

@@ -324,7 +324,7 @@ def test_markdown_lists_collisions_first_and_counts_kept_changes() -> None:
         Kind.KEPT, Rule.LOCAL_ONLY, "spec.paused", **values(MISSING, MISSING, True, True)
     )
     text = render_markdown(report(APPLIED, COLLISION, kept, packages=[PACKAGE]))
-    assert text.index("1 of yours kept") < text.index("1 collision") < text.index("Applied")
+    assert text.index("1 of yours kept") < text.index("⚠ 1 collision") < text.index("Applied")
     assert "| `3` | **`4`** | `5` |" in text
     assert "paused" not in text
 

@@ -1,0 +1,193 @@
+"""Every update ends as `clean` or `review`."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from tests.support.command_fixtures import isolated_home, run  # noqa: F401
+from tests.support.forks import POLICY, Fork, config_map
+
+RBAC = "apiVersion: rbac.authorization.k8s.io/v1\n"
+
+
+def role(rule, kind="ClusterRole", name="r"):
+    return f"{RBAC}kind: {kind}\nmetadata:\n  name: {name}\nrules:\n- {rule}\n"
+
+
+def rule(verbs, resources, group='""'):
+    return f"{{apiGroups: [{group}], resources: [{resources}], verbs: [{verbs}]}}"
+
+
+def binding(role_name, *users, kind="ClusterRoleBinding"):
+    subjects = ", ".join(f"{{kind: User, name: {user}}}" for user in users)
+    return (
+        f"{RBAC}kind: {kind}\nmetadata:\n  name: b\n"
+        f"roleRef: {{kind: ClusterRole, name: {role_name}}}\nsubjects: [{subjects}]\n"
+    )
+
+
+def pod(spec="", container="", image="web:1", name="web"):
+    return (
+        f"apiVersion: x.io/v1\nkind: App\nmetadata:\n  name: {name}\nspec:\n  {spec}\n"
+        f"  containers:\n  - name: app\n    image: {image}\n    {container}\n"
+    )
+
+
+def webhooks(*names):
+    listed = ", ".join(f"{{name: {name}}}" for name in names)
+    return (
+        "apiVersion: admissionregistration.k8s.io/v1\nkind: MutatingWebhookConfiguration\n"
+        f"metadata:\n  name: w\nwebhooks: [{listed}]\n"
+    )
+
+
+@pytest.fixture
+def fork(tmp_path, run, monkeypatch):  # noqa: F811
+    fork = Fork(tmp_path, run)
+    monkeypatch.chdir(fork.local)
+    return fork
+
+
+def prepare(fork, old, new, edits=(), tags=("v1.0.0", "v1.1.0")):
+    fork.release(old, tags[0])
+    fork.get(tags[0], edits)
+    fork.release(new, tags[1])
+
+
+def verdict(fork, *words):
+    return json.loads(fork.ok("update", "p@latest", "--dry-run", "--format=json", *words))[
+        "verdict"
+    ]
+
+
+def names(fork, *words):
+    return [reason["name"] for reason in verdict(fork, *words)["reasons"]]
+
+
+def test_a_clean_update_says_so_in_every_format(fork):
+    prepare(fork, {"a.yaml": config_map(a=1)}, {"a.yaml": config_map(a=2)})
+    assert verdict(fork) == {"status": "clean", "reasons": []}
+    markdown = fork.ok("update", "p@latest", "--dry-run", "--format=markdown")
+    assert markdown.split("\n\n")[1] == "**Verdict: clean.**"
+    assert "1 applied. Verdict: clean.\n" in fork.ok("update", "p@latest")
+
+
+def test_a_collision_needs_a_review(fork):
+    edits = {"a.yaml": config_map(a=3)}
+    prepare(fork, {"a.yaml": config_map(a=1)}, {"a.yaml": config_map(a=2)}, edits)
+    assert names(fork) == ["collision"]
+
+
+def test_a_withheld_change_is_no_reason(fork):
+    prepare(fork, {"a.yaml": pod("hostPID: false")}, {"a.yaml": pod("hostPID: true")})
+    fork.ok("protect", "--package", "p", "App/web")
+    fork.edit({})
+    assert names(fork) == []
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "is_major"),
+    [("v1.9.0", "v2.0.0", True), ("v0.1.0", "v0.2.0", False), ("2025.12.1", "2026.1.1", False)],
+)
+def test_only_the_first_number_of_a_version_is_major(fork, old, new, is_major):
+    prepare(fork, {"a.yaml": config_map(a=1)}, {"a.yaml": config_map(a=2)}, tags=(old, new))
+    assert names(fork) == (["major-version"] if is_major else [])
+
+
+READER = role(rule("get", "secrets"), name="reader") + "---\n"
+PRIVILEGED = "securityContext: {privileged: true}"
+TEMPLATE = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: p\nspec:\n{{- if .Values.a }}\n  a: b\n"
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        (binding("view", "a"), binding("cluster-admin", "a"), "a binding to an admin role"),
+        (binding("admin", "a"), binding("admin", "a", "b"), "(admin for User/b)"),
+        (READER, READER + binding("reader", "a"), "Secrets (through reader for User/a)"),
+        (READER, READER + binding("reader", "a", kind="RoleBinding"), ""),
+        (role(rule("get", "pods")), role(rule("'*'", "pods")), "wildcard RBAC (* pods)"),
+        (role(rule("get", "pods")), role(rule("bind", "roles", "x")), "(bind roles.x)"),
+        (role(rule("get", "pods")), role(rule("get, list", "secrets")), "(get/list secrets)"),
+        (role(rule("get", "pods"), "Role"), role(rule("get", "secrets"), "Role"), ""),
+        (role(rule("'*'", "'*'")), role(rule("'*'", "secrets")), ""),
+        (role(rule("get", "pods")), role("{nonResourceURLs: [/metrics], verbs: [get]}"), ""),
+        (pod(), pod(container=PRIVILEGED), "a privileged container (privileged in app)"),
+        (pod(), pod(container="securityContext: {capabilities: {add: [SYS_ADMIN]}}"), "SYS_ADMIN"),
+        (pod(container=PRIVILEGED), pod("a: b", PRIVILEGED, "web:2"), ""),
+        (pod(container=PRIVILEGED), pod(container=PRIVILEGED, name="renamed"), ""),
+        (pod(), pod("hostNetwork: true"), "host access (hostNetwork)"),
+        (pod(), pod("hostNetwork: false"), ""),
+        (pod(), pod("volumes: [{name: v, hostPath: {path: /etc}}]"), "host access (path /etc)"),
+        (webhooks("a"), webhooks("a", "b"), "a mutating webhook (name b)"),
+        (TEMPLATE + "{{- end }}\n", TEMPLATE + "  hostPID: true\n{{- end }}\n", "(hostPID:)"),
+    ],
+    ids=lambda value: value if "\n" not in value else "",
+)
+def test_new_privileges(fork, old, new, expected):
+    prepare(fork, {"a.yaml": old}, {"a.yaml": new})
+    reasons = [r for r in verdict(fork)["reasons"] if r["name"] == "new-privileges"]
+    assert len(reasons) == bool(expected)
+    assert all(expected in reason["message"] for reason in reasons)
+
+
+@pytest.fixture
+def risky(fork):
+    old, new = {"a.yaml": pod()}, {"a.yaml": pod("hostPID: true")}
+    prepare(fork, old, new, tags=("v1.0.0", "v2.0.0"))
+    return fork
+
+
+def write_policy(fork, warnings):
+    fork.edit({"pkgupdate.yaml": f"{POLICY}warnings: [{warnings}]\n"})
+
+
+def test_reasons_are_not_warnings(risky):
+    output = risky.ok("update", "p@latest", "--fail-on-warning")
+    assert "new privileges: x.io/App/web: host access (hostPID)" in output
+    assert "Verdict: review (new-privileges, major-version)." in output
+
+
+@pytest.mark.parametrize(
+    ("warnings", "left"),
+    [
+        ("{check: major-version, then: ignore}", ["new-privileges"]),
+        ("{check: new-privileges, resource: App/web, then: ignore}", ["major-version"]),
+        ("{check: new-privileges, resource: App/db, then: ignore}", None),
+        ("{then: ignore}", None),
+    ],
+)
+def test_a_policy_waives_reasons_by_name_also_in_a_stored_plan(risky, warnings, left):
+    write_policy(risky, warnings)
+    planned = verdict(risky)
+    assert [r["name"] for r in planned["reasons"]] == (left or ["new-privileges", "major-version"])
+    risky.ok("plan", "p@latest", "-o", "../plan.json")
+    assert json.loads(risky.ok("apply", "../plan.json", "--format=json"))["verdict"] == planned
+
+
+def test_a_reason_cannot_be_made_fatal(risky):
+    write_policy(risky, "{check: major-version, then: fail}")
+    assert "use one of ignore, warn" in risky.run("update", "p@latest").err
+
+
+def test_a_plan_without_a_verdict_gets_one(risky):
+    risky.ok("plan", "p@latest", "-o", "../plan.json")
+    plan = json.loads(Path("../plan.json").read_text())
+    expected = plan.pop("verdict")
+    Path("../plan.json").write_text(json.dumps(plan))
+    assert json.loads(risky.ok("apply", "../plan.json", "--format=json"))["verdict"] == expected
+
+
+def test_builds_that_did_not_run_need_a_review(fork):
+    old = {"a.yaml": config_map(a=1), "kustomization.yaml": "resources: [a.yaml]\n"}
+    prepare(fork, old, {"a.yaml": config_map(a=2)})
+    assert names(fork, "--no-build") == ["not-checked"]
+
+
+def test_a_run_has_the_reasons_of_all_packages(risky):
+    risky.ok("get", f"{risky.address}@v2.0.0", "q")
+    risky.edit({})
+    data = json.loads(risky.ok("update", "p@latest", "q", "--format=json"))
+    assert {reason["package"] for reason in data["verdict"]["reasons"]} == {"p"}
+    assert [p["report"]["verdict"]["status"] for p in data["packages"]] == ["review", "clean"]
