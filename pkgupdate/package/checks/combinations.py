@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import combinations
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
@@ -25,36 +25,46 @@ from pkgupdate.references.index import Manifest, labels_at_path
 from pkgupdate.schema.quantity import parse_quantity
 
 
+class _Violation(NamedTuple):
+    path: Path
+    message: str
+
+
 def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
     """Report violations in the result that neither the local nor the upstream version has."""
-    custom = ({**row, "unions": [row["fields"]]} for row in ctx.policy_table_rows("unions"))
-    rows = [*profiles.rows("validation", "rules"), *custom]
-
-    def violations_of_side(index: int) -> list[tuple[Path, str]]:
-        return list(dict.fromkeys(_find_violations(ctx.resources_from_both_sides[index][0], rows)))
-
-    done = {}
-    if sum(len(new.text) for new, _ in ctx.resources_from_both_sides) >= MIN_PARALLEL_CHARACTERS:
-        from pkgupdate.package.workers import map_in_workers, worker_count
-
-        done = map_in_workers(
-            violations_of_side, range(len(ctx.resources_from_both_sides)), worker_count()
-        )
-    for index, (new, sides) in enumerate(ctx.resources_from_both_sides):
-        found = done[index] if index in done else violations_of_side(index)
-        if not found or is_patch(new, ctx.result):
+    custom_rows = [{**row, "unions": [row["fields"]]} for row in ctx.policy_table_rows("unions")]
+    rows = [*profiles.rows("validation", "rules"), *custom_rows]
+    combined = ctx.resources_from_both_sides
+    results = [result for result, _ in combined]
+    for (result, sides), violations in zip(combined, _validate_all(results, rows), strict=True):
+        if not violations or is_patch(result, ctx.result):
             continue
         known: Counter[str] = Counter()
         for side in sides:
-            known |= Counter(
-                _without_quantities(message) for _, message in set(_find_violations(side, rows))
-            )
-        introduced = Counter(_without_quantities(message) for _, message in found) - known
-        yield from (
-            Finding(place_of(new), text, at)
-            for at, text in found
-            if _without_quantities(text) in introduced
-        )
+            known |= _count_by_rule(_find_violations(side, rows))
+        introduced = _count_by_rule(violations) - known
+        for path, message in violations:
+            if _without_quantities(message) in introduced:
+                yield Finding(place_of(result), message, path)
+
+
+def _validate_all(manifests: Sequence[Manifest], rows: Sequence[Row]) -> list[list[_Violation]]:
+    """Return the violations of each manifest, using workers if there is much to parse."""
+
+    def validate(index: int) -> list[_Violation]:
+        return list(dict.fromkeys(_find_violations(manifests[index], rows)))
+
+    indexes = range(len(manifests))
+    done = {}
+    if sum(len(manifest.text) for manifest in manifests) >= MIN_PARALLEL_CHARACTERS:
+        from pkgupdate.package.workers import map_in_workers, worker_count
+
+        done = map_in_workers(validate, indexes, worker_count())
+    return [done[index] if index in done else validate(index) for index in indexes]
+
+
+def _count_by_rule(violations: Iterable[_Violation]) -> Counter[str]:
+    return Counter(_without_quantities(violation.message) for violation in set(violations))
 
 
 def _without_quantities(message: str) -> str:
@@ -62,50 +72,48 @@ def _without_quantities(message: str) -> str:
     return re.sub(r" \([^()]*\)", "", message)
 
 
-def _find_violations(manifest: Manifest, rows: Sequence[Row]) -> Iterator[tuple[Path, str]]:
-    types: dict[str, list[tuple[Path, Any]]] = {}
+def _find_violations(manifest: Manifest, rows: Sequence[Row]) -> Iterator[_Violation]:
+    # A row may look `within` the objects that earlier rows found, such as every container.
+    objects_by_type: dict[str, list[tuple[Path, Any]]] = defaultdict(list)
     for row in rows:
+        candidates: list[tuple[Path, Any]] = []
         if "within" in row:
-            parents = types.get(row["within"], ())
-            found = [
-                x
-                for at, data in parents
-                for p in rule_field_paths(row)
-                for x in find_fields(data, p, at)
-            ]
+            for parent_path, parent in objects_by_type[row["within"]]:
+                for pattern in rule_field_paths(row):
+                    candidates += find_fields(parent, pattern, parent_path)
         elif manifest.is_built_in or "group" in row or "table" in row:
-            found = list(manifest.values_matching_rule(row))
-        else:
-            continue
-        for path, data in found:
-            if isinstance(data, dict) and all(
-                evaluate_condition(data, c) for c in row.get("when", ())
-            ):
-                types.setdefault(row.get("type", ""), []).append((path, data))
-                yield from ((path, message) for message in _evaluate_rule(row, data))
+            candidates += manifest.values_matching_rule(row)
+        for path, data in candidates:
+            if isinstance(data, dict) and _all_hold(data, row.get("when", ())):
+                objects_by_type[row.get("type", "")].append((path, data))
+                for message in _evaluate_rule(row, data):
+                    yield _Violation(path, message)
+
+
+def _all_hold(data: Any, conditions: Iterable[str]) -> bool:
+    return all(evaluate_condition(data, condition) for condition in conditions)
 
 
 def _evaluate_rule(row: Row, data: Any) -> Iterator[str]:
-    for group in (*row.get("unions", ()), *row.get("choices", ())):
+    choices = row.get("choices", ())
+    for group in (*row.get("unions", ()), *choices):
         present = [field for field in group if evaluate_condition(data, field)]
         if len(present) > 1:
             yield f"{' and '.join(map(_quote_path, present))} exclude each other"
-        elif not present and group in row.get("choices", ()):
+        elif not present and group in choices:
             yield f"one of {', '.join(map(_quote_path, group))} is required"
-    for group in row.get("forbidden", ()):
-        if all(evaluate_condition(data, condition) for condition in group):
+    for conditions in row.get("forbidden", ()):
+        if _all_hold(data, conditions):
+            # The `when` of a row with a `type` only recognizes that type, so it explains nothing.
             context = () if "type" in row else row.get("when", ())
-            facts = dict.fromkeys(
-                _describe_condition(data, condition) for condition in (*group, *context)
-            )
-            yield f"not allowed: {' while '.join(facts)}"
-    for column, rule in (
-        ("ordered", _check_value_order),
-        ("unique", _check_unique_items),
-        ("members", _check_membership),
-    ):
-        for entry in row.get(column, ()):
-            yield from rule(data, entry)
+            facts = [_describe_condition(data, condition) for condition in (*conditions, *context)]
+            yield f"not allowed: {' while '.join(dict.fromkeys(facts))}"
+    for low, high in row.get("ordered", ()):
+        yield from _check_value_order(data, low, high)
+    for rule in row.get("unique", ()):
+        yield from _check_unique_items(data, rule)
+    for rule in row.get("members", ()):
+        yield from _check_membership(data, rule)
     for name in row.get("code", ()):
         yield from _CODE[name](data)
 
@@ -117,9 +125,12 @@ def _quote_path(path: str) -> str:
 def _describe_condition(data: Any, condition: str) -> str:
     """Describe the field that a condition is about."""
     path, _, wanted = condition.lstrip("!").partition("=")
-    found = [str(v).lower() if isinstance(v, bool) else v for v in field_values(data, path)]
-    value = next((v for v in found if v in wanted.split("|")), found[0] if found else "unset")
-    return f"{_quote_path(path)} is {'set' if isinstance(value, dict | list) else value}"
+    values = [str(v).lower() if isinstance(v, bool) else v for v in field_values(data, path)]
+    named_values = [value for value in values if value in wanted.split("|")]
+    value = (named_values or values or ["unset"])[0]
+    if isinstance(value, dict | list):
+        value = "set"
+    return f"{_quote_path(path)} is {value}"
 
 
 def _quantity_exceeds(low: Any, high: Any) -> bool:
@@ -129,26 +140,27 @@ def _quantity_exceeds(low: Any, high: Any) -> bool:
 
 def _field_or_default(data: Any, field: str) -> Any:
     path, has_default, default = field.partition("=")
-    return default if (value := value_at_path(data, path)) is None and has_default else value
+    value = value_at_path(data, path)
+    return default if value is None and has_default else value
 
 
-def _check_value_order(data: Any, fields: Any) -> Iterator[str]:
-    high, name = _field_or_default(data, fields[1]), fields[1].partition("=")[0]
-    for low in field_values(data, fields[0]):
+def _check_value_order(data: Any, low_field: str, high_field: str) -> Iterator[str]:
+    high = _field_or_default(data, high_field)
+    high_name = high_field.partition("=")[0]
+    for low in field_values(data, low_field):
         if _quantity_exceeds(low, high):
-            yield f"{_quote_path(fields[0])} ({low}) exceeds `{name}` ({high})"
+            yield f"{_quote_path(low_field)} ({low}) exceeds `{high_name}` ({high})"
 
 
 def _check_unique_items(data: Any, rule: Any) -> Iterator[str]:
-    items = (
-        item for item in field_values(data, *rule["items"]) if value_at_path(item, rule["keys"][0])
-    )
-    counts = Counter(
-        tuple(str(_field_or_default(item, key)) for key in rule["keys"]) for item in items
-    )
-    for key, count in counts.items():
+    main_key, list_name = rule["keys"][0], rule["items"][0]
+    counts: Counter[tuple[str, ...]] = Counter()
+    for item in field_values(data, *rule["items"]):
+        if value_at_path(item, main_key):
+            counts[tuple(str(_field_or_default(item, key)) for key in rule["keys"])] += 1
+    for (value, *_), count in counts.items():
         if count > 1:
-            yield f"{count} {_quote_path(rule['items'][0])} have the {rule['keys'][0]} {key[0]}"
+            yield f"{count} {_quote_path(list_name)} have the {main_key} {value}"
 
 
 def _check_membership(data: Any, rule: Any) -> Iterator[str]:
@@ -168,23 +180,25 @@ def _check_requests_within_limits(container: Any) -> Iterator[str]:
         yield "huge pages need a request or limit for cpu or memory"
     for name, request in sorted(requests.items()):
         limit = limits.get(name)
+        # Extended resources, such as nvidia.com/gpu, and huge pages cannot be overcommitted.
+        needs_equal_limit = "/" in name or name.startswith("hugepages-")
         if _quantity_exceeds(request, limit):
             yield f"the {name} request ({request}) exceeds its limit ({limit})"
-        elif ("/" in name or name.startswith("hugepages-")) and (
-            not limit or _quantity_exceeds(limit, request)
-        ):
+        elif needs_equal_limit and (not limit or _quantity_exceeds(limit, request)):
             yield f"the {name} request ({request}) needs an equal limit"
 
 
 def _check_pod_resources(pod: Any) -> Iterator[str]:
     yield from _check_requests_within_limits(pod)
-    for name in ("cpu", "memory") if "resources" in pod else ():
+    if "resources" not in pod:
+        return
+    for name in ("cpu", "memory"):
         limit, request = f"resources.limits.{name}", f"resources.requests.{name}"
-        yield from _check_value_order(pod, (f"containers.*.{limit}", limit))
-        total = sum(
-            parse_quantity(amount) or 0 for amount in field_values(pod, f"containers.*.{request}")
-        )
-        if total > (parse_quantity(value_at_path(pod, request)) or total):
+        yield from _check_value_order(pod, f"containers.*.{limit}", limit)
+        amounts = field_values(pod, f"containers.*.{request}")
+        total = sum(parse_quantity(amount) or 0 for amount in amounts)
+        pod_request = parse_quantity(value_at_path(pod, request))
+        if pod_request and total > pod_request:
             yield f"the containers request more {name} than the pod"
 
 
@@ -192,18 +206,16 @@ def _check_host_network(pod: Any) -> Iterator[str]:
     if not evaluate_condition(pod, "hostNetwork"):
         return
     for port in field_values(pod, "containers.*.ports.*"):
-        if (host := value_at_path(port, "hostPort")) and host != value_at_path(
-            port, "containerPort"
-        ):
-            yield f"with `hostNetwork`, hostPort {host} must equal its containerPort"
+        host_port = value_at_path(port, "hostPort")
+        if host_port and host_port != value_at_path(port, "containerPort"):
+            yield f"with `hostNetwork`, hostPort {host_port} must equal its containerPort"
 
 
 def _check_sysctls(pod: Any) -> Iterator[str]:
     for name in field_values(pod, "securityContext.sysctls.*.name"):
         for row in profiles.rows("validation", "sysctls"):
-            if str(name).startswith(tuple(row["prefixes"])) and evaluate_condition(
-                pod, row["not_with"]
-            ):
+            applies = str(name).startswith(tuple(row["prefixes"]))
+            if applies and evaluate_condition(pod, row["not_with"]):
                 yield f"the sysctl {name} is not allowed with `{row['not_with']}`"
 
 
@@ -217,37 +229,31 @@ def _check_devices(container: Any) -> Iterator[str]:
 def _check_block_volumes(pod: Any) -> Iterator[str]:
     devices = field_values(pod, "*.*.volumeDevices.*.name")
     for volume in field_values(pod, "volumes.*"):
-        if value_at_path(volume, "name") in devices and not field_values(
-            volume, "persistentVolumeClaim", "ephemeral"
-        ):
+        is_claim = bool(field_values(volume, "persistentVolumeClaim", "ephemeral"))
+        if value_at_path(volume, "name") in devices and not is_claim:
             yield f"`volumeDevices` uses the volume {volume['name']}, which is not a claim"
 
 
 def _check_selector(spec: Any) -> Iterator[str]:
     labels = dict(labels_at_path(spec, "template.metadata.labels"))
-    unmet = [
-        key
-        for key, value in labels_at_path(spec, "selector.matchLabels")
-        if labels.get(key) != value
-    ]
+    required = labels_at_path(spec, "selector.matchLabels")
+    unmet = [key for key, value in required if labels.get(key) != value]
     for term in field_values(spec, "selector.matchExpressions.*"):
-        key, operator = str(value_at_path(term, "key")), value_at_path(term, "operator")
-        found = (
-            labels.get(key) in field_values(term, "values.*")
-            if value_at_path(term, "values")
-            else key in labels
-        )
-        if found != (operator in ("In", "Exists")):
+        key = str(value_at_path(term, "key"))
+        if value_at_path(term, "values"):
+            has_label = labels.get(key) in field_values(term, "values.*")
+        else:
+            has_label = key in labels
+        needs_label = value_at_path(term, "operator") in ("In", "Exists")
+        if has_label != needs_label:
             unmet.append(key)
     for key in sorted(unmet):
         yield f"`selector` does not match the template's label `{key}`"
 
 
 def _check_progress_deadline(spec: Any) -> Iterator[str]:
-    ready, deadline = (
-        value_at_path(spec, "minReadySeconds"),
-        _field_or_default(spec, "progressDeadlineSeconds=600"),
-    )
+    ready = value_at_path(spec, "minReadySeconds")
+    deadline = _field_or_default(spec, "progressDeadlineSeconds=600")
     if _quantity_exceeds(ready, deadline) or str(ready) == str(deadline):
         yield f"`progressDeadlineSeconds` ({deadline}) must exceed `minReadySeconds` ({ready})"
 
@@ -267,7 +273,8 @@ def _check_limit_range(limit: Any) -> Iterator[str]:
 
 
 def _check_data_keys(config_map: Any) -> Iterator[str]:
-    text, binary = (dict(labels_at_path(config_map, field)) for field in ("data", "binaryData"))
+    text = dict(labels_at_path(config_map, "data"))
+    binary = dict(labels_at_path(config_map, "binaryData"))
     for key in sorted(text.keys() & binary.keys()):
         yield f"the key `{key}` is in both `data` and `binaryData`"
 

@@ -82,10 +82,9 @@ class CheckContext:
     reported: set[tuple[Detector, str]] = field(default_factory=set)
 
     def __post_init__(self) -> None:
-        abridge, documents = (
-            cache(abridge_manifest),
-            cache(split_manifests),
-        )  # versions share most of their files
+        # The versions share most of their files.
+        abridge = cache(abridge_manifest)
+        documents = cache(split_manifests)
 
         def make_index(paths: Set[str], read: Callable[[str], str | None]) -> ReferenceIndex:
             return ReferenceIndex(paths, cache(lambda path: abridge(read(path) or "")), documents)
@@ -105,7 +104,10 @@ class CheckContext:
         """Return a file of the result. The indexes hold `abridged` texts."""
         if path not in self.results:
             return self.sources.local.text(path) or ""
-        return decode(state.content) or "" if (state := self.results[path]) else ""
+        state = self.results[path]
+        if state is None:
+            return ""
+        return decode(state.content) or ""
 
     @cached_property
     def changed_files(self) -> Sequence[str]:
@@ -148,20 +150,23 @@ class CheckContext:
     @cached_property
     def resources_from_both_sides(self) -> Sequence[tuple[Manifest, Sequence[Manifest]]]:
         """The resources that differ from both sides, each with its versions on those sides."""
-        combined, found = set(self.files_differing_from_upstream), []
-        upstream = self.upstream.for_files(
-            {*self.results, *(r.path for m in self.merged if (r := m.unit.upstream))}
+        combined = set(self.files_differing_from_upstream)
+        upstream_paths = {m.unit.upstream.path for m in self.merged if m.unit.upstream}
+        in_upstream = _make_resource_lookup(
+            self.upstream.for_files({*self.results, *upstream_paths})
         )
-        in_upstream, in_local = _make_resource_lookup(upstream), _make_resource_lookup(self.before)
+        in_local = _make_resource_lookup(self.before)
+        resources = []
         for old, new in self.restructured_resources:
-            if new.file in combined:
-                sides = in_upstream(new)
-                if all(
-                    without_routine_fields(side.text) != without_routine_fields(new.text)
-                    for side in sides
-                ):
-                    found.append((new, sides + ([old] if old else in_local(new))))
-        return found
+            if new.file not in combined:
+                continue
+            upstream_versions = in_upstream(new)
+            text = without_routine_fields(new.text)
+            if any(without_routine_fields(other.text) == text for other in upstream_versions):
+                continue
+            local_versions = [old] if old else in_local(new)
+            resources.append((new, upstream_versions + local_versions))
+        return resources
 
     def policy_table_rows(self, table: str) -> list[Row]:
         """Return the profile rows that the policy adds to a table."""
@@ -189,29 +194,35 @@ def _make_resource_lookup(index: ReferenceIndex) -> Callable[[Manifest], list[Ma
     for manifest in index.manifests:
         for key in lookup_keys(manifest):
             groups[key].append(manifest)
-    return lambda m: next(
-        (groups[key][:MAX_VERSIONS] for key in lookup_keys(m) if key in groups), []
-    )
+
+    def look_up(manifest: Manifest) -> list[Manifest]:
+        for key in lookup_keys(manifest):
+            if key in groups:
+                return groups[key][:MAX_VERSIONS]
+        return []
+
+    return look_up
 
 
 def split_manifests(path: str, text: str) -> Sequence[Manifest]:
     """Return the documents of a YAML file. A `List` is followed by its items."""
-    found = []
+    manifests = []
     for part in Stream(text, name=path).parts:
+        # A List can be megabytes long, so its items are cut out by indentation if possible.
         blocks = list_items(part.text) if _LIST.search(part.text) else None
-        head = (
-            Part(part.text.replace(excerpt_at_path(part.text, "items"), ""), path, 1)
-            if blocks
-            else part
-        )
+        head = part
+        if blocks:
+            head = Part(part.text.replace(excerpt_at_path(part.text, "items"), ""), path, 1)
         manifest = Manifest(part, document_identity(head))
-        found.append(manifest)
-        if manifest.kind.endswith("List"):
-            items = blocks or map(json.dumps, field_values(manifest.data, "items.*"))
-            for item in (Part(source, path, part.first_line) for source in items):
-                found.append(Manifest(item, document_identity(item)))
-                found[-1].is_list_item = True
-    return found
+        manifests.append(manifest)
+        if not manifest.kind.endswith("List"):
+            continue
+        for source in blocks or map(json.dumps, field_values(manifest.data, "items.*")):
+            item_part = Part(source, path, part.first_line)
+            item = Manifest(item_part, document_identity(item_part))
+            item.is_list_item = True
+            manifests.append(item)
+    return manifests
 
 
 def kustomization_index(index: ReferenceIndex) -> ReferenceIndex:

@@ -22,13 +22,12 @@ _RELEVANT: Final = regex(r"[pP]ort|elector|ontainers")
 _PORT: Final = regex(r"(?:name|[pP]ort)[\"']?: *[\"']?([\w.-]+)")
 _KIND: Final = regex(r"(?m)^kind: *(\w+)")
 _LABEL: Final = regex(r"([\w./-]+)[\"']?: *[\"']?([\w.-]+)")
-_LABELS, _SELECTORS = (
-    regex(
-        rf"(?m)(?:{names})[\"']?: *\{{[^}}]*\}}"
-        rf"|^( *)[\"']?(?:{names})[\"']?: *(?:#.*)?(?:\n\1 +.*)+"
-    )
-    for names in ("labels", "selector|matchLabels|podSelector")
+_LABEL_MAP: Final = (
+    r"(?m)(?:{names})[\"']?: *\{{[^}}]*\}}"  # flow style
+    r"|^( *)[\"']?(?:{names})[\"']?: *(?:#.*)?(?:\n\1 +.*)+"
 )
+_LABELS: Final = regex(_LABEL_MAP.format(names="labels"))
+_SELECTORS: Final = regex(_LABEL_MAP.format(names="selector|matchLabels|podSelector"))
 
 
 class _ReferenceResolver:
@@ -72,40 +71,44 @@ def dangling_ports_and_selectors(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def _may_affect_references(text: str) -> bool:
-    return bool(_RELEVANT.search(text)) and any(
-        kind not in profiles.names("references", "opaque") for kind in _KIND.findall(text) or [""]
-    )
+    if not _RELEVANT.search(text):
+        return False
+    kinds = _KIND.findall(text)
+    return not kinds or any(kind not in profiles.names("references", "opaque") for kind in kinds)
 
 
 def _removes_ports(ctx: CheckContext, paths: list[str]) -> bool:
     if not ctx.removes_pattern(_PORT, paths):
         return False
-    before, after = (
-        {
-            (t.kind, t.owner.id, port)
-            for t in index.for_files(paths).port_targets
-            for port in t.ports
-        }
-        for index in (ctx.local, ctx.result)
-    )
-    return not before <= after
+    return not _ports(ctx.local.for_files(paths)) <= _ports(ctx.result.for_files(paths))
+
+
+def _ports(index: ReferenceIndex) -> set[tuple[str, str, str]]:
+    ports: set[tuple[str, str, str]] = set()
+    for target in index.port_targets:
+        ports.update((target.kind, target.owner.id, port) for port in target.ports)
+    return ports
 
 
 def _removes_selected_labels(ctx: CheckContext, paths: list[str]) -> bool:
-    before, after = (
-        _count_labels(_LABELS, map(side.text, paths)) for side in (ctx.local, ctx.result)
-    )
+    before = _count_labels(_LABELS, map(ctx.local.text, paths))
+    after = _count_labels(_LABELS, map(ctx.result.text, paths))
     removed = (before - after).keys()
-    texts = (ctx.result.text(path) or ctx.local.text(path) for path in ctx.local.paths if removed)
-    return any(
-        removed & _count_labels(_SELECTORS, [text]).keys()
-        for text in filter(_may_affect_references, texts)
-    )
+    if not removed:
+        return False
+    for path in ctx.local.paths:
+        text = ctx.result.text(path) or ctx.local.text(path)
+        if _may_affect_references(text) and removed & _count_labels(_SELECTORS, [text]).keys():
+            return True
+    return False
 
 
-def _count_labels(blocks: Pattern[str], texts: Iterable[str]) -> Counter[tuple[str, str]]:
-    found = (block[0] for text in texts for block in blocks.finditer(text))
-    return Counter(label for block in found for label in _LABEL.findall(block))
+def _count_labels(label_map: Pattern[str], texts: Iterable[str]) -> Counter[tuple[str, str]]:
+    labels: Counter[tuple[str, str]] = Counter()
+    for text in texts:
+        for block in label_map.finditer(text):
+            labels.update(_LABEL.findall(block[0]))
+    return labels
 
 
 def _dangling_port_message(ref: Reference, targets: list[PortTarget]) -> str:
@@ -118,7 +121,10 @@ def _dangling_port_message(ref: Reference, targets: list[PortTarget]) -> str:
 
 def _dangling_selector_message(ref: Reference, old: PortTarget, result: _ReferenceResolver) -> str:
     new = result.labels_by_owner.get(old.owner.id)
-    labels = [f"{key}: {new[key]}" for key, _ in sorted(ref.labels) if new and key in new]
-    other = "is removed" if new is None else "has different labels"
-    state = f"has {', '.join(labels)}" if labels else other
+    if new is None:
+        state = "is removed"
+    elif labels := [f"{key}: {new[key]}" for key, _ in sorted(ref.labels) if key in new]:
+        state = f"has {', '.join(labels)}"
+    else:
+        state = "has different labels"
     return f"no longer selects any {ref.kind}; {old.owner.kind} {old.owner.name} {state}"

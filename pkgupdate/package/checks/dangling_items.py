@@ -6,7 +6,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Set
 from functools import cache
-from typing import Final, TypeAlias
+from typing import Final, NamedTuple
 
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
@@ -21,83 +21,99 @@ _CONTAINER: Final = "container"
 _MENTIONS_CONTAINER: Final = "ontainer"
 _NAME: Final = regex(r"name[\"']?: *[\"']?([\w.-]+)")
 
-_Workload: TypeAlias = tuple[str, str]
-"""A kind and a name."""
-_Items: TypeAlias = dict[Place, tuple[list[tuple[Path, ReferencedItem]], set[ReferencedItem]]]
-"""The references and the definitions of each document."""
+
+class _Workload(NamedTuple):
+    kind: str
+    name: str
+
+
+class _ContainerReference(NamedTuple):
+    place: Place
+    path: Path
+    workload: _Workload
+    container: str
+
+
+class _Items(NamedTuple):
+    """The items that one document references, and those that it defines."""
+
+    references: list[tuple[Path, ReferencedItem]]
+    defined: set[ReferencedItem]
 
 
 def dangling_item_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report a dangling reference within a document if it resolves on every side that has it."""
 
-    def is_defined_on_each_side(side: _Items, place: Place, item: ReferencedItem) -> set[bool]:
-        return {
-            item in defined
-            for other, (references, defined) in side.items()
-            if other.resource == place.resource
-            if place.resource or other == place or other.file not in ctx.result.paths
-            if any(referenced == item for _, referenced in references)
-        }
+    def resolutions(side: Mapping[Place, _Items], place: Place, item: ReferencedItem) -> set[bool]:
+        """Return whether the item is defined, for each version of the document that uses it."""
+        results = set()
+        for other, items in side.items():
+            # Non-KRM YAML has no identity, so it is the same file or one that may have moved.
+            may_be_same = place.resource or other == place or other.file not in ctx.result.paths
+            is_used = any(referenced == item for _, referenced in items.references)
+            if other.resource == place.resource and may_be_same and is_used:
+                results.add(item in items.defined)
+        return results
 
-    dangling = [
-        (place, path, item)
-        for place, (references, defined) in _index_items(
-            ctx.result.for_files(ctx.files_differing_from_upstream)
-        ).items()
-        for path, item in references
-        if item not in defined
-    ]
-    local = _index_items(ctx.local.for_files(ctx.results)) if dangling else {}
+    local = cache(lambda: _index_items(ctx.local.for_files(ctx.results)))
     upstream = cache(lambda: _index_items(ctx.upstream))
-    for place, path, item in dangling:
-        locally = is_defined_on_each_side(local, place, item)
-        if all(locally) and locally | is_defined_on_each_side(upstream(), place, item) == {True}:
-            yield Finding(
-                place, f"references {item.kind} `{item.name}`, which no longer exists", path
-            )
+    merged = _index_items(ctx.result.for_files(ctx.files_differing_from_upstream))
+    for place, items in merged.items():
+        for path, item in items.references:
+            if item in items.defined:
+                continue
+            locally = resolutions(local(), place, item)
+            if False in locally:
+                continue
+            if locally | resolutions(upstream(), place, item) == {True}:
+                message = f"references {item.kind} `{item.name}`, which no longer exists"
+                yield Finding(place, message, path)
 
 
-def _index_items(index: ReferenceIndex) -> _Items:
-    found: _Items = {}
+def _index_items(index: ReferenceIndex) -> dict[Place, _Items]:
+    by_place: dict[Place, _Items] = {}
     for manifest in index.manifests:
         kinds, text_filter = _item_kinds_to_check()
-        if not manifest.holds_arbitrary_data and text_filter.search(manifest.text):
-            references, defined = found.setdefault(place_of(manifest), ([], set()))
-            references += (ref for ref in item_references(manifest.value) if ref[1].kind in kinds)
-            defined.update(defined_items(manifest.value))
-    return found
+        if manifest.holds_arbitrary_data or not text_filter.search(manifest.text):
+            continue
+        items = by_place.setdefault(place_of(manifest), _Items([], set()))
+        for path, item in item_references(manifest.value):
+            if item.kind in kinds:
+                items.references.append((path, item))
+        items.defined.update(defined_items(manifest.value))
+    return by_place
 
 
 @cache
 def _item_kinds_to_check() -> tuple[Set[str], re.Pattern[str]]:
     """Return the kinds to check and a filter for their references, which skips pod `template`s."""
     rows = [row for row in item_types() if not row.get("collides")]
-    uses, lists = (
-        "|".join(name for row in rows for name in row[column])
-        for column in ("referenced_by", "defined_in")
-    )
-    pattern = rf"\b(?:{uses})[\"']?:(?! *\n *\w+:)|\b(?:{uses}|{lists})(?:\.|\[['\"])\w"
-    return {row["kind"] for row in rows}, re.compile(pattern)
+    uses = "|".join(name for row in rows for name in row["referenced_by"])
+    lists = "|".join(name for row in rows for name in row["defined_in"])
+    as_field = rf"\b(?:{uses})[\"']?:(?! *\n *\w+:)"
+    in_expression = rf"\b(?:{uses}|{lists})(?:\.|\[['\"])\w"
+    return {row["kind"] for row in rows}, re.compile(f"{as_field}|{in_expression}")
 
 
 def dangling_container_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report local patches and autoscalers whose container the update removes or renames."""
-    if not ctx.removes_pattern(
-        _NAME, (p for p in ctx.changed_files if _MENTIONS_CONTAINER in ctx.local.text(p))
-    ):
+    files = (path for path in ctx.changed_files if _MENTIONS_CONTAINER in ctx.local.text(path))
+    if not ctx.removes_pattern(_NAME, files):
         return
-    before, after = (
-        _containers_by_workload(side.for_files(ctx.results).manifests)
-        for side in (ctx.local, ctx.result)
-    )
-    removed = {(w, name) for w in before.keys() & after.keys() for name in before[w] - after[w]}
+    before = _containers_by_workload(ctx.local.for_files(ctx.results).manifests)
+    after = _containers_by_workload(ctx.result.for_files(ctx.results).manifests)
+    removed = set()
+    for workload in before.keys() & after.keys():
+        for container in before[workload] - after[workload]:
+            removed.add((workload, container))
     if not removed:
         return
-    upstream = {*_container_references(ctx.upstream)}
+    upstreams = set(_container_references(ctx.upstream))
     for reference in dict.fromkeys(_container_references(ctx.result.for_files(ctx.local.paths))):
-        place, path, workload, name = reference
-        if (workload, name) in removed and reference not in upstream:
-            yield Finding(place, f"{' '.join(workload)} no longer has container {name}", path)
+        place, path, workload, container = reference
+        if (workload, container) in removed and reference not in upstreams:
+            message = f"{workload.kind} {workload.name} no longer has container {container}"
+            yield Finding(place, message, path)
 
 
 def _mentions_containers(manifest: Manifest) -> bool:
@@ -105,27 +121,35 @@ def _mentions_containers(manifest: Manifest) -> bool:
 
 
 def _containers_by_workload(manifests: Iterable[Manifest]) -> Mapping[_Workload, Set[str]]:
-    found: dict[_Workload, set[str]] = defaultdict(set)
+    containers: dict[_Workload, set[str]] = defaultdict(set)
     for manifest in filter(_mentions_containers, manifests):
         if manifest.data:
-            names = (name for kind, name in defined_items(manifest.value) if kind == _CONTAINER)
-            found[manifest.kind, manifest.name].update(names)
-    return found
+            names = [name for kind, name in defined_items(manifest.value) if kind == _CONTAINER]
+            containers[_Workload(manifest.kind, manifest.name)].update(names)
+    return containers
 
 
-def _container_references(index: ReferenceIndex) -> Iterator[tuple[Place, Path, _Workload, str]]:
+def _container_references(index: ReferenceIndex) -> Iterator[_ContainerReference]:
     for patch, target in find_patches(index):
-        for (kind, name), names in _containers_by_workload([patch]).items():
-            workload = (
-                str(value_at_path(target, "kind") or kind),
-                str(value_at_path(target, "name") or name),
-            )
-            yield from ((Place(patch.file), (), workload, name) for name in sorted(names))
+        for named, containers in _containers_by_workload([patch]).items():
+            kind = str(value_at_path(target, "kind") or named.kind)
+            name = str(value_at_path(target, "name") or named.name)
+            for container in sorted(containers):
+                yield _ContainerReference(Place(patch.file), (), _Workload(kind, name), container)
     for manifest in filter(_mentions_containers, index.manifests):
-        references = [ref for ref in item_references(manifest.value) if ref[1].kind == _CONTAINER]
-        for found in field_values(manifest.data, "**") if references else ():
-            workload = value_at_path(found, "kind"), value_at_path(found, "name")
-            if all(isinstance(part, str) for part in workload):
-                yield from (
-                    (place_of(manifest), at, workload, item.name) for at, item in references
+        yield from _references_in_resource(manifest)
+
+
+def _references_in_resource(manifest: Manifest) -> Iterator[_ContainerReference]:
+    """An autoscaler names a container, and its workload in a field such as `targetRef`."""
+    references = item_references(manifest.value)
+    containers = [(path, item.name) for path, item in references if item.kind == _CONTAINER]
+    if not containers:
+        return
+    for value in field_values(manifest.data, "**"):
+        kind, name = value_at_path(value, "kind"), value_at_path(value, "name")
+        if isinstance(kind, str) and isinstance(name, str):
+            for path, container in containers:
+                yield _ContainerReference(
+                    place_of(manifest), path, _Workload(kind, name), container
                 )

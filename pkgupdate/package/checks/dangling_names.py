@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Set
-from typing import Final
+from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
@@ -31,22 +31,19 @@ def _incoming_references(
 ) -> Iterator[tuple[Manifest, Reference]]:
     """Yield the result's references to any of the names. Parses only documents that mention one."""
     for owner in ctx.result.restrict_to_files_with_words(names).manifests:
-        if not (
-            owner.holds_arbitrary_data
-            or ctx.is_ignored(owner.file)
-            or names.isdisjoint(scalar_tokens(owner.text))
-        ):
-            yield from (
-                (owner, ref) for ref in _outgoing_references(ctx, owner) if ref.name in names
-            )
+        if owner.holds_arbitrary_data or ctx.is_ignored(owner.file):
+            continue
+        if names.isdisjoint(scalar_tokens(owner.text)):
+            continue
+        for ref in _outgoing_references(ctx, owner):
+            if ref.name in names:
+                yield owner, ref
 
 
 def _target_exists(ref: Reference, index: ReferenceIndex) -> bool:
+    namesakes = index.find_by_name(ref.kind, ref.name, ref.namespace)
     return (
-        not all(
-            is_patch(found, index)
-            for found in index.find_by_name(ref.kind, ref.name, ref.namespace)
-        )
+        any(not is_patch(manifest, index) for manifest in namesakes)
         or (ref.kind, ref.name) in index.generated_resources
         or index.template_may_define(ref.kind, ref.name)
         or (ref.kind, ref.name) == ("ServiceAccount", "default")  # every namespace has one
@@ -55,48 +52,45 @@ def _target_exists(ref: Reference, index: ReferenceIndex) -> bool:
 
 def references_to_removed_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report references to resources that the update removes or renames."""
-    generated = (
-        ctx.before.generated_resources - ctx.result.for_files(ctx.changed_files).generated_resources
-    )
-    names = {old.name for old in ctx.changed_resources.removed} | {name for _, name in generated}
+    still_generated = ctx.result.for_files(ctx.changed_files).generated_resources
+    names = {old.name for old in ctx.changed_resources.removed}
+    names |= {name for _, name in ctx.before.generated_resources - still_generated}
     for owner, ref in _incoming_references(ctx, names):
-        if ref.key or (ref.port and (dangling_ports_and_selectors, owner.file) in ctx.reported):
+        is_reported_as_port = (
+            ref.port and (dangling_ports_and_selectors, owner.file) in ctx.reported
+        )
+        if ref.key or is_reported_as_port:
             continue
         if _target_exists(ref, ctx.before) and not _target_exists(ref, ctx.result):
-            yield Finding(
-                place_of(owner),
-                f"references {ref.kind} `{ref.name}`, which this update removes",
-                ref.path,
-            )
+            message = f"references {ref.kind} `{ref.name}`, which this update removes"
+            yield Finding(place_of(owner), message, ref.path)
 
 
 def references_to_removed_keys(ctx: CheckContext) -> Iterator[Finding]:
     """Report references to keys that the update removes from a ConfigMap or Secret."""
-    names = {
-        new.name
-        for old, new in ctx.changed_resources.edited
-        if new.kind in ("ConfigMap", "Secret")
-        if set(_KEY.findall(old.text)) - set(_KEY.findall(new.text))
-        and _data_keys([old]) - _data_keys([new])
-    }
+    names = {new.name for old, new in ctx.changed_resources.edited if _loses_data_key(old, new)}
     for owner, ref in _incoming_references(ctx, names):
-        if (
-            ref.key
-            and _referenced_key_exists(ref, ctx.before)
-            and not _referenced_key_exists(ref, ctx.result)
-        ):
-            yield Finding(
-                place_of(owner),
-                f"this update removes the key `{ref.key}` from {ref.kind} `{ref.name}`",
-                ref.path,
-            )
+        if not ref.key or not _referenced_key_exists(ref, ctx.before):
+            continue
+        if not _referenced_key_exists(ref, ctx.result):
+            message = f"this update removes the key `{ref.key}` from {ref.kind} `{ref.name}`"
+            yield Finding(place_of(owner), message, ref.path)
+
+
+def _loses_data_key(old: Manifest, new: Manifest) -> bool:
+    if new.kind not in ("ConfigMap", "Secret"):
+        return False
+    if set(_KEY.findall(old.text)) <= set(_KEY.findall(new.text)):
+        return False  # without parsing, since dashboards are large
+    return bool(_data_keys([old]) - _data_keys([new]))
 
 
 def _data_keys(manifests: Iterable[Manifest]) -> set[object]:
-    fields = ("data.*", "stringData.*", "binaryData.*")
-    return {
-        path[-1] for m in manifests for field in fields for path, _ in find_fields(m.data, field)
-    }
+    keys: set[object] = set()
+    for manifest in manifests:
+        for field in ("data.*", "stringData.*", "binaryData.*"):
+            keys.update(path[-1] for path, _ in find_fields(manifest.data, field))
+    return keys
 
 
 def _referenced_key_exists(ref: Reference, index: ReferenceIndex) -> bool:
@@ -105,77 +99,84 @@ def _referenced_key_exists(ref: Reference, index: ReferenceIndex) -> bool:
 
 def new_dangling_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report references that upstream adds to a resource that was removed or renamed locally."""
-    added = [
-        found
-        for pair in ctx.restructured_resources
-        if ctx.original.paths
-        for found in _added_references(ctx, *pair)
-    ]
+    if not ctx.original.paths:  # a first fetch
+        return
+    added: list[tuple[Manifest, Reference]] = []
+    for old, new in ctx.restructured_resources:
+        added += [(new, ref) for ref in _added_references(ctx, old, new)]
     if not added:
         return
     names = {ref.name for _, ref in added}
-    before, after = (
-        s.for_files(ctx.customized_files).restrict_to_files_with_words(names)
-        for s in (ctx.original, ctx.local)
-    )
+    original = ctx.original.for_files(ctx.customized_files).restrict_to_files_with_words(names)
+    local = ctx.local.for_files(ctx.customized_files).restrict_to_files_with_words(names)
     for owner, ref in added:
         # Namespaces are ignored: a fork often moves everything to its own when it renders.
-        if (
-            len(before.find_by_name(ref.kind, ref.name))
-            > len(after.find_by_name(ref.kind, ref.name))
-            and not ctx.before.find_by_name(ref.kind, ref.name)
-            and not _target_exists(ref._replace(namespace=""), ctx.result)
-        ):
+        fetched = original.find_by_name(ref.kind, ref.name)
+        kept = local.find_by_name(ref.kind, ref.name)
+        if len(kept) >= len(fetched) or ctx.before.find_by_name(ref.kind, ref.name):
+            continue
+        if not _target_exists(ref._replace(namespace=""), ctx.result):
             message = f"references {ref.kind} `{ref.name}`, which was removed or renamed locally"
             yield Finding(place_of(owner), message, ref.path)
 
 
 def _added_references(
     ctx: CheckContext, old: Manifest | None, new: Manifest
-) -> Iterator[tuple[Manifest, Reference]]:
-    if (
-        old
-        and not ctx.policy_table_rows("references")
-        and _NAME.findall(old.text) == _NAME.findall(new.text)
-    ):
-        return
-    known = {(ref.kind, ref.name) for ref in _outgoing_references(ctx, old)} if old else set()
-    yield from (
-        (new, r)
-        for r in _outgoing_references(ctx, new)
-        if not r.key and (r.kind, r.name) not in known
-    )
+) -> Iterator[Reference]:
+    known = set()
+    if old:
+        # The text filter knows only the built-in reference types.
+        has_same_names = _NAME.findall(old.text) == _NAME.findall(new.text)
+        if has_same_names and not ctx.policy_table_rows("references"):
+            return
+        known = {(ref.kind, ref.name) for ref in _outgoing_references(ctx, old)}
+    for ref in _outgoing_references(ctx, new):
+        if not ref.key and (ref.kind, ref.name) not in known:
+            yield ref
+
+
+class _Unexpanded(NamedTuple):
+    path: Path
+    variable: str
+    problem: str
 
 
 def unexpanded_variables(ctx: CheckContext) -> Iterator[Finding]:
     """Report a `$(VAR)` that expands on every side that has it, but not in the result."""
+    hint = "Define the variable in `env`, above the entries that use it."
     for new, sides in ctx.resources_from_both_sides:
-        if sides and "$(" in new.text and not new.holds_arbitrary_data:
-            for path, name, problem in _unexpanded_references(new):
-                if all(
-                    name != other for side in sides for _, other, _ in _unexpanded_references(side)
-                ):
-                    hint = "Define the variable in `env`, above the entries that use it."
-                    yield Finding(
-                        place_of(new), f"uses $({name}), which {problem}", path, hint=hint
-                    )
+        if not sides or "$(" not in new.text or new.holds_arbitrary_data:
+            continue
+        for path, variable, problem in _unexpanded_references(new):
+            on_sides = {use.variable for side in sides for use in _unexpanded_references(side)}
+            if variable not in on_sides:
+                yield Finding(
+                    place_of(new), f"uses $({variable}), which {problem}", path, hint=hint
+                )
 
 
-def _unexpanded_references(manifest: Manifest) -> Iterator[tuple[Path, str, str]]:
+def _unexpanded_references(manifest: Manifest) -> Iterator[_Unexpanded]:
     for field in ("**.containers.*", "**.initContainers.*"):
         for at, container in find_fields(manifest.data, field):
-            env = list(find_fields(container, "env.*", at))
-            names = [value_at_path(entry, "name") for _, entry in env]
-            uses = [(path, value_at_path(entry, "value"), n) for n, (path, entry) in enumerate(env)]
-            uses += (
-                ((*at, key), value_at_path(container, key), len(env)) for key in ("command", "args")
-            )
-            uses += (
-                (*m, len(env)) for m in find_fields(container, "volumeMounts.*.subPathExpr", at)
-            )
-            for path, text, position in uses:
-                for name in filter(None, _VARIABLE.findall(str(text))):
-                    if name in names and names.index(name) >= position:
-                        yield path, name, "is defined only later"
-                    elif name not in names and not value_at_path(container, "envFrom"):
-                        yield path, name, "is no longer defined"
+            yield from _unexpanded_in_container(container, at)
+
+
+def _unexpanded_in_container(container: Any, at: Path) -> Iterator[_Unexpanded]:
+    env = list(find_fields(container, "env.*", at))
+    names = [value_at_path(entry, "name") for _, entry in env]
+    # An entry of `env` sees only the entries above it. The other fields see all.
+    uses = []
+    for position, (path, entry) in enumerate(env):
+        uses.append((path, value_at_path(entry, "value"), names[:position]))
+    for key in ("command", "args"):
+        uses.append(((*at, key), value_at_path(container, key), names))
+    for path, expression in find_fields(container, "volumeMounts.*.subPathExpr", at):
+        uses.append((path, expression, names))
+    for path, text, visible in uses:
+        for variable in filter(None, _VARIABLE.findall(str(text))):
+            if variable in visible:
+                continue
+            if variable in names:
+                yield _Unexpanded(path, variable, "is defined only later")
+            elif not value_at_path(container, "envFrom"):  # which may define anything
+                yield _Unexpanded(path, variable, "is no longer defined")

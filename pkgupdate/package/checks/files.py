@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
-from pkgupdate.matching.scores import similarity
+from pkgupdate.matching.scores import Features, similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.match.paths import are_environment_variants
 from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import old_path
 
 
@@ -23,22 +24,20 @@ def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
     files = {path for path in local.paths if file_type(path) is Route.RESOURCES}
     new = files - original.paths - upstream.paths
     updated = {d.file for d in ctx.decisions if d.kind is Kind.APPLIED}
-    moved = {
-        path
-        for path in updated & files
-        if path in new or old_path(path, ctx.renamed_folders) != path
-    }
+    moved = []
+    for path in sorted(updated & files):
+        if path in new or old_path(path, ctx.renamed_folders) != path:
+            moved.append(path)
+    if not moved:
+        return
+    # A team moves `web.yaml` to `prod/web.yaml`, and copies it to `staging/web.yaml`.
     variants: Mapping[tuple[str, str], list[str]] = defaultdict(list)
-    for path in sorted(new - updated) if moved else ():
+    for path in sorted(new - updated):
         for key in _path_variants(path):
             variants[key].append(path)
-    for path in sorted(moved):
-        copies = [
-            other
-            for key in _path_variants(path)
-            for other in variants.get(key, ())
-            if _is_new_variant_copy(ctx, path, other)
-        ]
+    for path in moved:
+        others = [other for key in _path_variants(path) for other in variants.get(key, ())]
+        copies = [other for other in others if _is_new_variant_copy(ctx, path, other)]
         if copies:
             note = f"upstream's changes were not applied to a possible copy: {', '.join(copies)}"
             yield Finding(Place(path), note)
@@ -52,19 +51,23 @@ def _path_variants(path: str) -> Iterator[tuple[str, str]]:
 
 def _is_new_variant_copy(ctx: CheckContext, path: str, other: str) -> bool:
     """Return whether `other` is a new variant with a similar resource of the same name."""
-    if not are_environment_variants(path, other) or any(
-        other in paths for paths in ctx.local_successors().successor_files.values()
-    ):
+    if not are_environment_variants(path, other):
         return False
-    features, others = (
-        {
-            r.identity and r.identity.with_name("", r.identity.name): r.features
-            for r in file_documents(ctx.sources.local, file)
-            if not r.part.is_empty
-        }
-        for file in (path, other)
-    )
+    if any(other in paths for paths in ctx.local_successors().successor_files.values()):
+        return False  # it has an upstream file of its own
+    features = _features_by_name(ctx, path)
+    others = _features_by_name(ctx, other)
     return any(
         similarity(features[identity], others[identity]) >= SIMILAR_CONTENT
         for identity in features.keys() & others.keys()
     )
+
+
+def _features_by_name(ctx: CheckContext, file: str) -> dict[Identity | None, Features]:
+    """Environments usually differ in the namespace, so the keys lack it."""
+    features = {}
+    for resource in file_documents(ctx.sources.local, file):
+        if not resource.part.is_empty:
+            identity = resource.identity
+            features[identity and identity.with_name("", identity.name)] = resource.features
+    return features

@@ -29,9 +29,8 @@ def unmatched_functions(ctx: CheckContext) -> Iterator[Finding]:
         folder = posixpath.dirname(kptfile)
         for file, data in _pipeline_documents(ctx, kptfile):
             for at, selector in _target_fields(data, "selector"):
-                if _selects_any_resource(
-                    ctx.before, folder, selector
-                ) and not _selects_any_resource(ctx.result, folder, selector):
+                had_match = _selects_any_resource(ctx.before, folder, selector)
+                if had_match and not _selects_any_resource(ctx.result, folder, selector):
                     what = " ".join(map(str, field_values(selector, "kind", "name"))) or "resource"
                     yield Finding(Place(file), f"matches no {what} after this update", at)
             for at, text in _target_fields(data, "searched"):
@@ -54,9 +53,8 @@ def _target_fields(data: Any, field: str) -> Iterator[tuple[Path, Any]]:
     for row in profiles.rows("functions", "target"):
         for at, owner in find_fields(data, row.get("at", "")):
             if row.get("image", "") in str(value_at_path(owner, "image")):
-                yield from (
-                    found for p in row.get(field, ()) for found in find_fields(owner, p, at)
-                )
+                for pattern in row.get(field, ()):
+                    yield from find_fields(owner, pattern, at)
 
 
 def _selects_any_resource(index: ReferenceIndex, folder: str, selector: Any) -> bool:
@@ -65,30 +63,35 @@ def _selects_any_resource(index: ReferenceIndex, folder: str, selector: Any) -> 
 
 def _is_selected(resource: Manifest, selector: Any) -> bool:
     """Compare identifiers and labels. Earlier functions may set the namespace, so it is ignored."""
-    own = {"kind": resource.kind, "name": resource.name, "group": resource.group}
-    if not resource.kind or any(
-        value_at_path(selector, k) not in (None, "", v) for k, v in own.items()
-    ):
+    if not resource.kind:
         return False
+    for field, value in (
+        ("kind", resource.kind),
+        ("name", resource.name),
+        ("group", resource.group),
+    ):
+        if value_at_path(selector, field) not in (None, "", value):
+            return False
     if wanted := value_at_path(selector, "apiVersion") or value_at_path(selector, "version"):
         version = str(value_at_path(resource.data, "apiVersion"))
         if wanted not in (version, version.rpartition("/")[2]):
             return False
-    return all(
-        labels <= labels_at_path(resource.data, f"metadata.{field}")
-        for field in ("labels", "annotations")
-        if (labels := labels_at_path(selector, field))
-    )
+    for field in ("labels", "annotations"):
+        required = labels_at_path(selector, field)
+        if required and not required <= labels_at_path(resource.data, f"metadata.{field}"):
+            return False
+    return True
 
 
 def _is_name_dropped_upstream(ctx: CheckContext, folder: str, name: str) -> bool:
     """Return whether upstream's resources no longer mention a name. Local ones may be rendered."""
-    original, upstream, result = (
-        (m for m in side.manifests if is_below(m.file, folder) and is_deployed(m))
-        for side in (ctx.original, ctx.upstream, ctx.result)
-    )
-    return (
-        not any(mentions_name(m.text, name) for m in upstream)
-        and any(mentions_name(m.text, name) for m in original)
-        and not any(mentions_name(m.text, name) for m in result if m.kind != "ApplyReplacements")
-    )
+
+    def kinds_mentioning(side: ReferenceIndex) -> Iterator[str]:
+        for manifest in side.manifests:
+            is_input = is_below(manifest.file, folder) and is_deployed(manifest)
+            if is_input and mentions_name(manifest.text, name):
+                yield manifest.kind
+
+    if any(kinds_mentioning(ctx.upstream)) or not any(kinds_mentioning(ctx.original)):
+        return False
+    return set(kinds_mentioning(ctx.result)) <= {"ApplyReplacements"}  # the function's own config

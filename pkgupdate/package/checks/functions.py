@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
 from typing import Final
 
 from pkgupdate.document.document import Document
@@ -23,42 +22,44 @@ _SET_NAMESPACE: Final = "set-namespace"
 
 def unapplied_setters(ctx: CheckContext) -> Iterator[Finding]:
     """Report local values whose setters changed; the merge substitutes only upstream's fields."""
-    kptfiles = {folder: path_in(folder, KPTFILE) for folder in parent_folders(ctx.results)}
-    folders = [
-        folder
-        for folder, kptfile in kptfiles.items()
-        if FUNCTION in ctx.local.text(kptfile)
-        if any(run.merged != run.local for run in ctx.setters().enclosing_setters(kptfile)[:1])
-    ]
+    folders = [folder for folder in parent_folders(ctx.results) if _setters_change(ctx, folder)]
     paths = (path for folder in folders for path in ctx.local.paths if is_below(path, folder))
     for manifest in ctx.result.for_files(paths).manifests:
-        if (
-            MARK in manifest.text
-            and not manifest.is_list_item
-            and (runs := ctx.setters().enclosing_setters(manifest.file))
-        ):
-            with suppress(DocumentError):
-                if count := _count_stale_setter_values(manifest.part.document, runs[0]):
-                    what = f"{count} values are" if count > 1 else "a value is"
-                    yield Finding(
-                        place_of(manifest),
-                        f"its setters changed; {what} substituted when the functions run",
-                    )
+        if MARK not in manifest.text or manifest.is_list_item:
+            continue
+        enclosing = ctx.setters().enclosing_setters(manifest.file)
+        try:
+            count = (
+                _count_stale_setter_values(manifest.part.document, enclosing[0]) if enclosing else 0
+            )
+        except DocumentError:
+            continue
+        if count:
+            what = f"{count} values are" if count > 1 else "a value is"
+            message = f"its setters changed; {what} substituted when the functions run"
+            yield Finding(place_of(manifest), message)
+
+
+def _setters_change(ctx: CheckContext, folder: str) -> bool:
+    kptfile = path_in(folder, KPTFILE)
+    if FUNCTION not in ctx.local.text(kptfile):
+        return False
+    enclosing = ctx.setters().enclosing_setters(kptfile)
+    return bool(enclosing) and enclosing[0].merged != enclosing[0].local
 
 
 def _count_stale_setter_values(document: Document, setters: Setters) -> int:
     """Count the values that match the old setters but not the new ones."""
-    substituted = {
-        (id(slot.collection), slot.position)
-        for slot, value, _ in substitutable_slots(document, setters.local)
-        if value == slot.node.data
-    }
-    return sum(
-        not missing
-        and value != slot.node.data
-        and (id(slot.collection), slot.position) in substituted
-        for slot, value, missing in substitutable_slots(document, setters.merged)
-    )
+    substituted = set()
+    for slot, value, _ in substitutable_slots(document, setters.local):
+        if value == slot.node.data:  # otherwise it was never rendered, or is edited by hand
+            substituted.add((id(slot.collection), slot.position))
+    count = 0
+    for slot, value, missing in substitutable_slots(document, setters.merged):
+        was_substituted = (id(slot.collection), slot.position) in substituted
+        if was_substituted and not missing and value != slot.node.data:
+            count += 1
+    return count
 
 
 def unapplied_namespace(ctx: CheckContext) -> Iterator[Finding]:
@@ -67,40 +68,44 @@ def unapplied_namespace(ctx: CheckContext) -> Iterator[Finding]:
         new = _target_namespace(ctx.result, folder)
         if not new or new == _target_namespace(ctx.local, folder):
             continue
-        result, upstream = (
-            {
-                m.namespace
-                for m in side.for_files(p for p in side.paths if is_below(p, folder)).manifests
-            }
-            for side in (ctx.result, ctx.upstream)
-        )
-        if own := ", ".join(sorted(result - upstream - {new, ""})):
-            message = f"{_SET_NAMESPACE} moves resources from {own} to {new} when the functions run"
+        own = _namespaces(ctx.result, folder) - _namespaces(ctx.upstream, folder) - {new, ""}
+        if own:
+            names = ", ".join(sorted(own))
+            message = (
+                f"{_SET_NAMESPACE} moves resources from {names} to {new} when the functions run"
+            )
             yield Finding(Place(path_in(folder, KPTFILE)), message)
+
+
+def _namespaces(index: ReferenceIndex, folder: str) -> set[str]:
+    inside = index.for_files(path for path in index.paths if is_below(path, folder))
+    return {manifest.namespace for manifest in inside.manifests}
 
 
 def invalid_pipelines(ctx: CheckContext) -> Iterator[Finding]:
     """Report a pipeline that the merge broke, as by removing a local function's config file."""
     for folder in sorted(parent_folders(ctx.results)):
-        if ctx.local.text(path_in(folder, KPTFILE)) and (
-            found := _pipeline_problems(ctx.result, folder)
-        ):
+        kptfile = path_in(folder, KPTFILE)
+        if not ctx.local.text(kptfile):
+            continue
+        if problems := _pipeline_problems(ctx.result, folder):
             known = _pipeline_problems(ctx.local, folder) | _pipeline_problems(ctx.upstream, folder)
-            for message in sorted(found - known):
-                yield Finding(Place(path_in(folder, KPTFILE)), message)
+            for message in sorted(problems - known):
+                yield Finding(Place(kptfile), message)
 
 
 def dangling_config_refs(ctx: CheckContext) -> Iterator[Finding]:
     """Report a function's `configRef` to a resource that the update removes or renames."""
     for path in sorted(filter(is_kptfile, ctx.result.paths)):
         text = ctx.result.text(path)
-        for kptfile in split_manifests(path, text) if "configRef" in text else ():
+        if "configRef" not in text:
+            continue
+        for kptfile in split_manifests(path, text):
             for at, ref in find_fields(kptfile.data, "pipeline.*.*.configRef"):
                 kind, name = str(value_at_path(ref, "kind")), str(value_at_path(ref, "name"))
                 if ctx.before.find_by_name(kind, name) and not ctx.result.find_by_name(kind, name):
-                    yield Finding(
-                        Place(path), f"references {kind} `{name}`, which this update removes", at
-                    )
+                    message = f"references {kind} `{name}`, which this update removes"
+                    yield Finding(Place(path), message, at)
 
 
 def _pipeline_problems(index: ReferenceIndex, folder: str) -> set[str]:
@@ -110,9 +115,8 @@ def _pipeline_problems(index: ReferenceIndex, folder: str) -> set[str]:
         return set()
     from pkgupdate.kptfile.validation import kptfile_problems
 
-    return {
-        p.message for p in kptfile_problems(data, lambda path: path_in(folder, path) in index.paths)
-    }
+    problems = kptfile_problems(data, lambda path: path_in(folder, path) in index.paths)
+    return {problem.message for problem in problems}
 
 
 def _target_namespace(index: ReferenceIndex, folder: str) -> str:

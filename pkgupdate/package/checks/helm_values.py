@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Set
 from typing import Any, Final, TypeAlias
 
 from pkgupdate.merge.decisions import Place
@@ -34,7 +34,8 @@ def _file_values(index: ReferenceIndex, file: str) -> Mapping[_Keys, Any]:
 def moved_values(ctx: CheckContext) -> Iterator[Finding]:
     """Report a locally changed value whose default upstream moved to a new key.
 
-    Heuristic: exactly one new key has the old default, and one key name contains the other.
+    Heuristic: exactly one new key has the old default, and one key name contains the other, as
+    when `replica` becomes `controller.replicaCount`.
     """
     for file in ctx.files_differing_from_upstream:
         if not (original := _file_values(ctx.original, file)):
@@ -44,18 +45,16 @@ def moved_values(ctx: CheckContext) -> Iterator[Finding]:
             continue
         local, result = _file_values(ctx.local, file), _file_values(ctx.result, file)
         added = upstream.keys() - original.keys()
-        for old in sorted(key for key in removed & local.keys() if local[key] != original[key]):
-            new = [
-                key
-                for key in added
-                if upstream[key] == original[old] and _are_key_names_related(key, old)
-            ]
-            if len(new) == 1 and result.get(new[0]) == original[old]:
-                yield Finding(
-                    Place(file),
-                    f"upstream moved it to `{format_path(new[0])}`, which lacks the local change",
-                    old,
-                )
+        for old in sorted(removed & local.keys()):
+            default = original[old]
+            if local[old] == default:
+                continue
+            same_default = [key for key in added if upstream[key] == default]
+            successors = [key for key in same_default if _are_key_names_related(key, old)]
+            if len(successors) == 1 and result.get(successors[0]) == default:
+                new = format_path(successors[0])
+                message = f"upstream moved it to `{new}`, which lacks the local change"
+                yield Finding(Place(file), message, old)
 
 
 def _are_key_names_related(one: _Keys, other: _Keys) -> bool:
@@ -66,34 +65,44 @@ def _are_key_names_related(one: _Keys, other: _Keys) -> bool:
 def unused_values(ctx: CheckContext) -> Iterator[Finding]:
     """Report local values that a chart's defaults and templates both stop mentioning."""
     for chart in sorted(parent_folders(ctx.results)):
-        if (defaults := path_in(chart, _DEFAULTS)) not in ctx.upstream.paths:
+        defaults = path_in(chart, _DEFAULTS)
+        removed = _removed_keys(ctx, chart) if defaults in ctx.upstream.paths else set()
+        if not removed:
             continue
-        used, still_used = (
-            _keys_used_by_templates(side.for_files(ctx.changed_files), chart)
-            for side in (ctx.local, ctx.result)
-        )
-        if defaults not in ctx.results and used <= still_used:
-            continue
-        before, after = _file_values(ctx.original, defaults), _file_values(ctx.upstream, defaults)
-        if not after or not (removed := (before.keys() | used - still_used) - after.keys()):
-            continue
-        # A key below an empty default, or below a map that a template uses whole, is still read.
-        read = after.keys() | _keys_used_by_templates(ctx.result, chart)
+        still_read = set(_file_values(ctx.upstream, defaults))
+        still_read |= _keys_used_by_templates(ctx.result, chart)
         for file, prefix in _override_files(ctx, chart):
             original = _file_values(ctx.original, file)
             for path, value in _file_values(ctx.result, file).items():
-                key = path[len(prefix) :] if path[: len(prefix)] == prefix else ()
-                parents = {key[:n] for n in range(1, len(key) + 1)}
-                if (
-                    parents & removed
-                    and original.get(path) != value
-                    and not any(k in parents or k[: len(key)] == key for k in read)
-                ):
-                    yield Finding(
-                        Place(file),
-                        f"has no effect: upstream removed it from {defaults} and the templates",
-                        path,
+                if path[: len(prefix)] != prefix or original.get(path) == value:
+                    continue
+                if _is_unread(path[len(prefix) :], removed, still_read):
+                    message = (
+                        f"has no effect: upstream removed it from {defaults} and the templates"
                     )
+                    yield Finding(Place(file), message, path)
+
+
+def _removed_keys(ctx: CheckContext, chart: str) -> set[_Keys]:
+    """Return the keys that a chart had as defaults or used in templates, and has no default for."""
+    defaults = path_in(chart, _DEFAULTS)
+    used_before = _keys_used_by_templates(ctx.local.for_files(ctx.changed_files), chart)
+    used_after = _keys_used_by_templates(ctx.result.for_files(ctx.changed_files), chart)
+    no_longer_used = used_before - used_after
+    if defaults not in ctx.results and not no_longer_used:
+        return set()
+    new_defaults = _file_values(ctx.upstream, defaults)
+    if not new_defaults:  # the file cannot be read, which proves nothing
+        return set()
+    return (_file_values(ctx.original, defaults).keys() | no_longer_used) - new_defaults.keys()
+
+
+def _is_unread(key: _Keys, removed: Set[_Keys], still_read: Set[_Keys]) -> bool:
+    """A key below an empty default, or below a map that a template uses whole, is still read."""
+    key_and_parents = {key[:length] for length in range(1, len(key) + 1)}
+    if key_and_parents.isdisjoint(removed) or not key_and_parents.isdisjoint(still_read):
+        return False
+    return not any(read[: len(key)] == key for read in still_read)
 
 
 def _keys_used_by_templates(index: ReferenceIndex, chart: str) -> set[_Keys]:

@@ -12,7 +12,7 @@ from pkgupdate.document.values import Missing
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
-from pkgupdate.paths import Keyed
+from pkgupdate.paths import Keyed, Path
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.image_fields import (
     container_images,
@@ -31,52 +31,56 @@ def stale_overrides(ctx: CheckContext) -> Iterator[Finding]:
     paths = kustomization_index(ctx.result).paths
     if not paths:
         return
-    removed = _workload_images(ctx.local.for_files(ctx.changed_files)) - _workload_images(
-        ctx.result.for_files(ctx.changed_files)
-    )
-    paths = paths if removed else paths & ctx.results.keys()
-    local, upstream, result = (
-        _image_overrides(side.for_files(paths)) for side in (ctx.local, ctx.upstream, ctx.result)
-    )
-    new = [key for key, entry in result.items() if local.get(key) != entry]
-    own = [k for k, v in result.items() if local.get(k) == v != upstream.get(k) and k[1] in removed]
-    yield from _newly_unmatched_overrides(new, ctx.upstream, ctx.result, "the local image is")
-    yield from _newly_unmatched_overrides(own, ctx.local, ctx.result, "the image is now")
+    removed = _images_removed_from_files(ctx)
+    if not removed:
+        paths = paths & ctx.results.keys()
+    local = _image_overrides(ctx.local.for_files(paths))
+    upstream = _image_overrides(ctx.upstream.for_files(paths))
+    new_entries, own_entries = [], []
+    for key, entry in _image_overrides(ctx.result.for_files(paths)).items():
+        _, image = key
+        if local.get(key) != entry:
+            new_entries.append(key)
+        elif upstream.get(key) != entry and image in removed:
+            own_entries.append(key)
+    yield from _unmatched_overrides(new_entries, ctx.upstream, ctx.result, "the local image is")
+    yield from _unmatched_overrides(own_entries, ctx.local, ctx.result, "the image is now")
 
 
 def unused_overrides(ctx: CheckContext) -> Iterator[Finding]:
     """Report local `images` entries whose image is removed without an obvious successor."""
-    removed = _workload_images(ctx.local.for_files(ctx.changed_files)) - _workload_images(
-        ctx.result.for_files(ctx.changed_files)
-    )
+    removed = _images_removed_from_files(ctx)
     if not removed:
         return
     upstream, after = _image_overrides(ctx.upstream), _workload_images(ctx.result)
     added = after - _workload_images(ctx.local)
     for (place, name), entry in _image_overrides(ctx.result).items():
-        if (
-            name in removed - after
-            and upstream.get((place, name)) != entry
-            and not _closest_image(name, added)
-        ):
-            yield Finding(
-                place,
-                f"has no effect: no container runs {name} after this update",
-                ("images", Keyed((("name", name),))),
-            )
+        is_own = upstream.get((place, name)) != entry
+        if is_own and name in removed - after and not _closest_image(name, added):
+            message = f"has no effect: no container runs {name} after this update"
+            yield Finding(place, message, _entry_path(name))
 
 
-def _newly_unmatched_overrides(
+def _images_removed_from_files(ctx: CheckContext) -> Set[str]:
+    """Return the images that the changed files lose. Other files may still have them."""
+    before = _workload_images(ctx.local.for_files(ctx.changed_files))
+    return before - _workload_images(ctx.result.for_files(ctx.changed_files))
+
+
+def _unmatched_overrides(
     entries: list[tuple[Place, str]], side: ReferenceIndex, result: ReferenceIndex, words: str
 ) -> Iterator[Finding]:
+    """Report the entries that match an image on their own side, which the result has renamed."""
     if not entries:
         return
     before, after = _workload_images(side), _workload_images(result)
     for place, name in entries:
         if name in before - after and (new := _closest_image(name, after - before)):
-            yield Finding(
-                place, f"has no effect: {words} {new}", ("images", Keyed((("name", name),)))
-            )
+            yield Finding(place, f"has no effect: {words} {new}", _entry_path(name))
+
+
+def _entry_path(image: str) -> Path:
+    return "images", Keyed((("name", image),))
 
 
 def _workload_images(index: ReferenceIndex) -> Set[str]:
@@ -85,23 +89,32 @@ def _workload_images(index: ReferenceIndex) -> Set[str]:
 
 def _image_overrides(index: ReferenceIndex) -> Mapping[tuple[Place, str], Any]:
     """Return the `images` entries of all kustomizations, by location and image name."""
-    return {
-        (place_of(manifest), name): entry
-        for manifest in kustomization_index(index).manifests
-        if "images" in manifest.text
-        for entry in field_values(manifest.value, "images.*")
-        if is_kustomize_images_entry(entry) and isinstance(name := entry.get("name"), str)
-    }
+    entries = {}
+    for manifest in kustomization_index(index).manifests:
+        if "images" not in manifest.text:
+            continue
+        for entry in field_values(manifest.value, "images.*"):
+            if is_kustomize_images_entry(entry) and isinstance(name := entry.get("name"), str):
+                entries[place_of(manifest), name] = entry
+    return entries
 
 
 def _closest_image(image: str, candidates: Iterable[str]) -> str:
     """Return the candidate that shares the most final path components; empty if none shares any."""
     parts = image.split("/")
-    return max(
-        sorted(name for name in candidates if _image_base_name(name) == _image_base_name(image)),
-        key=lambda name: sum(name.split("/")[-n:] == parts[-n:] for n in range(1, len(parts) + 1)),
-        default="",
-    )
+
+    def shared_components(name: str) -> int:
+        return sum(name.split("/")[-n:] == parts[-n:] for n in range(1, len(parts) + 1))
+
+    return max(sorted(filter(shared_components, candidates)), key=shared_components, default="")
+
+
+class _ImageVersions(NamedTuple):
+    """The images of workloads, or of functions, in three versions of the package."""
+
+    original: Set[str]
+    local: Set[str]
+    result: Set[str]
 
 
 def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
@@ -113,24 +126,24 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
     paths = {path for path in ctx.changed_files if (stale_overrides, path) not in ctx.reported}
     files = defaultdict(list)
     for path in sorted(paths):
-        for image in referenced(path, ctx.result.text(path)) - referenced(
-            path, ctx.local.text(path)
-        ):
+        before = referenced(path, ctx.local.text(path))
+        for image in referenced(path, ctx.result.text(path)) - before:
             files[image].append(path)
-    if not files or not any(
-        _may_rename_images(ctx, path, referenced) for path in ctx.customized_files
-    ):
+    if not files:
         return
-    sides = ctx.original, ctx.local, ctx.result
-    pods, functions = (
-        [_effective_images(side, route, referenced) for side in sides] for route in _ROUTES
-    )
-    collided = {*_images_in_collisions(ctx.decisions)}
+    if not any(_may_rename_images(ctx, path, referenced) for path in ctx.customized_files):
+        return
+
+    def versions(route: Route) -> _ImageVersions:
+        sides = ctx.original, ctx.local, ctx.result
+        return _ImageVersions(*(_effective_images(side, route, referenced) for side in sides))
+
+    pods, functions = versions(Route.RESOURCES), versions(Route.KPTFILE)
+    collided = set(_images_in_collisions(ctx.decisions))
     upstreams = {image for path in paths for image in referenced(path, ctx.upstream.text(path))}
     for image, reason in _find_unmirrored_images(pods, functions, files.keys() - upstreams):
-        if users := [
-            path for path in files[image] if (path, _image_base_name(image)) not in collided
-        ]:
+        users = [path for path in files[image] if (path, _image_base_name(image)) not in collided]
+        if users:
             count = f" (in {len(users)} files)" if len(users) > 1 else ""
             yield Finding(Place(users[0]), f"{image}{count} is {reason}")
 
@@ -147,27 +160,32 @@ def _may_rename_images(
 
 
 def _find_unmirrored_images(
-    pods: list[Set[str]], functions: list[Set[str]], composed: Set[str]
+    pods: _ImageVersions, functions: _ImageVersions, composed: Set[str]
 ) -> Iterator[tuple[str, str]]:
-    """Yield images with reasons, given the images of the original, local and result.
+    """Yield images with reasons.
 
     composed: the new images that upstream does not name, so the merge put their names together.
     """
-    original, local, result = (a | b for a, b in zip(pods, functions, strict=True))
-    of_pods, of_functions = (
-        _RegistryMirror.from_images(*(kind[:2] if kind[0] else (original, local)))
-        for kind in (pods, functions)
-    )
-    moved = {*map(_image_base_name, (original & local) - result)}
+    original = pods.original | functions.original
+    local = pods.local | functions.local
+    result = pods.result | functions.result
+
+    def mirror_of(images: _ImageVersions) -> _RegistryMirror:
+        # A team may mirror its workloads but not its functions, so each has its own evidence.
+        if images.original:
+            return _RegistryMirror.from_images(images.original, images.local)
+        return _RegistryMirror.from_images(original, local)
+
+    pod_mirror, function_mirror = mirror_of(pods), mirror_of(functions)
+    moved = set(map(_image_base_name, (original & local) - result))
     for image in sorted(result - local):
-        mirror = of_pods if image in pods[-1] else of_functions
+        mirror = pod_mirror if image in pods.result else function_mirror
+        registry = _registry_host(image)
         if image in original and (replacement := _closest_image(image, local - original)):
             yield image, f"upstream's image; the local package used {replacement}"
-        elif image in composed and _registry_host(image) in mirror.registries:
+        elif image in composed and registry in mirror.registries:
             yield image, "a guess: upstream moved the image, and the mirror may not have this path"
-        elif _image_base_name(image) not in moved and mirror.mirrors_registry(
-            _registry_host(image)
-        ):
+        elif _image_base_name(image) not in moved and mirror.mirrors_registry(registry):
             yield image, f"new; other images come from {', '.join(sorted(mirror.registries))}"
 
 
@@ -189,15 +207,14 @@ class _RegistryMirror(NamedTuple):
         upstreams, own = {*map(_registry_host, original)}, local - original
         mirrors = {name for name in own if _registry_host(name) not in upstreams}
         common = {*map(_image_base_name, mirrors)} & {*map(_image_base_name, original - local)}
+        replaced = [name for name in original - local if _image_base_name(name) in common]
         return cls(
-            {_registry_host(name) for name in mirrors if _image_base_name(name) in common},
-            {*map(_registry_host, own)},
-            Counter(
-                _registry_host(name)
-                for name in original - local
-                if _image_base_name(name) in common
-            ),
-            Counter(map(_registry_host, original & local)),
+            registries={
+                _registry_host(name) for name in mirrors if _image_base_name(name) in common
+            },
+            own=set(map(_registry_host, own)),
+            replaced=Counter(map(_registry_host, replaced)),
+            left=Counter(map(_registry_host, original & local)),
         )
 
     def mirrors_registry(self, registry: str) -> bool:
@@ -210,12 +227,10 @@ class _RegistryMirror(NamedTuple):
 
 def _file_images(path: str, text: str) -> Set[str]:
     """Return a file's images, except short function names, which kpt resolves itself."""
-    images = referenced_images(text) if _file_route(path) in _ROUTES else set()
-    return {
-        i
-        for i in images
-        if _file_route(path) is not Route.KPTFILE or not is_docker_official_image(i)
-    }
+    route = _file_route(path)
+    if route is Route.KPTFILE:
+        return {image for image in referenced_images(text) if not is_docker_official_image(image)}
+    return referenced_images(text) if route is Route.RESOURCES else set()
 
 
 def _effective_images(

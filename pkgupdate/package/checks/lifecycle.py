@@ -23,79 +23,87 @@ MAX_EXPIRED_TTL: Final = 3600
 
 def changed_immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
     """Report immutable fields that differ between the local version and the result."""
-    built_in, custom = profiles.rows("lifecycle", "immutable"), ctx.policy_table_rows("immutable")
+    built_in_rows = profiles.rows("lifecycle", "immutable")
+    custom_rows = ctx.policy_table_rows("immutable")
     for old, new in ctx.changed_resources.edited:
-        for row in (*(built_in if new.is_built_in else ()), *custom):
-            if new.kind in row["kinds"] and old.has_keys_required_by_rule(row):
-                for path, message in _immutable_field_changes(old, new, row):
-                    if not _is_recreated(ctx, old, new):
-                        yield Finding(place_of(new), message, path, hint=row.get("hint", ""))
+        rows = [*built_in_rows, *custom_rows] if new.is_built_in else custom_rows
+        for row in rows:
+            if new.kind not in row["kinds"] or not old.has_keys_required_by_rule(row):
+                continue
+            for path, message in _immutable_field_changes(old, new, row):
+                if not _is_recreated(ctx, old, new):
+                    yield Finding(place_of(new), message, path, hint=row.get("hint", ""))
 
 
 def _is_recreated(ctx: CheckContext, old: Manifest, new: Manifest) -> bool:
     """Return whether the next rollout creates a new object instead of changing the old one."""
 
-    def matches_profile_condition(table: str) -> bool:
-        return any(
-            evaluate_condition(new.data, condition)
-            for condition in profiles.names("lifecycle", table)
-        )
+    def is_marked(table: str) -> bool:
+        conditions = profiles.names("lifecycle", table)
+        return any(evaluate_condition(new.data, condition) for condition in conditions)
 
-    ttl = value_at_path(old.data, "spec.ttlSecondsAfterFinished") if old.kind == "Job" else None
-    if matches_profile_condition("recreated") or (isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL):
+    if is_marked("recreated"):
         return True
-    if matches_profile_condition(
-        "helm_hook"
-    ):  # Helm runs the hooks of a chart, but not those of rendered manifests
+    if old.kind == "Job":
+        # The admission Jobs of ingress-nginx have a TTL of 0, so the cluster has deleted them.
+        ttl = value_at_path(old.data, "spec.ttlSecondsAfterFinished")
+        if isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL:
+            return True
+    if is_marked("helm_hook"):
+        # Helm runs the hooks of a chart, but not those of rendered manifests.
         folders = ("", *ancestors(new.file))
         return any(path_in(folder, "Chart.yaml") in ctx.result.paths for folder in folders)
-    return matches_profile_condition("argo_hook")
+    return is_marked("argo_hook")
 
 
 def _immutable_field_changes(old: Manifest, new: Manifest, row: Row) -> Iterator[tuple[Path, str]]:
     for mode in ("fields", "settable", "removable", "grow_only"):
         for field in row.get(mode, ()):
-            if "stringData" not in old.text + new.text and excerpt_at_path(
-                old.text, field
-            ) == excerpt_at_path(new.text, field):
+            if _has_same_text(old, new, field):
                 continue
             if not _rule_applies(old, new, row):
                 return
-            before, after = (
-                {
-                    at: _remove_defaults(value, at, row)
-                    for at, value in find_fields(_fold_string_data(side), field)
-                }
-                for side in (old, new)
-            )
+            before = _effective_values(old, field, row)
+            after = _effective_values(new, field, row)
             for path in before | after:
-                # Adding or removing a list item does not change a field of that item.
-                is_comparable = "*" not in field or (path in before and path in after)
-                if is_comparable and (
-                    problem := _describe_field_change(mode, before.get(path), after.get(path))
-                ):
+                if "*" in field and not (path in before and path in after):
+                    continue  # adding or removing a list item does not change a field of that item
+                if problem := _describe_field_change(mode, before.get(path), after.get(path)):
                     yield path, row.get("message", problem)
 
 
+def _has_same_text(old: Manifest, new: Manifest, field: str) -> bool:
+    """Compare a field without parsing. A Secret's `stringData` changes its `data` too."""
+    if "stringData" in old.text or "stringData" in new.text:
+        return False
+    return excerpt_at_path(old.text, field) == excerpt_at_path(new.text, field)
+
+
+def _effective_values(manifest: Manifest, field: str, row: Row) -> dict[Path, Any]:
+    fields = find_fields(_fold_string_data(manifest), field)
+    return {path: _remove_defaults(value, path, row) for path, value in fields}
+
+
 def _rule_applies(old: Manifest, new: Manifest, row: Row) -> bool:
-    return (
-        bool(old.data and new.data)
-        and all(evaluate_condition(old.data, condition) for condition in row.get("when", ()))
-        and all(evaluate_condition(new.data, condition) for condition in row.get("becomes", ()))
-        and not any(
-            evaluate_condition(side.data, c) for side in (old, new) for c in row.get("unless", ())
-        )
-    )
+    if not (old.data and new.data):
+        return False
+    for condition in row.get("unless", ()):
+        if evaluate_condition(old.data, condition) or evaluate_condition(new.data, condition):
+            return False
+    held_before = all(evaluate_condition(old.data, c) for c in row.get("when", ()))
+    return held_before and all(evaluate_condition(new.data, c) for c in row.get("becomes", ()))
 
 
 def _describe_field_change(mode: str, before: Any, after: Any) -> str:
     if mode == "grow_only":
         old, new = parse_quantity(before), parse_quantity(after)
-        return (
-            "the update lowers this value, which can only grow" if old and new and new < old else ""
-        )
-    is_allowed = (after is None and mode != "fields") or (before is None and mode == "settable")
-    return "" if before == after or is_allowed else "the update changes this immutable field"
+        shrinks = old and new and new < old
+        return "the update lowers this value, which can only grow" if shrinks else ""
+    is_allowed_removal = after is None and mode != "fields"
+    is_allowed_addition = before is None and mode == "settable"
+    if before == after or is_allowed_removal or is_allowed_addition:
+        return ""
+    return "the update changes this immutable field"
 
 
 def _fold_string_data(manifest: Manifest) -> Any:
@@ -115,13 +123,15 @@ def _remove_defaults(value: Any, path: Path, row: Row) -> Any:
         return None if value == {} else value  # the defaults of a user's CRD are unknown
     if key in profiles.names("lifecycle", "significant_when_empty"):
         return value
-    if value in ("", profiles.rows("lifecycle", "defaults")[0]["values"].get(key)) or any(
-        covers_path(parse_pattern(pattern), path) for pattern in row.get("except", ())
-    ):
+    default = profiles.rows("lifecycle", "defaults")[0]["values"].get(key)
+    is_exception = any(covers_path(parse_pattern(text), path) for text in row.get("except", ()))
+    if value in ("", default) or is_exception:
         return None
     if isinstance(value, list):
         return [_remove_defaults(item, (*path, i), row) for i, item in enumerate(value)] or None
-    return _normalized_map(value, path, row) or None if isinstance(value, dict) else value
+    if isinstance(value, dict):
+        return _normalized_map(value, path, row) or None
+    return value
 
 
 def _normalized_map(value: dict[str, Any], path: Path, row: Row) -> dict[str, Any]:
@@ -129,7 +139,8 @@ def _normalized_map(value: dict[str, Any], path: Path, row: Row) -> dict[str, An
         return {name: parse_quantity(amount) or amount for name, amount in value.items()}
     fields = {key: _remove_defaults(child, (*path, key), row) for key, child in value.items()}
     tag = str(value.get("image")).rpartition("/")[2].partition(":")[2]
-    if fields.get("imagePullPolicy") == ("Always" if tag in ("", "latest") else "IfNotPresent"):
+    default_pull_policy = "Always" if tag in ("", "latest") else "IfNotPresent"
+    if fields.get("imagePullPolicy") == default_pull_policy:
         del fields["imagePullPolicy"]
     return {key: child for key, child in fields.items() if child is not None}
 
@@ -138,33 +149,26 @@ def destructive_removals(ctx: CheckContext) -> Iterator[Finding]:
     """Report removed or renamed resources that hold data."""
     effects = profiles.rows("lifecycle", "destructive")[0]["effects"]
     for old in ctx.changed_resources.removed:
-        if old.kind in effects and old.is_built_in and not is_patch(old, ctx.local):
-            remaining = ctx.result.find_by_name(old.kind, old.name, old.cluster_key[2])
-            if all(
-                is_patch(manifest, ctx.result) for manifest in remaining
-            ) and not ctx.result.template_may_define(old.kind, old.name):
-                yield Finding(
-                    place_of(old),
-                    f"the update removes or renames it; pruning it {effects[old.kind]}",
-                )
+        if old.kind not in effects or not old.is_built_in or is_patch(old, ctx.local):
+            continue
+        namesakes = ctx.result.find_by_name(old.kind, old.name, old.namespace)
+        is_still_defined = any(not is_patch(manifest, ctx.result) for manifest in namesakes)
+        if not is_still_defined and not ctx.result.template_may_define(old.kind, old.name):
+            message = f"the update removes or renames it; pruning it {effects[old.kind]}"
+            yield Finding(place_of(old), message)
 
 
 def dropped_crd_versions(ctx: CheckContext) -> Iterator[Finding]:
     """Report CRD versions that are no longer served."""
+    hint = "Migrate stored objects, manifests and clients to a served version first."
     for old, new in ctx.changed_resources.edited:
-        if (
-            new.kind == "CustomResourceDefinition"
-            and excerpt_at_path(old.text, "spec") != excerpt_at_path(new.text, "spec")
-            and new.data
-        ):
-            for version in sorted(_served_versions(old.data) - _served_versions(new.data)):
-                hint = "Migrate stored objects, manifests and clients to a served version first."
-                yield Finding(
-                    place_of(new),
-                    f"version {version} is no longer served",
-                    ("spec", "versions"),
-                    hint=hint,
-                )
+        if new.kind != "CustomResourceDefinition":
+            continue
+        if excerpt_at_path(old.text, "spec") == excerpt_at_path(new.text, "spec") or not new.data:
+            continue
+        for version in sorted(_served_versions(old.data) - _served_versions(new.data)):
+            message = f"version {version} is no longer served"
+            yield Finding(place_of(new), message, ("spec", "versions"), hint=hint)
 
 
 def _served_versions(crd: Any) -> set[str]:

@@ -10,7 +10,7 @@ from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.model.kustomization import enclosing_kustomizations
 from pkgupdate.package.model.sources import parent_folders, path_in
-from pkgupdate.references.index import ReferenceIndex
+from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.regex import regex
 
 _NAMESPACE: Final = regex(
@@ -26,11 +26,12 @@ def vacated_namespaces(ctx: CheckContext) -> Iterator[Finding]:
     """Report new resources and new `namespace` fields, such as the subject of a RoleBinding."""
     for finding, is_field in _uses_of_vacated_namespaces(ctx):
         file = finding.place.file
-        if not is_field or not (
-            _pipeline_sets_namespace(file, ctx.result)
-            or _kustomization_sets_namespace(file, ctx.result)
-        ):
-            yield finding
+        # A transformer rewrites `namespace` fields, but not flags or DNS names.
+        if is_field and _pipeline_sets_namespace(file, ctx.result):
+            continue
+        if is_field and _kustomization_sets_namespace(file, ctx.result):
+            continue
+        yield finding
 
 
 def placeholder_namespaces(ctx: CheckContext) -> Iterator[Finding]:
@@ -44,13 +45,13 @@ def placeholder_namespaces(ctx: CheckContext) -> Iterator[Finding]:
 
 def _uses_of_vacated_namespaces(ctx: CheckContext) -> Iterator[tuple[Finding, bool]]:
     """Yield each new use of a vacated namespace, and whether it is in a `namespace` field."""
-    uses = [
-        (new, use)
-        for old, new in ctx.changed_resources.added_and_edited
-        for use in count_namespace_mentions(new.text)
-        - count_namespace_mentions(old.text if old else "")
-    ]
-    moves = _namespace_replacements(ctx) if uses and ctx.original.paths else {}
+    if not ctx.original.paths:  # a first fetch
+        return
+    uses: list[tuple[Manifest, tuple[str, bool]]] = []
+    for old, new in ctx.changed_resources.added_and_edited:
+        before = count_namespace_mentions(old.text if old else "")
+        uses += [(new, use) for use in count_namespace_mentions(new.text) - before]
+    moves = _namespace_replacements(ctx) if uses else {}
     for new, (namespace, is_field) in uses:
         if namespace in moves:
             verb = "is added to" if is_field and new.namespace == namespace else "references"
@@ -60,11 +61,11 @@ def _uses_of_vacated_namespaces(ctx: CheckContext) -> Iterator[tuple[Finding, bo
 
 def count_namespace_mentions(text: str) -> Counter[tuple[str, bool]]:
     """Count the namespaces in a text, each with whether it is in a `namespace` field."""
-    return Counter(
-        (name, bool(groups[0]))
-        for groups in _NAMESPACE.findall(text)
-        for name in "".join(groups).split(",")
-    )
+    mentions: Counter[tuple[str, bool]] = Counter()
+    for in_field, *elsewhere in _NAMESPACE.findall(text):
+        for name in (in_field or "".join(elsewhere)).split(","):
+            mentions[name, bool(in_field)] += 1
+    return mentions
 
 
 def _namespace_replacements(ctx: CheckContext) -> dict[str, str]:
@@ -72,22 +73,25 @@ def _namespace_replacements(ctx: CheckContext) -> dict[str, str]:
 
     Heuristic: more of its resources moved to one other namespace than stayed.
     """
-    before, after = (
-        {m.key for m in side.for_files(ctx.customized_files).manifests if m.namespace}
-        for side in (ctx.original, ctx.local)
-    )
-    added = {(kind, name): namespace for _, kind, namespace, name in sorted(after - before)}
-    moved = Counter(
-        (namespace, added[kind, name])
-        for _, kind, namespace, name in sorted(before - after)
-        if (kind, name) in added
-    )
-    stayed = (
-        Counter(namespace for _, _, namespace, _ in {m.key for m in ctx.local.manifests})
-        if moved
-        else Counter()
-    )
-    return {old: new for (old, new), count in reversed(moved.most_common()) if count > stayed[old]}
+    before = _namespaced_keys(ctx.original.for_files(ctx.customized_files))
+    after = _namespaced_keys(ctx.local.for_files(ctx.customized_files))
+    new_namespace = {(kind, name): namespace for _, kind, namespace, name in sorted(after - before)}
+    moved: Counter[tuple[str, str]] = Counter()
+    for _, kind, namespace, name in sorted(before - after):
+        if (kind, name) in new_namespace:
+            moved[namespace, new_namespace[kind, name]] += 1
+    if not moved:
+        return {}
+    stayed = Counter(namespace for _, _, namespace, _ in _namespaced_keys(ctx.local))
+    replacements: dict[str, str] = {}
+    for (old, new), count in moved.most_common():
+        if count > stayed[old]:
+            replacements.setdefault(old, new)
+    return replacements
+
+
+def _namespaced_keys(index: ReferenceIndex) -> set[tuple[str, str, str, str]]:
+    return {manifest.key for manifest in index.manifests if manifest.namespace}
 
 
 def _pipeline_sets_namespace(file: str, index: ReferenceIndex) -> bool:

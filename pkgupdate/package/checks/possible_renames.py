@@ -14,6 +14,7 @@ from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.merge.match.same_item import shares_words
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.match.surroundings import group_and_kind
 from pkgupdate.package.similarity import line_features, similarity_after_rename
 from pkgupdate.references.index import Manifest, is_built_in_group
 
@@ -30,27 +31,32 @@ def possible_successors(ctx: CheckContext) -> Iterator[Finding]:
     added = cache(partial(_group_new_resources, ctx))
     for merged in ctx.merged:
         for decision in merged.decisions:
-            old, is_local = merged.unit.original, decision.rule is Rule.EDIT_DELETE
-            if old and not decision.path and (is_local or decision.rule is Rule.DELETE_EDIT):
-                where = "locally, without upstream's" if is_local else "upstream, without local"
-                unrelated = partial(ctx.finder.are_configs_of_other_packages, is_local=is_local)
-                if message := _describe_successors(
-                    old, added(is_local), f"{where} changes", unrelated
-                ):
-                    yield Finding(Place(decision.file, decision.resource), message, (), decision)
+            old = merged.unit.original
+            if (
+                not old
+                or decision.path
+                or decision.rule not in (Rule.EDIT_DELETE, Rule.DELETE_EDIT)
+            ):
+                continue
+            is_local = decision.rule is Rule.EDIT_DELETE  # the side that deleted it
+            where = "locally, without upstream's" if is_local else "upstream, without local"
+            unrelated = partial(ctx.finder.are_configs_of_other_packages, is_local=is_local)
+            message = _describe_successors(old, added(is_local), f"{where} changes", unrelated)
+            if message:
+                yield Finding(Place(decision.file, decision.resource), message, (), decision)
 
 
 def readded_deleted_files(ctx: CheckContext) -> Iterator[Finding]:
     """Report non-KRM YAML that was deleted locally and that upstream may have renamed."""
-    deleted = [
-        r for r in _unmatched_resources(ctx, "original") if not r.identity and not r.part.is_empty
-    ]
-    new = _group_new_resources(ctx, False) if deleted else {}
+    unmatched = _unmatched_resources(ctx, "original")
+    deleted = [old for old in unmatched if not old.identity and not old.part.is_empty]
+    if not deleted:
+        return
+    new = _group_new_resources(ctx, is_local=False)
     for old in deleted:
         if path := _similar_file(old, new):
-            yield Finding(
-                Place(old.path), f"{path} may be upstream's new name for this locally deleted file"
-            )
+            message = f"{path} may be upstream's new name for this locally deleted file"
+            yield Finding(Place(old.path), message)
 
 
 def readded_deleted_resources(ctx: CheckContext) -> Iterator[Finding]:
@@ -59,28 +65,37 @@ def readded_deleted_resources(ctx: CheckContext) -> Iterator[Finding]:
     Heuristic: the same kind and similar content, and a related name or the same file.
     """
     deleted = _group_by_kind(_unmatched_resources(ctx, "original"))
-    added = {(new.file, new.id) for new in ctx.changed_resources.added} if deleted else set()
-    upstream = (
-        [*_unmatched_resources(ctx, "upstream"), *ctx.finder.added_upstream()] if added else []
-    )
-    renamed = cache(lambda: {finding.place.file for finding in renamed_on_both_sides(ctx)})
-    for kind, new in _group_by_kind(
-        r for r in upstream if (r.path, str(r.identity)) in added
-    ).items():
-        for resource in new if len(new) * len(deleted[kind]) <= MAX_PAIRS else ():
-            related = (
-                old
-                for old in deleted[kind]
-                if not ctx.local.template_may_define(kind[1], _resource_name(old))
-                if shares_words(_resource_name(old), _resource_name(resource))
-                or (old.path == resource.path and len(new) <= MAX_NEW_IN_FILE)
-                if _has_similar_content(old, resource)
-            )
-            if (old := next(related, None)) and resource.path not in renamed():
-                yield Finding(
-                    Place(resource.path, str(resource.identity)),
-                    f"is added, and resembles `{_resource_name(old)}`, which was deleted locally",
-                )
+    if not deleted or not ctx.changed_resources.added:
+        return
+    written = {(new.file, new.id) for new in ctx.changed_resources.added}
+    additions = [
+        r for r in new_resources(ctx, is_local=False) if (r.path, str(r.identity)) in written
+    ]
+    reported = cache(lambda: {finding.place.file for finding in renamed_on_both_sides(ctx)})
+    for kind, of_kind in _group_by_kind(additions).items():
+        if len(of_kind) * len(deleted[kind]) > MAX_PAIRS:
+            continue
+        for new in of_kind:
+            old = _resembled_resource(ctx, new, deleted[kind], len(of_kind))
+            if old and new.path not in reported():
+                name = _resource_name(old)
+                message = f"is added, and resembles `{name}`, which was deleted locally"
+                yield Finding(Place(new.path, str(new.identity)), message)
+
+
+def _resembled_resource(
+    ctx: CheckContext, new: Resource, deleted: Iterable[Resource], additions: int
+) -> Resource | None:
+    """Return the first deleted resource that `new` resembles. additions: of its kind."""
+    for old in deleted:
+        assert old.identity
+        if ctx.local.template_may_define(old.identity.kind, old.identity.name):
+            continue
+        has_related_name = shares_words(old.identity.name, _resource_name(new))
+        has_same_file = old.path == new.path and additions <= MAX_NEW_IN_FILE
+        if (has_related_name or has_same_file) and _has_similar_content(old, new):
+            return old
+    return None
 
 
 def partly_restored_files(ctx: CheckContext) -> Iterator[Finding]:
@@ -110,7 +125,10 @@ def _exists_locally(ctx: CheckContext, old: Manifest) -> bool:
 
 def _unmatched_resources(ctx: CheckContext, side: str) -> list[Resource]:
     """Return the resources of one version that have no match in the other two."""
-    return [r for m in ctx.merged if m.unit.count(None) == 2 and (r := getattr(m.unit, side))]
+    unmatched = (
+        getattr(merged.unit, side) for merged in ctx.merged if merged.unit.count(None) == 2
+    )
+    return [resource for resource in unmatched if resource]
 
 
 def new_resources(ctx: CheckContext, is_local: bool) -> list[Resource]:
@@ -121,14 +139,14 @@ def new_resources(ctx: CheckContext, is_local: bool) -> list[Resource]:
 
 def _group_new_resources(ctx: CheckContext, is_local: bool) -> _Groups:
     """Group one side's new resources by name and by file; non-KRM YAML goes under `()`."""
-    found: _Groups = defaultdict(list)
+    groups: _Groups = defaultdict(list)
     for resource in new_resources(ctx, is_local):
         if resource.identity:
-            found[resource.identity[2:]].append(resource)
-            found[resource.path].append(resource)
+            groups[resource.identity.namespace, resource.identity.name].append(resource)
+            groups[resource.path].append(resource)
         elif not resource.part.is_empty:
-            found[()].append(resource)
-    return found
+            groups[()].append(resource)
+    return groups
 
 
 def _describe_successors(
@@ -140,8 +158,9 @@ def _describe_successors(
     """
     if old.identity is None:
         path = _similar_file(old, new)
-        return path and f"{path} may have replaced it {where}"
-    same_name = [r for r in new.get(old.identity[2:], ()) if not unrelated(old, r)]
+        return f"{path} may have replaced it {where}" if path else ""
+    namesakes = new.get((old.identity.namespace, old.identity.name), ())
+    same_name = [resource for resource in namesakes if not unrelated(old, resource)]
     same_identity = [r for r in same_name if old.identity.is_named and r.identity == old.identity]
     if same_identity:
         closest = max(same_identity, key=lambda r: similarity(old.features, r.features))
@@ -149,27 +168,22 @@ def _describe_successors(
         why = "is too different to be merged with it" if is_other else "may be a different resource"
         return f"the new one in {closest.path} {why}"
     names = _similar_resources(old, same_name, new)
-    return names and f"{names} may have replaced it {where}"
+    return f"{names} may have replaced it {where}" if names else ""
 
 
 def _similar_resources(old: Resource, same_name: list[Resource], new: _Groups) -> str:
-    assert old.identity
-    kind = old.identity[:2]
-    of_other_kind = [
-        r
-        for r in same_name
-        if r.identity and r.identity[:2] != kind
-        if old.identity.is_named or r.directory == old.directory
-    ]
-    in_same_file = [r for r in new.get(old.path, ()) if r.identity and r.identity[:2] == kind]
-    successors = [
-        str(resource.identity)
-        for resource in [
-            *of_other_kind,
-            *(in_same_file if len(in_same_file) <= MAX_NEW_IN_FILE else ()),
-        ]
-        if _has_similar_content(old, resource)
-    ]
+    """Name the similar resources that got another kind, or another name in the same file."""
+    kind = group_and_kind(old)
+    candidates = []
+    for resource in same_name:
+        # All kustomizations have the same empty name, so only one in the same folder counts.
+        is_near = old.is_named or resource.directory == old.directory
+        if is_near and group_and_kind(resource) != kind:
+            candidates.append(resource)
+    in_same_file = [r for r in new.get(old.path, ()) if group_and_kind(r) == kind]
+    if len(in_same_file) <= MAX_NEW_IN_FILE:
+        candidates += in_same_file
+    successors = [str(r.identity) for r in candidates if _has_similar_content(old, r)]
     return " or ".join(dict.fromkeys(successors))
 
 
@@ -195,9 +209,8 @@ def _file_similarity(old: Resource, new: Resource) -> float:
 
 def renamed_on_both_sides(ctx: CheckContext) -> Iterator[Finding]:
     """Report a new upstream resource and a new local one that resemble the same removed one."""
-    gone, new = (
-        _group_by_kind(_unmatched_resources(ctx, side)) for side in ("original", "upstream")
-    )
+    gone = _group_by_kind(_unmatched_resources(ctx, "original"))
+    new = _group_by_kind(_unmatched_resources(ctx, "upstream"))
     if gone.keys().isdisjoint(new):
         return
     known = {resource.identity for resource in ctx.finder.original_resources()}
@@ -205,32 +218,35 @@ def renamed_on_both_sides(ctx: CheckContext) -> Iterator[Finding]:
     for kind in gone.keys() & new.keys() & local.keys():
         own = [resource for resource in local[kind] if resource.identity not in known]
         others = [resource.features for resource in local[kind] if resource.identity in known]
-        ours, theirs = (
-            dict(
-                match_by_score(
-                    Matcher(gone[kind], side), gone[kind], side, _resource_features, others
-                )
-            )
-            for side in (own, new[kind])
-        )
+        local_renames = _closest_resources(gone[kind], own, others)
+        upstream_renames = _closest_resources(gone[kind], new[kind], others)
         for old in gone[kind]:
-            if old in ours and old in theirs:
-                mine, other = ours[old], theirs[old]
-                place = Place(other.path, str(other.identity))
+            if old in local_renames and old in upstream_renames:
+                ours, theirs = local_renames[old], upstream_renames[old]
                 note = (
-                    f"may be the same as {_resource_name(mine)} in {mine.path}: "
+                    f"may be the same as {_resource_name(ours)} in {ours.path}: "
                     f"both were named {_resource_name(old)}"
                 )
-                yield Finding(place, note)
+                yield Finding(Place(theirs.path, str(theirs.identity)), note)
+
+
+def _closest_resources(
+    old: list[Resource], new: list[Resource], others: list[Features]
+) -> dict[Resource, Resource]:
+    """Match by similarity. others: the kind's unchanged resources, which show its boilerplate."""
+    return dict(match_by_score(Matcher(old, new), old, new, _resource_features, others))
 
 
 def _group_by_kind(resources: Iterable[Resource | None]) -> _Groups:
-    found: _Groups = defaultdict(list)
+    groups: _Groups = defaultdict(list)
     for resource in resources:
         if resource and resource.identity and resource.identity.is_named:
-            group, kind = resource.identity[:2]
-            found["" if is_built_in_group(group) else group, kind].append(resource)
-    return found
+            group = resource.identity.group
+            # Kubernetes moves kinds between its own groups, as from `extensions` to `apps`.
+            groups["" if is_built_in_group(group) else group, resource.identity.kind].append(
+                resource
+            )
+    return groups
 
 
 def _resource_features(resource: Resource) -> Features:

@@ -147,21 +147,22 @@ def adds_files(ctx: CheckContext) -> bool:
 
 def has_own_pipeline(ctx: CheckContext) -> bool:
     """Require a changed file, and a pipeline that has config files or differs from upstream's."""
-    pipelines = (
-        [excerpt_at_path(side.text(path), "pipeline") for side in (ctx.result, ctx.upstream)]
-        for path in filter(is_kptfile, ctx.result.paths)
-        if "pipeline" in ctx.result.text(path)
-    )
-    return bool(ctx.changed_files) and any(
-        own != other or "configPath" in own for own, other in pipelines
-    )
+    if not ctx.changed_files:
+        return False
+    for path in filter(is_kptfile, ctx.result.paths):
+        text = ctx.result.text(path)
+        if "pipeline" in text:
+            own = excerpt_at_path(text, "pipeline")
+            if "configPath" in own or own != excerpt_at_path(ctx.upstream.text(path), "pipeline"):
+                return True
+    return False
 
 
 def involves_crds(ctx: CheckContext) -> bool:
     """Require a written custom resource, or a changed file with a CRD schema."""
-    return any(not new.is_built_in for _, new in ctx.changed_resources.added_and_edited) or any(
-        "openAPIV3Schema" in ctx.full_text(change.path) for change in ctx.changes
-    )
+    if any(not new.is_built_in for _, new in ctx.changed_resources.added_and_edited):
+        return True
+    return any("openAPIV3Schema" in ctx.full_text(change.path) for change in ctx.changes)
 
 
 def has_large_crds(ctx: CheckContext) -> bool:

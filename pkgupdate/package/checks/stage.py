@@ -23,11 +23,14 @@ def _run_detector(probe: Probe, ctx: CheckContext) -> list[Finding]:
 
 def _run_detectors(ctx: CheckContext) -> list[tuple[str, Probe, Finding]]:
     """Return each finding with its check and probe, in the order of the registry."""
+    if not ctx.results and not ctx.merged:
+        return []
     checks = (check for check in CHECKS if not is_ignored_everywhere(check, ctx.policy))
     probes = [(check, probe) for check in checks for probe in CHECKS[check]]
     results: list[tuple[str, Probe, Callable[[], list[Finding]]]] = []
     with ExitStack() as workers:
-        for check, probe in probes if ctx.results or ctx.merged else ():
+        for check, probe in probes:
+            # Without merged texts, only the checks that annotate decisions can run.
             if not (ctx.is_complete or probe.note) or not probe.when(ctx):
                 continue
             if probe.is_slow and probe.is_slow(ctx):

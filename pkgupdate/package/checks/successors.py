@@ -31,14 +31,7 @@ _LOCATION: Final = ((), ("",), ("metadata",))
 def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Name each successor of a resource, or of a part of one, that the other side edited."""
     added = cache(partial(new_resources, ctx))
-    conflicts = [
-        (old, decision)
-        for merged in ctx.merged
-        if (old := merged.unit.original) and old.is_named
-        for decision in merged.decisions
-        if decision.rule is Rule.DELETE_EDIT
-        or (decision.rule is Rule.EDIT_DELETE and not decision.path)
-    ]
+    conflicts = list(_delete_edit_conflicts(ctx))
     for old, decision in conflicts:
         is_local = decision.rule is Rule.EDIT_DELETE
         if len(added(is_local)) * len(conflicts) > MAX_PAIRS:
@@ -53,6 +46,18 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
             yield _replacement_warning(new, decision, is_local)
 
 
+def _delete_edit_conflicts(ctx: CheckContext) -> Iterator[tuple[Resource, Decision]]:
+    """Yield upstream's deletions of edited resources or fields, and local ones of resources."""
+    for merged in ctx.merged:
+        old = merged.unit.original
+        if not old or not old.is_named:
+            continue
+        for decision in merged.decisions:
+            is_deleted_locally = decision.rule is Rule.EDIT_DELETE and not decision.path
+            if decision.rule is Rule.DELETE_EDIT or is_deleted_locally:
+                yield old, decision
+
+
 def _find_successors(
     old: Resource, decision: Decision, candidates: Sequence[Resource]
 ) -> list[Resource]:
@@ -60,13 +65,9 @@ def _find_successors(
         return [new for new in candidates if _is_successor(old, new)]
     # A part that moved keeps its field names, but not necessarily its position.
     part = _key_by_last_field(string_features(value_features(decision.original)))
-    return [
-        new
-        for new in candidates
-        if _resource_kind(new) == _resource_kind(old)
-        if len(part & _key_by_last_field(_content_features(new)))
-        >= max(MIN_SHARED, MIN_SHARE * len(part))
-    ]
+    needed = max(MIN_SHARED, MIN_SHARE * len(part))
+    same_kind = [new for new in candidates if _resource_kind(new) == _resource_kind(old)]
+    return [n for n in same_kind if len(part & _key_by_last_field(_content_features(n))) >= needed]
 
 
 def _is_successor(old: Resource, new: Resource) -> bool:
@@ -75,15 +76,19 @@ def _is_successor(old: Resource, new: Resource) -> bool:
     Another kind needs a name that contains the other name.
     """
     assert old.identity and new.identity
-    names = old.identity.name, new.identity.name
+    old_name, new_name = old.identity.name, new.identity.name
     before, after = _content_features(old), _content_features(new)
-    if names[0] == names[1] and all(any("containers" in p for p, _ in s) for s in (before, after)):
-        return True
-    if _resource_kind(old) != _resource_kind(new) and not shares_words(*names):
+    if old_name == new_name and _has_containers(before) and _has_containers(after):
+        return True  # such as a Deployment that became a StatefulSet
+    if _resource_kind(old) != _resource_kind(new) and not shares_words(old_name, new_name):
         return False
-    is_related = not set(names[0].split("-")).isdisjoint(names[1].split("-"))
+    is_related = not set(old_name.split("-")).isdisjoint(new_name.split("-"))
     share = MIN_SHARE_IF_RELATED if is_related else MIN_SHARE
     return len(before & after) >= max(MIN_SHARED, share * len(after))
+
+
+def _has_containers(features: Set[Feature]) -> bool:
+    return any("containers" in path for path, _ in features)
 
 
 def _replacement_warning(new: Resource, decision: Decision, is_local: bool) -> Finding:

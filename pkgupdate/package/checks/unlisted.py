@@ -27,10 +27,11 @@ def listed_paths(index: ReferenceIndex) -> set[str]:
 
 def newly_unlisted_paths(ctx: CheckContext) -> set[str]:
     """Return the paths that a kustomization lists before the update, and none does after it."""
-    dropped = listed_paths(ctx.local.for_files(ctx.changed_files)) - listed_paths(
-        ctx.result.for_files(ctx.changed_files)
-    )
-    return dropped and dropped - listed_paths(ctx.result)
+    before = listed_paths(ctx.local.for_files(ctx.changed_files))
+    dropped = before - listed_paths(ctx.result.for_files(ctx.changed_files))
+    if not dropped:
+        return set()  # without parsing the unchanged kustomizations
+    return dropped - listed_paths(ctx.result)
 
 
 def unlisted_files(ctx: CheckContext) -> Iterator[Finding]:
@@ -50,22 +51,20 @@ def unlisted_additions(ctx: CheckContext) -> Iterator[Finding]:
         return
     listed, upstreams = listed_paths(ctx.result.for_files(own)), listed_paths(ctx.upstream)
     managed = {posixpath.dirname(path) for path in kustomization_index(ctx.upstream).paths}
-    added = [
-        path
-        for path in sorted(ctx.result.paths - ctx.local.paths - listed)
-        if (folder := posixpath.dirname(path)) not in listed and _is_manifest(ctx, path)
-        if path in upstreams or folder not in managed  # otherwise upstream omits it too
-    ]
+    added = []
+    for path in sorted(ctx.result.paths - ctx.local.paths - listed):
+        folder = posixpath.dirname(path)
+        is_omitted_upstream = folder in managed and path not in upstreams
+        if folder not in listed and not is_omitted_upstream and _is_manifest(ctx, path):
+            added.append(path)
     for path in new_files_not_listed(added, ctx.local.paths, listed):
         yield Finding(Place(path), NOT_LISTED.format(path))
 
 
 def manifests_omitted_by_upstream(ctx: CheckContext) -> Iterator[Finding]:
     """Report local manifests in a folder that gets its first kustomization from upstream."""
-    old, new = (
-        {posixpath.dirname(path) for path in kustomization_index(side).paths}
-        for side in (ctx.local, ctx.result)
-    )
+    old = set(map(posixpath.dirname, kustomization_index(ctx.local).paths))
+    new = set(map(posixpath.dirname, kustomization_index(ctx.result).paths))
     own = ctx.local.paths & ctx.result.paths - ctx.original.paths - ctx.upstream.paths
     paths = {path for path in own if posixpath.dirname(path) in new - old}
     listed = listed_paths(ctx.result) if paths else set()
