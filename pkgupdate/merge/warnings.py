@@ -24,6 +24,8 @@ HINTS: Final = {
     "stale-override": "Adapt the override to the new version.",
     "delete-hook": "Delete the hook, or move it out of the package.",
     "generated-value": "Check the value before you deploy; restore it from Git, or use --rotate.",
+    "stale-certificate": "Renew it; `update --rotate` replaces all generated values.",
+    "upgrade-only": "Render it with `helm template --is-upgrade`, and apply it if you need it.",
     "deleted-returns": "Delete it again if you do not want it.",
     "broken-file": "Fix the file before you deploy it.",
     "local-template": "Edit the line if the template should render it differently.",

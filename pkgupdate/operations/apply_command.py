@@ -26,6 +26,8 @@ from pkgupdate.references.index import Manifest
 from pkgupdate.sources.helm_hooks import hook_events, is_kept_on_removal, runs_to_completion
 
 _CRD: Final = "CustomResourceDefinition"
+_SERVER_SIDE: Final = ("--server-side", "--force-conflicts")
+"""Fields that an earlier client-side apply set would conflict, as KEDA's do from 2.10 to 2.11."""
 
 
 class PackageManifests:
@@ -139,7 +141,7 @@ def _apply_command(folder: str, package: PackageManifests) -> str:
     if package.kustomizations:
         if all("/" in path for path in package.kustomizations):
             return ""
-        server_side = ["--server-side"] if package.needs_server_side else []
+        server_side = _SERVER_SIDE if package.needs_server_side else ()
         return join(["kubectl", "apply", *server_side, "-k", folder])
     if not package.documents or not all(document.kind for document in package.documents):
         return ""
@@ -154,7 +156,7 @@ def _apply_command(folder: str, package: PackageManifests) -> str:
 def _apply_words(package: PackageManifests, resources: Iterable[Manifest]) -> list[str]:
     words = ["kubectl", "apply"]
     if package.needs_server_side:
-        words.append("--server-side")
+        words += _SERVER_SIDE
     # kubectl refuses resources whose namespace differs from `-n`.
     namespaces = {package.namespace_of(resource) for resource in resources}
     if package.release_namespace and namespaces <= {"", package.release_namespace}:

@@ -117,7 +117,7 @@ CUSTOM = "apiVersion: example.com/v1\nkind: A\nmetadata: {name: a}\n"
     [
         ({"a.yaml": config_map(a=1)}, "-R -f p"),
         ({"a.yaml": config_map(a=1), "b/b.yaml": config_map("b", a=1)}, "-R -f p"),
-        ({"a.yaml": config_map(a="x" * 300_000)}, "--server-side -R -f p"),
+        ({"a.yaml": config_map(a="x" * 300_000)}, "--server-side --force-conflicts -R -f p"),
         ({"a.yaml": CUSTOM, "b.yaml": CRD}, f"-f p/b.yaml && {WAIT} && kubectl apply -R -f p"),
         ({"a.yaml": f"{CRD}---\n{CUSTOM}"}, f"-f p/a.yaml; {WAIT} && kubectl apply -R -f p"),
         ({"a.yaml": config_map(a=1), "kustomization.yaml": "resources: [a.yaml]\n"}, "-k p"),

@@ -149,8 +149,10 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(patches.dangling_replica_overrides, when.removes_resources),
         Probe(_check_function_targets, when.has_own_pipeline),
     ],
-    "delete-hook": [],  # these two come from rendering a source
+    "delete-hook": [],  # these four come from rendering a source
     "generated-value": [],
+    "stale-certificate": [],
+    "upgrade-only": [],
     "deleted-returns": [
         Probe(possible_renames.readded_deleted_files, when.has_unmatched_resources, _RENAME),
         Probe(possible_renames.readded_deleted_resources, when.has_unmatched_resources),

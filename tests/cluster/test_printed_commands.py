@@ -1,0 +1,86 @@
+"""A live Helm release is adopted, and then updated with only the commands that are printed."""
+
+import os
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from tests.support.command_fixtures import fork, isolated_home, run
+from tests.support.conda_programs import program
+from tests.support.forks import config_map
+from tests.support.helm_repository import helm_repository
+
+__all__ = ["fork", "isolated_home", "run"]
+pytestmark = pytest.mark.slow
+
+SECRET = """\
+apiVersion: v1
+kind: Secret
+metadata:
+  name: login
+data:
+  password: {{ randAlphaNum 20 | b64enc }}
+---
+"""
+CUSTOM = """\
+apiVersion: example.com/v1
+kind: Widget
+metadata:
+  name: first
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: widgets.example.com
+spec:
+  group: example.com
+  names: {kind: Widget, plural: widgets}
+  scope: Namespaced
+  versions:
+  - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}
+"""
+
+
+@pytest.fixture
+def shell(api_server, tmp_path, monkeypatch):
+    """Run a command line whose kubectl and helm reach the API server."""
+    for name in ("kubectl", "helm"):
+        monkeypatch.setenv("PATH", str(Path(program(name)).parent), prepend=os.pathsep)
+    monkeypatch.setenv("KUBECONFIG", str(tmp_path / "kubeconfig"))
+
+    def run_line(line):
+        return subprocess.run(
+            line, shell=True, check=True, stdout=subprocess.PIPE, text=True
+        ).stdout
+
+    _, server, token, certificate, _ = api_server.kubectl_options
+    run_line(f"kubectl config set-cluster test {server} {certificate}")
+    run_line(f"kubectl config set-credentials test {token}")
+    run_line("kubectl config set-context test --cluster=test --user=test")
+    run_line("kubectl config use-context test")
+    return run_line
+
+
+def test_adopted_release_keeps_its_password_and_gets_the_new_objects(shell, fork, tmp_path):
+    with helm_repository(tmp_path) as charts:
+        archive = charts.publish("1.0.0", SECRET + config_map("old", a="b"), name="app.yaml")
+        (tmp_path / "app/templates/widgets").mkdir()
+        (tmp_path / "app/templates/widgets/all.yaml").write_text(CUSTOM)
+        charts.publish("2.0.0", SECRET + config_map("new", a="b"), name="app.yaml")
+        shell(f"helm install web {archive} --namespace shop --create-namespace")
+        read_password = "kubectl get -n shop secret/login -o jsonpath={.data.password}"
+        password = shell(read_password)
+
+        shell("mkdir p && helm get manifest web --namespace shop > p/manifests.yaml")
+        fork.ok(
+            "adopt", "p", f"--chart={charts.url}/app@1.0.0", "--release=web", "--namespace=shop"
+        )
+        fork.edit({})
+        shown = fork.ok("update", "p@2.0.0", "--fail-on-warning")
+    for command in re.findall(r"(?m)^next: (kubectl .*)", shown):
+        shell(command)
+    assert shell(read_password) == password
+    objects = shell("kubectl get -n shop configmaps,widgets -o name").split()
+    assert objects == ["configmap/new", "widget.example.com/first"]
