@@ -130,6 +130,8 @@ class Walk:
             skipped = self.skips and not number
             base = step.commit.commit if skipped else step.base or self.state.base
             options = self.route.step_options(step, self.options, base)
+            if made:  # the first commit has the rules that the copy follows
+                options = options._replace(remember=False)
             self._replay = prepare_replay(step, self.route.directory, options, is_skipped=skipped)
             if self._replay.invocations:
                 options = options._replace(after_merge=self._replay.add_function_effects)

@@ -61,7 +61,8 @@ def package_rules(
         return _rules_of_finished_update(options.recorded, directory, applied, own[0])
     if options.customize is None:
         return PackageRules(applied, inherited_rules([*own, applied]))
-    return PackageRules(applied, inherited_rules([*own[:-1], options.customize]))
+    # The options are older than the package's own policy if a walk's first step remembered rules.
+    return PackageRules(applied, inherited_rules([*own, options.customize]))
 
 
 def _rules_of_finished_update(

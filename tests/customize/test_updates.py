@@ -234,6 +234,17 @@ def test_a_stored_plan_and_a_walk_follow_the_rules(copy: Copy, tmp_path: Path) -
     assert copy.namespaces() == {"platform"}
 
 
+@pytest.mark.parametrize("dry_run", [(), ("--dry-run",)])
+def test_a_walk_keeps_the_rules_that_its_first_step_remembered(
+    copy: Copy, dry_run: tuple[str, ...]
+) -> None:
+    copy.start(releases=3)
+    copy.edit("*.yaml", "namespace: lb", "namespace: platform")
+    report = copy.update("v3", "--walk", "--remember", *dry_run)
+    assert report["notes"] == ["remembered in pkgupdate.yaml: namespace lb → platform"]
+    assert copy.namespaces() == {"platform"}
+
+
 def test_three_updates_two_branches_and_a_fresh_clone(
     copy: Copy, isolated_home: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
