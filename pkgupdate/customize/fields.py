@@ -21,12 +21,15 @@ from pkgupdate.references.image_ref import (
     parse_image,
     split_prefixed_image,
 )
+from pkgupdate.regex import regex
 from pkgupdate.settings.customization import ANY_REGISTRY, REGISTRY_PLACEHOLDER
 
 Rename: TypeAlias = Callable[[ImageRef], str]
 """Returns the new name of an image, without its tag and digest."""
 
 _REMOTE_BASE_MARKS: Final = ("://", "?ref=", "github.com", "git@")
+_IMAGE_FLAG: Final = regex(r"--?(?:[\w.-]*[-_.])?image")
+_IMAGE_VARIABLE: Final = regex(r"(?:[A-Z0-9]+_)*IMAGE(?:_\w+)?")
 
 
 class FieldChange(NamedTuple):
@@ -108,7 +111,8 @@ def image_changes(data: Any, rename: Rename, parent_key: object = "") -> Iterato
             if not isinstance(item, str):
                 yield from image_changes(item, rename, parent_key)
             elif "/" in item or "\n" in item:
-                yield FieldChange(data, position, _rename_within_string(item, rename))
+                previous = data[position - 1] if position else ""
+                yield FieldChange(data, position, _rename_within_string(item, rename, previous))
     if not isinstance(data, dict):
         return
     if REPOSITORY in data:
@@ -122,7 +126,8 @@ def image_changes(data: Any, rename: Rename, parent_key: object = "") -> Iterato
             if REGISTRY not in data and not is_user_key:  # a chart joins `registry` and `image`
                 yield FieldChange(data, key, _rename_reference(value, rename, is_container))
         elif key != REPOSITORY and ("/" in value or "\n" in value):
-            yield FieldChange(data, key, _rename_within_string(value, rename))
+            setting = data.get("name") if key == "value" else key
+            yield FieldChange(data, key, _rename_within_string(value, rename, setting))
 
 
 def _rename_reference(text: str, rename: Rename, is_container: bool) -> str:
@@ -133,10 +138,15 @@ def _rename_reference(text: str, rename: Rename, is_container: bool) -> str:
     return rename(image) + image.tag + image.digest
 
 
-def _rename_within_string(text: str, rename: Rename) -> str:
-    """Rename the image in a flag or variable, or the images of an embedded manifest."""
+def _rename_within_string(text: str, rename: Rename, setting: object) -> str:
+    """Rename the image in a flag or variable, or the images of an embedded manifest.
+
+    setting: the variable's name, or the preceding argument.
+    """
     if "\n" not in text:
         prefix, image = split_prefixed_image(text)
+        if not image:
+            prefix, image = _split_docker_hub_image(text, str(setting))
         return prefix + _rename_reference(image, rename, False) if image else text
     is_pod = "containers:" in text
     for key in profiles.names("images", "reference"):
@@ -144,6 +154,23 @@ def _rename_within_string(text: str, rename: Rename) -> str:
             lambda field: field[1] + _rename_reference(field[2], rename, is_pod), text
         )
     return text
+
+
+def _split_docker_hub_image(text: str, setting: str) -> tuple[str, str]:
+    """Like `split_prefixed_image`, for an image without a registry.
+
+    Heuristic: `owner/name:tag` can be many things, so the flag or variable must say "image".
+    Longhorn passes most images so: `--engine-image longhornio/longhorn-engine:v1.7.0`.
+    """
+    flag, equals, reference = text.rpartition("=")
+    if equals:
+        says_image = _IMAGE_FLAG.fullmatch(flag)
+    else:
+        says_image = _IMAGE_FLAG.fullmatch(setting) or _IMAGE_VARIABLE.fullmatch(setting)
+    image = parse_image(reference) if says_image else None
+    if image is None or not any(image.version):
+        return "", ""
+    return flag + equals, reference
 
 
 def _split_image_changes(fields: dict[Any, Any], rename: Rename) -> Iterator[FieldChange]:

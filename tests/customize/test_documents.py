@@ -130,6 +130,20 @@ def test_a_registry_rule_reaches_every_form_of_image(text: str) -> None:
     assert customized(text.replace("@", ""), MIRROR) == text.replace("@", "m.io/")
 
 
+@pytest.mark.parametrize(
+    "body",
+    [
+        "args: [--engine-image, '@lh/engine:v1', --image=@lh/ui:v1]",
+        "args: [--model, 'lh/large:v1', --model=lh/large:v1, --image, lh/untagged]",
+        "env:\n- {name: CSI_IMAGE, value: '@lh/csi:v1'}\n- {name: MODEL, value: 'lh/large:v1'}",
+        "data: {RELATED_IMAGE_csi: '@lh/csi:v1', IMAGES_FOLDER: 'a/b:c'}",
+    ],
+)
+def test_a_flag_or_variable_that_says_image_needs_no_registry(body: str) -> None:
+    text = resource("Pod", f"{body}\n")
+    assert customized(text.replace("@", ""), MIRROR) == text.replace("@", "m.io/docker.io/")
+
+
 def test_a_kustomization_keeps_matching_its_images() -> None:
     text = "namespace: lb\nresources: [a.yaml]\nimages:\n- name: q.io/a\n  newName: q.io/b\n"
     rules = MIRROR.overridden_by(MOVE).overridden_by(LABEL)
