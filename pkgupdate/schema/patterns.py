@@ -2,8 +2,12 @@
 
 The API server uses RE2, whose time is linear. Python backtracks, so that `^([a-z0-9]+[-.]?)+$`
 never finishes on a long name with a final `_`. RE2's binding has no wheels for musl, which the
-container image uses. So Python only parses the pattern and matches single characters, and this
-module follows all positions in the text at once, as the bits of an integer.
+container image uses. The timeout of the `regex` package does not cover compiling, where
+`((a{1000}){1000}){10}` takes over a gigabyte, and an interval timer works only in the main thread.
+So Python only parses the pattern and matches single characters, and this module follows all
+positions in the text at once, as the bits of an integer.
+
+Python's parser is private. If a release changes it, patterns go unchecked, and the tests fail.
 """
 
 from __future__ import annotations
@@ -11,7 +15,6 @@ from __future__ import annotations
 import re
 import warnings
 from functools import lru_cache
-from re import _compiler, _parser  # type: ignore[attr-defined]
 from typing import Any, Final
 
 from pkgupdate.regex import regex
@@ -22,6 +25,8 @@ _NOT_PYTHON: Final = regex(r"\[:\^?\w+:\]|\\[pPQz]")
 """RE2 syntax that Python's regular expressions lack or read differently."""
 _FLAGS_AFTER_ANCHOR: Final = regex(r"\A\^(\(\?[is]+\))")
 _CHARACTERS: Final = ("LITERAL", "NOT_LITERAL", "ANY", "IN")
+_parser: Final[Any] = getattr(re, "_parser", None)
+_compiler: Final[Any] = getattr(re, "_compiler", None)
 
 
 class _Undecided(Exception):
@@ -37,6 +42,8 @@ def matches_pattern(pattern: str, text: str) -> bool | None:
         everywhere = (2 << len(text)) - 1
         return bool(_Search(text).follow(nodes, everywhere, nodes.state.flags))
     except (_Undecided, re.error, RecursionError, OverflowError, ValueError):
+        return None
+    except (AttributeError, TypeError):  # this Python's parser is different
         return None
 
 

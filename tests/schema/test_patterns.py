@@ -46,6 +46,11 @@ def test_rules_of_re2_and_unknown_results(pattern, text, expected):
     assert matches_pattern(pattern, text) is expected
 
 
+def test_a_python_with_a_different_parser_leaves_patterns_unchecked(monkeypatch):
+    monkeypatch.setattr("pkgupdate.schema.patterns._parser", None)
+    assert matches_pattern("^parsed nowhere else$", "a") is None
+
+
 def test_update_reports_a_value_on_which_backtracking_would_hang(fork, tmp_path):
     def crd(spec):
         schema = f"{{openAPIV3Schema: {{type: object, properties: {{spec: {spec}}}}}}}"
