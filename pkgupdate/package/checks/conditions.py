@@ -28,19 +28,23 @@ class _Block(NamedTuple):
 
 def partly_updated_entries(ctx: CheckContext) -> Iterator[Finding]:
     """Report the unchanged copies. A merge, by field or by line, edits only one of them."""
-    reported = {d.file for d in ctx.decisions if d.check == "local-template"}
-    for path, before, after in ((c.path, c.before, c.after) for c in ctx.changes):
-        if not before or not after or path in reported or not _has_template_tags(before.content):
+    reported = {decision.file for decision in ctx.decisions if decision.check == "local-template"}
+    for change in ctx.changes:
+        if not change.before or not change.after or change.path in reported:
             continue
-        upstream, result = ctx.sources.upstream.text(path) or "", decode_lenient(after.content)
+        if not _has_template_tags(change.before.content):
+            continue
+        upstream = ctx.sources.upstream.text(change.path) or ""
+        result = decode_lenient(change.after.content)
         if is_fetched_copy(result, upstream):
             continue
-        if not _conditional_blocks(old := lines_of(decode_lenient(before.content))):
-            continue
-        stale = ", ".join(str(start + 1) for start in _unchanged_copies(old, lines_of(result)))
+        old_lines = lines_of(decode_lenient(change.before.content))
+        stale = _unchanged_copies(old_lines, lines_of(result))
+        # If upstream has conditions of its own, it chose which branch to change.
         if stale and not _conditional_blocks(lines_of(upstream)):
             problem = "upstream's change reached only one branch of several with the same entry"
-            yield Finding(Place(path), f"{problem}; unchanged at line {stale}")
+            numbers = ", ".join(str(start + 1) for start in stale)
+            yield Finding(Place(change.path), f"{problem}; unchanged at line {numbers}")
 
 
 def _has_template_tags(content: bytes) -> bool:
@@ -69,7 +73,7 @@ def _is_yaml(line: str) -> bool:
 def _unchanged_copies(old: list[str], new: list[str]) -> list[int]:
     """Return where the unchanged blocks start that define the same entry as a changed block."""
     before, after = _conditional_blocks(old), _conditional_blocks(new)
-    if len(before) != len(after):
+    if not before or len(before) != len(after):
         return []
     parents = _parent_lines(before, old)
     changed, unchanged = set(), defaultdict(list)

@@ -37,39 +37,69 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
     """Report violations and pruned fields that are new after the update."""
     paths = {change.path for change in ctx.changes}
     written = {new for _, new in ctx.changed_resources.added_and_edited if not new.is_built_in}
-    old = _crds_by_name(paths, lambda path: ctx.sources.local.text(path) or "")
-    new = _crds_by_name(paths, ctx.full_text)
+    old_crds = _crds_by_name(paths, lambda path: ctx.sources.local.text(path) or "")
+    new_crds = _crds_by_name(paths, ctx.full_text)
     if written:  # a CRD that was edited or protected locally may refuse upstream's new fields
         own = _crds_by_name({*ctx.customized_files} - paths, ctx.full_text)
-        old, new = own | old, own | new
-    if not new:
+        old_crds, new_crds = own | old_crds, own | new_crds
+    if not new_crds:
         return
-    changed = {name for name, crd in new.items() if name not in old or old[name].text != crd.text}
-    groups = {name.partition(".")[2] for name in changed}
-    candidates = ctx.result.manifests if changed else ()
+    changed = _changed_names(old_crds, new_crds)
+    resources = written | _resources_in_groups_of(ctx, changed)
     earlier = {after: before for before, after in ctx.changed_resources.edited}
-    resources = {*(m for m in candidates if m.group in groups), *written}
-    texts = (m.text for resource in resources for m in (resource, earlier.get(resource)) if m)
-    keys = frozenset(key for text in texts for key in _KEY.findall(text))
+    earlier |= {resource: resource for resource in resources - written}
+    keys = _field_names([*resources, *(earlier[m] for m in resources if m in earlier)])
     for resource in sorted(resources, key=lambda m: (m.file, m.id)):
-        name = next((name for name, crd in new.items() if _defines_resource(crd, resource)), None)
-        if name is None or not (name in changed or resource in written):
+        name = _defining_crd(new_crds, resource)
+        is_affected = name in changed or resource in written
+        if not name or not is_affected or ctx.is_ignored(resource.file):
             continue
-        if not is_deployed(resource) or ctx.is_ignored(resource.file):
+        if not is_deployed(resource):
             continue
-        found = _find_violations(resource, _parse_crd(new[name], keys))
-        if found and not is_patch(resource, ctx.result):
-            before = earlier.get(resource, None if resource in written else resource)
-            known: Violations = {}
-            if before and name in old:
-                known = _find_violations(before, _parse_crd(old[name], keys))
-            for key in (key for key in found if key not in known):
-                yield Finding(place_of(resource), found[key], key[0])
+        violations = _find_violations(resource, _parse_crd(new_crds[name], keys))
+        if not violations or is_patch(resource, ctx.result):
+            continue
+        known: Violations = {}
+        if resource in earlier and name in old_crds:
+            known = _find_violations(earlier[resource], _parse_crd(old_crds[name], keys))
+        for (field, keyword), message in violations.items():
+            if (field, keyword) not in known:
+                yield Finding(place_of(resource), message, field)
+
+
+def _changed_names(old: dict[str, Manifest], new: dict[str, Manifest]) -> set[str]:
+    return {name for name in new if name not in old or old[name].text != new[name].text}
+
+
+def _resources_in_groups_of(ctx: CheckContext, crd_names: set[str]) -> set[Manifest]:
+    if not crd_names:
+        return set()  # without reading the whole package
+    groups = {name.partition(".")[2] for name in crd_names}
+    return {resource for resource in ctx.result.manifests if resource.group in groups}
+
+
+def _field_names(resources: list[Manifest]) -> frozenset[str]:
+    names: set[str] = set()
+    for resource in resources:
+        names.update(_KEY.findall(resource.text))
+    return frozenset(names)
+
+
+def _defining_crd(crds: dict[str, Manifest], resource: Manifest) -> str:
+    """Return the name of a resource's CRD; empty if it is not among these."""
+    for name, crd in crds.items():
+        if name.partition(".")[2] == resource.group and _defined_kind(crd) == resource.kind:
+            return name
+    return ""
 
 
 def _crds_by_name(paths: set[str], text_of: Callable[[str], str]) -> dict[str, Manifest]:
-    texts = ((path, text_of(path)) for path in sorted(paths) if path.endswith(MANIFEST_SUFFIXES))
-    return {crd.name: crd for path, text in texts if CRD in text for crd in _find_crds(path, text)}
+    crds = {}
+    for path in sorted(paths):
+        text = text_of(path) if path.endswith(MANIFEST_SUFFIXES) else ""
+        if CRD in text:
+            crds.update({crd.name: crd for crd in _find_crds(path, text)})
+    return crds
 
 
 @lru_cache(maxsize=64)  # several builds have the same CRDs
@@ -88,19 +118,14 @@ def _defined_kind(crd: Manifest) -> Any:
     return value_at_path(crd.reduced_to(abridge_manifest(crd.text)).data, "spec.names.kind")
 
 
-def _defines_resource(crd: Manifest, resource: Manifest) -> bool:
-    return crd.name.partition(".")[2] == resource.group and _defined_kind(crd) == resource.kind
-
-
 def _find_violations(resource: Manifest, definition: Any) -> Violations:
-    data, version = kubernetes_data(resource.value), str(value_at_path(resource.data, "apiVersion"))
+    data = kubernetes_data(resource.value)
+    is_current_format = value_at_path(definition, "apiVersion") == "apiextensions.k8s.io/v1"
+    if not isinstance(data, dict) or not is_current_format:
+        return {}
+    version = str(value_at_path(resource.data, "apiVersion"))
     served = [v for v in field_values(definition, "spec.versions.*") if value_at_path(v, "served")]
     entry = next((v for v in served if version.endswith(f"/{value_at_path(v, 'name')}")), None)
-    if (
-        not isinstance(data, dict)
-        or value_at_path(definition, "apiVersion") != "apiextensions.k8s.io/v1"
-    ):
-        return {}
     if entry is None:
         return {(("apiVersion",), version): f"the CRD does not serve {version}"} if served else {}
     schema = value_at_path(entry, "schema.openAPIV3Schema")
@@ -116,7 +141,7 @@ def _find_violations(resource: Manifest, definition: Any) -> Violations:
             if not _depends_on_placeholder(error):
                 at = _path_with_item_names(stored, list(error.absolute_path))
                 is_missing = error.validator == "required"
-                keyword = error.message if is_missing else error.validator
+                keyword = error.message if is_missing else str(error.validator)
                 found[at, keyword] = _describe_violation(error)
     return found
 

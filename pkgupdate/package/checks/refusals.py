@@ -46,17 +46,22 @@ def _beta_version(resource: Manifest) -> str:
 
 def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report the first resources that need server-side apply. Later ones are not reported."""
-    paths = [c.path for c in ctx.changes if c.path.endswith(MANIFEST_SUFFIXES)]
-    large = [
-        p for p in paths if _may_exceed_annotation_limit(ctx.full_text(p)) and not ctx.is_ignored(p)
-    ]
-    before = [(path, ctx.sources.local.text(path) or "") for path in paths if large]
-    # The largest CRD is the likeliest to settle this without parsing.
-    before.sort(key=lambda file: ("openAPIV3Schema" not in file[1], -len(file[1])))
-    if not any(m for path, text in before for m in oversized_in_file(path, text)):
-        for resource in (m for path in large for m in oversized_in_file(path, ctx.full_text(path))):
-            message = f"exceeds the {MAX_ANNOTATIONS:,} bytes that client-side apply can record"
+    paths = [change.path for change in ctx.changes if change.path.endswith(MANIFEST_SUFFIXES)]
+    large = [path for path in paths if _may_exceed_annotation_limit(ctx.full_text(path))]
+    large = [path for path in large if not ctx.is_ignored(path)]
+    if not large or _needed_server_side_apply(ctx, paths):
+        return
+    message = f"exceeds the {MAX_ANNOTATIONS:,} bytes that client-side apply can record"
+    for path in large:
+        for resource in oversized_in_file(path, ctx.full_text(path)):
             yield Finding(place_of(resource), message)
+
+
+def _needed_server_side_apply(ctx: CheckContext, paths: list[str]) -> bool:
+    texts = {path: ctx.sources.local.text(path) or "" for path in paths}
+    # The largest CRD is the likeliest to settle this without parsing.
+    ordered = sorted(texts, key=lambda p: ("openAPIV3Schema" not in texts[p], -len(texts[p])))
+    return any(any(oversized_in_file(path, texts[path])) for path in ordered)
 
 
 def _may_exceed_annotation_limit(text: str) -> bool:
