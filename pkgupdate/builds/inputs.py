@@ -90,7 +90,9 @@ class _InputCollector:
                     if user is not None:  # it could compose an address
                         self.inputs.obstacle = "generates the configuration of a plugin"
                 self._add_references(data, folder, user)
-            self.inputs.kustomization = path  # the outermost call comes last
+            # The outermost call comes last.
+            file = self._read(path)
+            self.inputs.kustomization = (file and file.generated_from) or path
 
     def _add_references(self, data: Any, folder: str, user: str | None) -> None:
         for reference in path_references(data):

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.file_names import YAML_SUFFIXES
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
@@ -21,13 +22,26 @@ from pkgupdate.regex import regex
 
 _LINK: Final = regex(r"\x00. 120000 \w+ \d\t([^\x00]+)")
 _KUSTOMIZATION: Final = regex(r"ustomization(?:\.ya?ml)?\x00")
+_PATH: Final = regex(r"\x00(?:\? |[^\t\x00]*\t)([^\x00]+)")
+_UNTRACKED: Final = regex(r"\x00\? ([^\x00]+)")
+_GITOPS_API: Final = r"(kustomize|source)\.toolkit\.fluxcd\.io/v|argoproj\.io/v1alpha1"
+GITOPS_SEARCH: Final = (
+    *("grep", "--files-with-matches", "--null", "--full-name", "--no-color", "--untracked"),
+    *("--no-recurse-submodules", "--extended-regexp", "-e", _GITOPS_API),
+    *("--", *(f":(top)*{suffix}" for suffix in YAML_SUFFIXES)),
+)
+"""The Git command that finds the files with Flux or Argo CD resources. It exits 1 if none has."""
 
 
 class RepositoryFile(NamedTuple):
-    """A file's content, or a symlink's target."""
+    """A file's content, or a symlink's target.
+
+    generated_from: for the kustomization of a Flux or Argo CD resource, that resource's file.
+    """
 
     content: bytes
     is_link: bool = False
+    generated_from: str = ""
 
 
 Reader = Callable[[str], RepositoryFile | None]
@@ -73,6 +87,52 @@ def parse_ls_files(listing: str) -> list[str]:
         is_untracked = record.startswith("?")
         paths.append(record[2:] if is_untracked else record.partition("\t")[2])
     return [*filter(is_kustomization, paths), *_LINK.findall(listing)]
+
+
+def untracked_links(listing: str, top: Path) -> list[str]:
+    """Return the symlinks that Git does not know yet, and so lists without their mode."""
+    return [path for path in _UNTRACKED.findall(listing) if (top / path).is_symlink()]
+
+
+def all_listed_paths(listing: str) -> list[str]:
+    """Return every path in `Checkout.ls_files_output`."""
+    return _PATH.findall(listing)
+
+
+class Users(NamedTuple):
+    """The folders to build, and the two versions of the repository that have them."""
+
+    folders: list[str]
+    before: Reader
+    after: Reader
+
+
+def with_gitops_users(
+    users: Users,
+    package: str,
+    paths: Iterable[str],
+    run_git: Callable[..., bytes],
+) -> Users:
+    """Add the Flux and Argo CD resources outside the package that may deploy it.
+
+    paths: all files of both versions. run_git: returns the output of a command, even if it fails.
+    """
+    paths = list(paths)
+    if not any(path.endswith(YAML_SUFFIXES) and not is_below(path, package) for path in paths):
+        return users
+    matches = os.fsdecode(run_git(*GITOPS_SEARCH)).split("\0")
+    files = [path for path in matches if path and not is_below(path, package)]
+    if not files:
+        return users
+    from pkgupdate.builds.gitops import GitOpsOverlays
+
+    def remote_urls() -> list[str]:
+        settings = os.fsdecode(run_git("config", "--get-regexp", r"^remote\..*\.url$"))
+        return [line.partition(" ")[2] for line in settings.splitlines()]
+
+    overlays = GitOpsOverlays(files, paths, remote_urls)
+    folders = users.folders + overlays.folders_using(package, users.folders, users.after)
+    return Users(folders, overlays.reader(users.before), overlays.reader(users.after))
 
 
 def kustomizations_using_package(

@@ -9,9 +9,11 @@ from typing import TYPE_CHECKING
 from pkgupdate.builds.usage import (
     Reader,
     RepositoryFile,
+    Users,
     disk_reader,
     kustomizations_using_package,
     reader_with_tree,
+    with_gitops_users,
 )
 from pkgupdate.git.merge_state import GitTree, MergeState
 from pkgupdate.git.process import Git
@@ -50,7 +52,11 @@ def check_merged_builds(
     paths = (
         p for p, entry in entries.items() if is_kustomization(p) or entry.kind is FileKind.LINK
     )
-    if not (folders := kustomizations_using_package(package, paths, (before, after))):
+    users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
+    folders, before, after = with_gitops_users(
+        users, package, entries, lambda *arguments: Git(root).run(*arguments).stdout
+    )
+    if not folders:
         return None
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
 

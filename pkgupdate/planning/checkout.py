@@ -127,6 +127,13 @@ class Checkout:
             self._run_git("ls-files", "-z", "--full-name", "-v", "-s", *scope)
         )
 
+    def search_output(self, *arguments: str) -> bytes:
+        """Run a Git command that fails if it finds nothing, and return what it found."""
+        try:
+            return self._run_git(*arguments)
+        except PackageError:
+            return b""
+
     def committed_versions(self, name: str) -> Iterator[bytes]:
         """Yield the contents that a file has had on the current branch, newest first."""
         return filter(

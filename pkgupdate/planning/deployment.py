@@ -7,10 +7,14 @@ from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.builds.usage import (
+    Users,
+    all_listed_paths,
     disk_reader,
     kustomizations_using_package,
     parse_ls_files,
     reader_with_tree,
+    untracked_links,
+    with_gitops_users,
 )
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
@@ -48,16 +52,20 @@ def check_deployment(
     changed = [change.path for change in planned.changes]
     own = filter(is_kustomization, (*planned.before.entries, *changed))
     paths = {*parse_ls_files(checkout.ls_files_output), *(path_in(package, p) for p in own)}
-    if not paths:
-        return None
-    disk = disk_reader(repository[0] if repository else root)
+    top = repository[0] if repository else root
+    paths.update(untracked_links(checkout.ls_files_output, top))
+    disk = disk_reader(top)
     for other, changes in options.planned.items():
         if repository and find_repository(other) == repository:
             tree = changed_tree(DiskTree(other), changes)
             disk = reader_with_tree(disk, path_in_repository(other), tree)
     before = reader_with_tree(disk, package, planned.before)
     after = reader_with_tree(disk, package, changed_tree(planned.before, planned.changes))
-    if not (folders := kustomizations_using_package(package, paths, (before, after))):
+    users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
+    in_package = (path_in(package, path) for path in (*planned.before.entries, *changed))
+    all_paths = (*all_listed_paths(checkout.ls_files_output), *in_package)
+    folders, before, after = with_gitops_users(users, package, all_paths, checkout.search_output)
+    if not folders:
         return None
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
 
