@@ -40,6 +40,7 @@ nav:
   - How-to guides:
       - Adopt a copy: adopt.md
       - Follow charts, URLs and OCI artifacts: sources.md
+      - Overlays, Flux and Argo CD: overlays.md
       - Switch from kpt: coming-from-kpt.md
       - Customise by rule: customize.md
       - Protect values: policy.md
