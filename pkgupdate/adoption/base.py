@@ -21,6 +21,7 @@ from pkgupdate.adoption.revisions import (
     distinct_revisions_of_files,
     list_path_revisions,
     read_revision,
+    sample_evenly,
 )
 from pkgupdate.adoption.search import BaseSearch, Ranked, Ranking
 from pkgupdate.kptfile import KPTFILE
@@ -108,9 +109,12 @@ class BaseFinder:
         """Search the versions up to a time. Raises UpstreamError, such as `directory-missing`."""
         revisions = self._candidate_revisions(until)
         is_file = self._upstream.is_file(revisions[-1].commit, revisions[-1].path)
-        is_whole = is_file or coverage is Coverage.WHOLE
-        part = None if is_whole else self._score_copied_files(revisions, coverage)
-        return part or self._rank_candidates(revisions)[0]
+        if not is_file and coverage is not Coverage.WHOLE:
+            partial_copy = self._score_copied_files(revisions, coverage)
+            if partial_copy:
+                return partial_copy
+        whole_copy, _ = self._rank_candidates(revisions)
+        return whole_copy
 
     def _candidate_revisions(self, until: float) -> list[Revision]:
         upstream, path = self._upstream, self._address.directory
@@ -120,12 +124,10 @@ class BaseFinder:
         commit = self._original.commit
         upstream.cache_history_trees([commit])
         if not upstream.content_id(commit, path):
-            known = (
-                c
-                for c in reversed(upstream.commit_times_for_path(path))
-                if upstream.content_id(c, path)
-            )
-            path = upstream.path_at_commit(commit, path, next(known, commit))
+            # The address has the path's name of today, and `--original` is older than that.
+            newest_first = reversed(upstream.commit_times_for_path(path))
+            known = next((c for c in newest_first if upstream.content_id(c, path)), commit)
+            path = upstream.path_at_commit(commit, path, known)
         upstream.require_path(commit, path)
         return [read_revision(upstream, commit, path)]
 
@@ -140,16 +142,20 @@ class BaseFinder:
             )
             releases = Releases(self._upstream, revisions, named)
         ranking = self._search.rank_revisions(revisions, releases, paths)
-        candidates = [self._describe_revision(each, releases) for each in ranking.best]
-        first = revisions[0].commit
-        is_first = releases is not None and ranking.best[0].revision is revisions[0]
-        parents = self._upstream.parents([first]).get(first, ()) if is_first else ()
-        is_first = any(map(self._upstream.nearest_tag, parents))
-        if releases and (previous := candidates[0].nearest_tag):  # a base between two releases
-            is_first = is_first or releases.lacks_path(previous)
-        found = FoundBase(candidates, ranking.files, ranking.has_same_names, is_first)
-        found.named = [version.tag for version in releases.named] if releases else []
+        candidates = [self._describe_revision(ranked, releases) for ranked in ranking.best]
+        found = FoundBase(candidates, ranking.files, ranking.has_same_names, is_first=False)
+        if releases:
+            found.named = [version.tag for version in releases.named]
+            previous_tag = candidates[0].nearest_tag
+            is_oldest = ranking.best[0].revision is revisions[0]
+            starts_after_a_release = is_oldest and self._follows_a_tag(revisions[0].commit)
+            is_before_first_release = bool(previous_tag) and releases.lacks_path(previous_tag)
+            found.is_first = starts_after_a_release or is_before_first_release
         return found, ranking
+
+    def _follows_a_tag(self, commit: str) -> bool:
+        parents = self._upstream.parents([commit]).get(commit, ())
+        return any(map(self._upstream.nearest_tag, parents))
 
     def _score_copied_files(
         self, revisions: Sequence[Revision], coverage: Coverage
@@ -165,13 +171,13 @@ class BaseFinder:
         copied = self._search.copied_files(likely)
         if copied and not is_partial_folder_copy(copied, likely):
             return None
-        samples = map(self._search.copied_files, revisions[:: -1 - len(revisions) // SAMPLES])
-        if not (copied := max((copied, *samples), key=coverage_score)):
+        samples = map(self._search.copied_files, sample_evenly(revisions, SAMPLES))
+        copied = max((copied, *samples), key=coverage_score)
+        if not copied:
             return None
-        paths = {path: None for each in copied for path in each.local}
-        found, _ = self._rank_candidates(
-            distinct_revisions_of_files(revisions, [each.name for each in copied]), paths
-        )
+        paths = {path: None for file in copied for path in file.local}
+        of_copied_files = distinct_revisions_of_files(revisions, [file.name for file in copied])
+        found, _ = self._rank_candidates(of_copied_files, paths)
         base = found.candidates[0]
         folder = read_revision(self._upstream, base.commit, base.path)
         # The base knows best which variant of a file was copied, but lacks files copied later.
@@ -188,22 +194,23 @@ class BaseFinder:
         self, copied: CopiedFile, revisions: Sequence[Revision], folder: Revision, base: Candidate
     ) -> FileBase:
         """Give a file its own base if it was copied at a different time than the others."""
-        own, common = (
-            distinct_revisions_of_files(each, [copied.name]) for each in (revisions, [folder])
-        )
-        distance = self._search.distance_to_revision(common[0], copied.local) if common else (inf,)
-        if own and any(distance):
-            found, ranking = self._rank_candidates(own, copied.local)
+        own_revisions = distinct_revisions_of_files(revisions, [copied.name])
+        distance: tuple[float, ...] = (inf,)  # the common base lacks a file that was copied later
+        for common in distinct_revisions_of_files([folder], [copied.name]):
+            distance = self._search.distance_to_revision(common, copied.local)
+        if own_revisions and any(distance):
+            own_base, ranking = self._rank_candidates(own_revisions, copied.local)
             if self._search.distance_to_revision(ranking.best[0].revision, copied.local) < distance:
-                base = found.candidates[0]
+                base = own_base.candidates[0]
         return FileBase(copied.local, f"{base.path.rstrip('/')}/{copied.name}", base)
 
     def _describe_revision(self, ranked: Ranked, releases: Releases | None) -> Candidate:
         """Name a revision by a release that has its content, if there is one."""
         upstream, revision = self._upstream, ranked.revision
         tag, oid, path = "", revision.commit, revision.path
-        if releases and (found := releases.containing_revision(revision)):
-            tag, path = found[0][0].tag, found[0][1]
+        release = releases.release_of(revision) if releases else None
+        if release:
+            tag, path = release.version.tag, release.path
             oid = upstream.refs().tags[tag]
         elif self._original and self._original.kind == "tag":
             tag = self._original.ref
@@ -216,9 +223,9 @@ class BaseFinder:
 
 def _is_partial_folder_copy(copied: Collection[CopiedFile], folder: Revision) -> bool:
     """Return whether a copy is a few files of a folder, rather than a kpt package or subfolder."""
+    if KPTFILE in folder.blobs:
+        return False
+    if len(copied) == 1 and len(folder.blobs) > 2:
+        return is_small_part_of_folder(copied, folder.blobs)
     inner = common_folder(copied)
-    names = (name for name in folder.blobs if name.startswith(inner))
-    is_one_file = len(copied) == 1 and len(folder.blobs) > 2
-    return KPTFILE not in folder.blobs and is_small_part_of_folder(
-        copied, folder.blobs if is_one_file else names
-    )
+    return is_small_part_of_folder(copied, (n for n in folder.blobs if n.startswith(inner)))

@@ -49,29 +49,34 @@ class FeatureReader:
 
     def read_features(self, content: bytes) -> list[Features]:
         """Return the non-empty documents of a file; a binary file has none."""
-        found = []
+        documents = []
         for text in split_documents(content):
-            if (key := hash(text)) not in self._documents:
+            key = hash(text)  # keeping the texts of all versions would take too much memory
+            if key not in self._documents:
                 self._documents[key] = self._extract_features(text)
-            found.append(self._documents[key])
-        return [document for document in found if document.lines]
+            documents.append(self._documents[key])
+        return [document for document in documents if document.lines]
 
     def _extract_features(self, text: str) -> Features:
-        found, lines = Features(kind_and_name(text), Counter(), Counter(), set()), text.split("\n")
+        features = Features(kind_and_name(text), Counter(), Counter(), set())
+        lines = text.split("\n")
         if self._parses:
             with suppress(DocumentError):
-                if isinstance(data := Document(text).data, dict):
+                data = Document(text).data
+                if isinstance(data, dict):
                     lines = list(_flatten_to_key_paths("", data))
-        for raw, number in Counter(lines).items():
+        for raw, count in Counter(lines).items():
             line, masked, comment = self._normalize(raw)
-            if line:
-                # A tag identifies a version even if the image comes from a mirror.
-                for piece in line.rsplit(":", 1) if line.startswith("image: ") else (line,):
-                    found.lines[piece] = found.lines.get(piece, 0) + number
-                found.masked[masked] = found.masked.get(masked, 0) + number
             if comment:
-                found.comments.add(comment)
-        return found
+                features.comments.add(comment)
+            if not line:
+                continue
+            # A tag identifies a version even if the image comes from a mirror.
+            pieces = line.rsplit(":", 1) if line.startswith("image: ") else (line,)
+            for piece in pieces:
+                features.lines[piece] = features.lines.get(piece, 0) + count
+            features.masked[masked] = features.masked.get(masked, 0) + count
+        return features
 
 
 def split_documents(content: bytes) -> list[str]:

@@ -22,7 +22,7 @@ from pkgupdate.adoption.origins import (
     find_copied_files,
 )
 from pkgupdate.adoption.releases import releases_referenced_by_copy
-from pkgupdate.adoption.revisions import default_branch_commit_at_time, read_revision
+from pkgupdate.adoption.revisions import default_branch_commit_at_time, read_revision, sample_evenly
 from pkgupdate.adoption.scoring import Documents
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.refs import package_versions
@@ -65,10 +65,10 @@ class PathSearch:
         self._upstream.cache_all_history()
         refs = self._upstream.refs()
         named = releases_referenced_by_copy(self._upstream, "/", self._contents.values(), ref)
-        spread = package_versions(refs, "/", "")
-        spread = spread[:: -1 - len(spread) // SAMPLED_RELEASES]
+        spread = sample_evenly(package_versions(refs, "/", ""), SAMPLED_RELEASES)
         commits = [refs.tags[version.tag] for version in (*named[-SAMPLED_RELEASES:], *spread)]
-        commits += [refs.branches[ref]] if ref in refs.branches else []
+        if ref in refs.branches:
+            commits.append(refs.branches[ref])
         with suppress(UpstreamError):
             commits += filter(None, [default_branch_commit_at_time(self._upstream, until)])
         return list(dict.fromkeys(commits))
@@ -80,12 +80,12 @@ class PathSearch:
         version = max(
             versions, key=lambda v: coverage_score(find_copied_files(self._local, v)), default=empty
         )
-        found: list[PathMatch] = []
-        while len(found) < SHOWN and (copied := self._match_within_one_folder(version)):
-            found.append(PathMatch(_copied_path(copied, is_file=is_file), coverage_score(copied)))
-            for each in copied:
-                del version[each.name]
-        return found
+        matches: list[PathMatch] = []
+        while len(matches) < SHOWN and (copied := self._match_within_one_folder(version)):
+            matches.append(PathMatch(_copied_path(copied, is_file=is_file), coverage_score(copied)))
+            for file in copied:  # what still fits without these files is the runner-up
+                del version[file.name]
+        return matches
 
     def _match_within_one_folder(self, version: Documents) -> list[CopiedFile]:
         """Cover the copy from the deepest folder that fits nearly as well as the whole repository.
@@ -118,12 +118,12 @@ class PathSearch:
         self, commit: str, folder: str, *, is_flat: bool = False
     ) -> dict[str, list[Features]]:
         """Read the manifests that share a resource or their name with the copy."""
-        blobs = {
-            name: oid
-            for name, oid in read_revision(self._upstream, commit, folder).blobs.items()
-            if is_manifest(name) and name.isprintable() and _VENDORED.isdisjoint(name.split("/"))
-            if not (is_flat and "/" in name)
-        }
+        blobs = {}
+        for name, oid in read_revision(self._upstream, commit, folder).blobs.items():
+            if not is_manifest(name) or not name.isprintable() or (is_flat and "/" in name):
+                continue
+            if _VENDORED.isdisjoint(name.split("/")):
+                blobs[name] = oid
         unread = {oid: name for name, oid in blobs.items() if oid not in self._blobs}
         self._upstream.ensure_all((commit, f"{folder}/{name}") for name in unread.values())
         for number, (oid, name) in enumerate(unread.items(), 1):

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cached_property
-from typing import Final
+from typing import Final, NamedTuple
 
 from pkgupdate.adoption.revisions import Revision
 from pkgupdate.adoption.scoring import Documents, LineDifferences, Scorer
@@ -23,13 +22,23 @@ def releases_referenced_by_copy(
     upstream: Upstream, path: str, contents: Iterable[bytes], ref: str = ""
 ) -> list[Version]:
     """Return the releases that an image tag in the copy names, or the `ref` of the address."""
-    tags = {match for content in contents for match in _IMAGE_TAG.findall(content)}
-    numbers = {text.decode() for number, suffix in tags for text in (number, number + suffix)}
+    numbers = set()
+    for content in contents:
+        for number, suffix in _IMAGE_TAG.findall(content):
+            # The suffix may be a prerelease, as in `-rc.1`, or a variant, as in `-alpine`.
+            numbers |= {number.decode(), (number + suffix).decode()}
     return [
         version
         for version in package_versions(upstream.refs(), path, "")
         if version.tag == ref or version.tag.removeprefix(version.family).lstrip("v") in numbers
     ]
+
+
+class Release(NamedTuple):
+    """A version, and the name that the searched path has in it."""
+
+    version: Version
+    path: str
 
 
 class Releases:
@@ -42,12 +51,9 @@ class Releases:
         self._paths = list(dict.fromkeys(each.path for each in reversed(revisions)))
         self._only = revisions[-1].only
 
-    def containing_revision(self, revision: Revision) -> list[tuple[Version, str]]:
-        """Return the releases with this content, and its path in each.
-
-        A named release comes first, and prereleases come last.
-        """
-        return self._releases_by_content.get(self._content_ids(revision.commit, revision.path), [])
+    def release_of(self, revision: Revision) -> Release | None:
+        """Return a release with this content: a named one first, and a prerelease last."""
+        return self._releases_by_content.get(self._content_ids(revision.commit, revision.path))
 
     def lacks_path(self, tag: str) -> bool:
         """Return whether a tag has the path under none of its names."""
@@ -56,8 +62,14 @@ class Releases:
 
     def revisions_in_referenced_releases(self, revisions: Iterable[Revision]) -> list[Revision]:
         """Return the revisions that a named release contains."""
-        found = (each for each in revisions if self.named and self.containing_revision(each))
-        return [each for each in found if self.containing_revision(each)[0][0] in self.named]
+        if not self.named:
+            return []
+        referenced = []
+        for revision in revisions:
+            release = self.release_of(revision)
+            if release and release.version in self.named:
+                referenced.append(revision)
+        return referenced
 
     def index_of_best_base(
         self, ranked: Sequence[Revision], scorer: Scorer, versions: Mapping[Revision, Documents]
@@ -66,22 +78,23 @@ class Releases:
 
         People mostly copy releases, and a local edit can resemble another upstream commit.
         """
+        for release in self.revisions_in_referenced_releases(ranked):
+            index = ranked.index(release)
+            closer = ranked[:index]
+            if closer and not self._is_copy_of_release(release, closer, scorer, versions):
+                continue
+            for position, revision in enumerate(closer):
+                if _matches_better_than_release(scorer, versions[revision], versions[release]):
+                    return position
+            return index
         best = ranked[0]
-        for index in map(ranked.index, self.revisions_in_referenced_releases(ranked)):
-            if not index or self._is_copy_of_release(
-                ranked[index], ranked[:index], scorer, versions
-            ):
-                named = versions[ranked[index]]
-                better = (
-                    i
-                    for i in range(index)
-                    if _matches_better_than_release(scorer, versions[ranked[i]], named)
-                )
-                return next(better, index)
-        for index, release in enumerate(() if self.containing_revision(best) else ranked):
-            if self.containing_revision(release):
-                found = _compare_on_shared_resources(scorer, versions[release], versions[best])
-                if found.extra_distance < 0 and not found.stale:
+        if self.release_of(best):
+            return 0
+        # An untagged commit may lead only because it adds a resource that the user added too.
+        for index, revision in enumerate(ranked):
+            if self.release_of(revision):
+                lines = _compare_on_shared_resources(scorer, versions[revision], versions[best])
+                if lines.extra_distance < 0 and not lines.stale:
                     return index
         return 0
 
@@ -98,35 +111,35 @@ class Releases:
         that the copy still has.
         """
         version, best = versions[release], closer[0]
-        found = scorer.compare_with_base(version, versions[best])
-        if found.extra_distance > CLOSE_LINES or (
-            found.stale and not found.differs_beyond_versions
-        ):
+        lines = scorer.compare_with_base(version, versions[best])
+        is_only_raised_image = lines.stale and not lines.differs_beyond_versions
+        if lines.extra_distance > CLOSE_LINES or is_only_raised_image:
             return False
         for other in closer:
-            if (
-                self.containing_revision(other)
-                and compare_versions(
-                    self.containing_revision(other)[0][0], self.containing_revision(release)[0][0]
-                )
-                < 0
-            ):
-                found = scorer.compare_with_base(version, versions[other])
-                if found.stale or found.extra_distance > 0:
+            if self._is_earlier_release(other, release):
+                lines = scorer.compare_with_base(version, versions[other])
+                if lines.stale or lines.extra_distance > 0:
                     return False
-        is_ancestor = self._upstream.merge_base(best.commit, release.commit) == best.commit
-        return not (
-            is_ancestor and _compare_on_shared_resources(scorer, version, versions[best]).stale
-        )
+        if self._upstream.merge_base(best.commit, release.commit) != best.commit:
+            return True
+        return not _compare_on_shared_resources(scorer, version, versions[best]).stale
+
+    def _is_earlier_release(self, one: Revision, other: Revision) -> bool:
+        earlier, later = self.release_of(one), self.release_of(other)
+        if earlier is None or later is None:
+            return False
+        return compare_versions(earlier.version, later.version) < 0
 
     @cached_property
-    def _releases_by_content(self) -> dict[tuple[str, ...], list[tuple[Version, str]]]:
-        refs, found = self._upstream.refs(), defaultdict(list)
+    def _releases_by_content(self) -> dict[tuple[str, ...], Release]:
+        refs = self._upstream.refs()
         versions = package_versions(refs, self._paths[0], "")
+        releases: dict[tuple[str, ...], Release] = {}
         for version in sorted(versions, key=lambda v: (v not in self.named, v.is_prerelease)):
             for path in self._paths:
-                found[self._content_ids(refs.tags[version.tag], path)].append((version, path))
-        return found
+                content = self._content_ids(refs.tags[version.tag], path)
+                releases.setdefault(content, Release(version, path))
+        return releases
 
     def _content_ids(self, commit: str, path: str) -> tuple[str, ...]:
         paths = [f"{path.rstrip('/')}/{name}" for name in self._only] or [path]
@@ -138,8 +151,8 @@ def _matches_better_than_release(scorer: Scorer, version: Documents, release: Do
 
     Many projects keep a release's image on their branch, so the tag alone is no evidence.
     """
-    found = scorer.compare_with_base(version, release)
-    return found.extra_distance < 0 and not (found.stale or found.added)
+    lines = scorer.compare_with_base(version, release)
+    return lines.extra_distance < 0 and not (lines.stale or lines.added)
 
 
 def _compare_on_shared_resources(

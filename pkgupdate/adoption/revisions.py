@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.moves import MAX_MOVES, path_history, previous_path_name
 from pkgupdate.upstream.repository import Upstream
+
+T = TypeVar("T")
 
 
 @dataclass(eq=False, slots=True)
@@ -106,3 +108,9 @@ def distinct_revisions_of_files(
             part = Revision(revision.commit, revision.time, blobs, revision.path, only)
             by_content.setdefault(tuple(map(blobs.get, only)), part)
     return list(by_content.values())
+
+
+def sample_evenly(items: Sequence[T], count: int) -> Sequence[T]:
+    """Return about `count` items at equal distances, starting with the last."""
+    step = 1 + len(items) // count
+    return items[::-step]

@@ -48,8 +48,17 @@ class LineDifferences(NamedTuple):
         return bool(self.found or self.missed or self.added or self.removed)
 
     def __str__(self) -> str:
-        texts = ("has {} more of yours", "lacks {} of yours", "adds {}", "drops {}")
-        if parts := [text.format(n) for text, n in zip(texts, self, strict=False) if n]:
+        parts = [
+            text.format(count)
+            for text, count in (
+                ("has {} more of yours", self.found),
+                ("lacks {} of yours", self.missed),
+                ("adds {}", self.added),
+                ("drops {}", self.removed),
+            )
+            if count
+        ]
+        if parts:
             return f"lines: {', '.join(parts)}"
         return "other images or versions" if self.has_other_values else "other comments or layout"
 
@@ -91,38 +100,41 @@ class Scorer:
             best = min(matches, key=partial(self._difference, document), default=_NOTHING)
             costs.append(self._difference(document, best))
             used.add(best)
-        omitted = OMISSION_COST * sum(d not in used for each in version.values() for d in each)
-        return tuple(
-            round(omitted + sum(log2(1 + n) for n in column), 6)
-            for column in zip(*costs, strict=True)
-        )
+        documents = chain.from_iterable(version.values())
+        omission_cost = OMISSION_COST * sum(document not in used for document in documents)
+        distances = []
+        for costs_of_one_measure in zip(*costs, strict=True):
+            total = omission_cost + sum(log2(1 + cost) for cost in costs_of_one_measure)
+            distances.append(round(total, 6))  # so that equal sums tie, whatever their order
+        return tuple(distances)
 
     def matched_line_share(self, version: Documents) -> float:
         """Return the share of local lines found in a version, ignoring purely local files."""
         ours = self._pooled
         if self.matches_by_name(version):
-            paths = {
-                path for path, _, matches in self._matching_document_features(version) if matches
-            }
+            matched = self._matching_document_features(version)
+            paths = {path for path, _, counterparts in matched if counterparts}
             ours = _combined_features({path: self._local[path] for path in paths})
-        return (ours.masked & _combined_features(version).masked).total() / (
-            ours.masked.total() or 1
-        )
+        shared = ours.masked & _combined_features(version).masked
+        return shared.total() / (ours.masked.total() or 1)
 
     def compare_with_base(self, version: Documents, base: Documents) -> LineDifferences:
         """Count the lines in which a version differs from a base."""
-        ours, one, other = self._pooled, _combined_features(version), _combined_features(base)
-        gained, lost = one.masked - other.masked, other.masked - one.masked
-        shared, before = ours.masked & one.masked, ours.masked & other.masked
-        found, missed = (shared - before).total(), (before - shared).total()
-        stale = ((ours.lines & other.lines) - one.lines).total()
+        ours = self._pooled
+        in_version, in_base = _combined_features(version), _combined_features(base)
+        only_in_version = in_version.masked - in_base.masked
+        only_in_base = in_base.masked - in_version.masked
+        ours_in_version = ours.masked & in_version.masked
+        ours_in_base = ours.masked & in_base.masked
+        found = (ours_in_version - ours_in_base).total()
+        missed = (ours_in_base - ours_in_version).total()
         return LineDifferences(
-            found,
-            missed,
-            gained.total() - found,
-            lost.total() - missed,
-            stale,
-            one.lines != other.lines,
+            found=found,
+            missed=missed,
+            added=only_in_version.total() - found,
+            removed=only_in_base.total() - missed,
+            stale=((ours.lines & in_base.lines) - in_version.lines).total(),
+            has_other_values=in_version.lines != in_base.lines,
         )
 
     def _matching_document_features(
@@ -130,6 +142,7 @@ class Scorer:
     ) -> Iterator[tuple[str, Features, list[Features]]]:
         """Yield each local document's counterparts: by kind and name, else by kind and file."""
         by_key, by_file = defaultdict(list), defaultdict(list)
+        # If one side is a single file, file names say nothing: it was split, joined or renamed.
         is_single = 1 in (len(version), len(self._local))
         for path, documents in version.items():
             for document in documents:

@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 from pkgupdate.adoption.features import FeatureReader, Features
 from pkgupdate.adoption.origins import CopiedFile, find_copied_files
 from pkgupdate.adoption.releases import Releases
-from pkgupdate.adoption.revisions import Revision
+from pkgupdate.adoption.revisions import Revision, sample_evenly
 from pkgupdate.adoption.scoring import Documents, Scorer, copied_files
 from pkgupdate.package.tree import blob_id
 from pkgupdate.upstream.repository import Upstream
@@ -62,6 +62,7 @@ class BaseSearch:
         self._upstream, self._local, self._progress = upstream, local, progress
         self._readers = {parses: FeatureReader(parses=parses) for parses in (False, True)}
         self._blobs: dict[bool, dict[str, list[Features]]] = {False: {}, True: {}}
+        # The ids that upstream would have for an unedited file, with SHA-1 and with SHA-256.
         self._ids = {
             blob_id(content.replace(b"\r\n", b"\n"), length)
             for content in local.values()
@@ -75,19 +76,18 @@ class BaseSearch:
         paths: Collection[str] = (),
     ) -> Ranking:
         """Rank revisions, which are given oldest first. paths: the local files, if not all."""
-        local, files = self._local_documents(paths or self._local), []
+        local = self._local_documents(paths or self._local)
+        files = []
         if self._upstream.is_file(revisions[-1].commit, revisions[-1].path):
-            files = copied_files(
-                local, self._read_revision_documents(_sample_evenly(revisions)).values()
-            )
+            samples = self._read_revision_documents(sample_evenly(revisions, SHORTLIST))
+            files = copied_files(local, samples.values())
             local = {path: local[path] for path in files}
-        age = {revision: index for index, revision in enumerate(revisions)}
         scorer = Scorer(local)
         named = releases.revisions_in_referenced_releases(revisions) if releases else []
-        versions = self._read_revision_documents(
-            [*self._revisions_to_score_first(revisions, local), *named]
-        )
+        first_round = [*self._revisions_to_score_first(revisions, local), *named]
+        versions = self._read_revision_documents(first_round)
         by_name = any(map(scorer.matches_by_name, versions.values()))
+        age = {revision: index for index, revision in enumerate(revisions)}
 
         @cache
         def sort_key(revision: Revision, scorer: Scorer = scorer) -> tuple[float, ...]:
@@ -96,39 +96,44 @@ class BaseSearch:
 
         for _ in range(MAX_ROUNDS):
             nearby = _nearby_revisions(min(versions, key=sort_key), revisions)
-            if not (unread := [revision for revision in nearby if revision not in versions]):
+            unread = [revision for revision in nearby if revision not in versions]
+            if not unread:
                 break
             versions |= self._read_revision_documents(unread)
-        best = list(dict.fromkeys([*sorted(versions, key=sort_key)[:SHORTLIST], *named]))
-        needed = scorer.matched_line_share(versions[best[0]]) + REFORMATTED_GAIN
-        if needed <= 1:
-            parsed = Scorer(self._local_documents(local, parses=True))
-            if (
-                parsed.matched_line_share(
-                    self._read_revision_documents(best[:1], parses=True)[best[0]]
-                )
-                >= needed
-            ):
-                scorer, versions = parsed, self._read_revision_documents(best, parses=True)
-        best.sort(key=lambda revision: sort_key(revision, scorer))
-        if releases and not self._ids.issuperset(best[0].blobs.values()):  # not a verbatim copy
-            best.insert(0, best.pop(releases.index_of_best_base(best, scorer, versions)))
-        base = versions[best[0]]
-        ranked = [Ranked(best[0], scorer.matched_line_share(base))] + [
-            Ranked(
-                r,
-                scorer.matched_line_share(versions[r]),
-                str(scorer.compare_with_base(versions[r], base)),
-            )
-            for r in best[1:SHOWN]
-        ]
-        return Ranking(ranked, files, scorer.has_same_resources(base))
+
+        shortlist = list(dict.fromkeys([*sorted(versions, key=sort_key)[:SHORTLIST], *named]))
+        line_share = scorer.matched_line_share(versions[shortlist[0]])
+        if value_scorer := self._scorer_if_reformatted(local, shortlist[0], line_share):
+            scorer = value_scorer
+            versions = self._read_revision_documents(shortlist, parses=True)
+        shortlist.sort(key=lambda revision: sort_key(revision, scorer))
+        is_verbatim_copy = self._ids.issuperset(shortlist[0].blobs.values())
+        if releases and not is_verbatim_copy:
+            index = releases.index_of_best_base(shortlist, scorer, versions)
+            shortlist.insert(0, shortlist.pop(index))
+
+        best, *runners_up = shortlist[:SHOWN]
+        ranked = [Ranked(best, scorer.matched_line_share(versions[best]))]
+        for other in runners_up:
+            contrast = scorer.compare_with_base(versions[other], versions[best])
+            ranked.append(Ranked(other, scorer.matched_line_share(versions[other]), str(contrast)))
+        return Ranking(ranked, files, scorer.has_same_resources(versions[best]))
+
+    def _scorer_if_reformatted(
+        self, paths: Iterable[str], best: Revision, line_share: float
+    ) -> Scorer | None:
+        """Return a scorer of parsed values if the copy went through a formatter, such as `yq`."""
+        needed = line_share + REFORMATTED_GAIN
+        if needed > 1:
+            return None
+        scorer = Scorer(self._local_documents(paths, parses=True))
+        parsed = self._read_revision_documents([best], parses=True)[best]
+        return scorer if scorer.matched_line_share(parsed) >= needed else None
 
     def copied_files(self, revision: Revision) -> list[CopiedFile]:
         """Determine which files of a folder's revision were copied."""
-        return find_copied_files(
-            self._local_documents(self._local), self._read_revision_documents([revision])[revision]
-        )
+        version = self._read_revision_documents([revision])[revision]
+        return find_copied_files(self._local_documents(self._local), version)
 
     def guess_base_by_file_hashes(self, revisions: Sequence[Revision]) -> Revision:
         """Guess the base without reading any file: the newest with the most identical files."""
@@ -137,7 +142,9 @@ class BaseSearch:
     def distance_to_revision(self, revision: Revision, paths: Collection[str]) -> tuple[float, ...]:
         """Return the distance of some local files from a revision, ignoring comments."""
         version = self._read_revision_documents([revision])[revision]
-        return Scorer(self._local_documents(paths)).distance_to_version(version, by_name=True)[:2]
+        scorer = Scorer(self._local_documents(paths))
+        *lines, _comments = scorer.distance_to_version(version, by_name=True)
+        return tuple(lines)
 
     def _local_documents(self, paths: Iterable[str], *, parses: bool = False) -> Documents:
         return {path: self._readers[parses].read_features(self._local[path]) for path in paths}
@@ -152,7 +159,7 @@ class BaseSearch:
             return revisions
         likely = sorted(revisions, key=self._count_identical_files, reverse=True)[:SHORTLIST]
         is_reliable = 2 * self._count_identical_files(likely[0]) >= len(paths)
-        return likely if is_reliable else [*likely, *_sample_evenly(revisions)]
+        return likely if is_reliable else [*likely, *sample_evenly(revisions, SHORTLIST)]
 
     def _count_identical_files(self, revision: Revision) -> int:
         return len(self._ids.intersection(revision.blobs.values()))
@@ -161,22 +168,19 @@ class BaseSearch:
         self, revisions: Sequence[Revision], *, parses: bool = False
     ) -> dict[Revision, Documents]:
         blobs = self._blobs[parses]
-        wanted = {
-            oid: (r.commit, f"{r.path}/{name}" if r.only else r.path)
-            for r in revisions
-            for name, oid in r.blobs.items()
-            if oid not in blobs
-        }
+        wanted = {}
+        for revision in revisions:
+            for name, oid in revision.blobs.items():
+                if oid not in blobs:
+                    # If only some files of a folder count, the others are not fetched.
+                    path = f"{revision.path}/{name}" if revision.only else revision.path
+                    wanted[oid] = revision.commit, path
         self._upstream.ensure_all(wanted.values())
         for number, oid in enumerate(wanted, 1):  # one by one: a batch of large files takes memory
             blobs[oid] = self._readers[parses].read_features(self._upstream.read_one(oid))
             if self._progress:
                 self._progress(f"comparing {len(revisions)} versions: file {number}/{len(wanted)}")
         return {r: {path: blobs[oid] for path, oid in r.blobs.items()} for r in revisions}
-
-
-def _sample_evenly(revisions: Sequence[Revision]) -> Sequence[Revision]:
-    return revisions[:: -1 - len(revisions) // SHORTLIST]
 
 
 def _nearby_revisions(best: Revision, revisions: Sequence[Revision]) -> list[Revision]:
