@@ -263,7 +263,7 @@ class _BuildCheck:
             output = self.builder.build(inputs, is_unrestricted=inputs.is_unrestricted)
         except BuildSkipped:
             return []  # every lost override is then reported, also upstream's own
-        return built_resources(output.text, inputs)
+        return built_resources(output, inputs)
 
     def _reader_with_old_components(self, target: Target) -> Reader | None:
         """Undo the update only in the components that an overlay uses; None if none changed.
@@ -313,7 +313,7 @@ def _version(
 ) -> BuildVersion:
     """Pair a finished build with the bases and files that it started from."""
     files = source_resources(inputs)
-    built = built_resources(output.text, inputs)
+    built = built_resources(output, inputs)
     return BuildVersion(built, Layers([*layers, files]), Layers([files]))
 
 
@@ -322,7 +322,7 @@ def _resources_if_built(job: Future[BuildOutput] | None, inputs: BuildInputs) ->
         output = job.result() if job else None
     except BuildSkipped:
         return []
-    return built_resources(output.text, inputs) if output and not output.error else []
+    return built_resources(output, inputs) if output and not output.error else []
 
 
 def _mentions_schemas(inputs: BuildInputs) -> bool:

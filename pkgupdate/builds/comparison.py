@@ -16,7 +16,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
 from pkgupdate.package.checks.excerpts import without_block_schemas
 from pkgupdate.package.package_merge import check_result
-from pkgupdate.package.tree import MemoryTree, Tree
+from pkgupdate.package.tree import FileEntry, FileKind, Tree, blob_id
 from pkgupdate.paths import Path
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest
@@ -159,9 +159,9 @@ class BuildComparison:
 
         base: the resources before local overlays change them, which reveals moves and mirrors.
         """
-        before = _resources_as_tree(self.before.with_crds(crds.before))
-        after = _resources_as_tree(self.after.with_crds(crds.after))
-        sides = Sides(_resources_as_tree(base), before, before)
+        before = _ResourceTree(self.before.with_crds(crds.before))
+        after = _ResourceTree(self.after.with_crds(crds.after))
+        sides: Sides[Tree] = Sides(_ResourceTree(base), before, before)
         built_by_id = {m.id: (m, side) for side in (self.before, self.after) for m in side.built}
         policy = replace(policy, warning_rules=_RESOURCE_CHECKS)
         for warning in check_result(sides, after, policy):
@@ -227,11 +227,18 @@ def _only_adds_affix(field: FieldVersions, path: Path) -> bool:
     return is_name and isinstance(source, str) and isinstance(built, str) and source in built
 
 
-def _resources_as_tree(resources: Iterable[Manifest]) -> Tree:
-    """Group resources by file. The suffix keeps JSON files and generated resources readable."""
-    files = defaultdict(list)
-    for resource in resources:
-        files[f"{resource.file}.yaml"].append(resource.text.removeprefix("---\n"))
-    return MemoryTree(
-        {path: "\n---\n".join(texts).encode(errors="replace") for path, texts in files.items()}
-    )
+class _ResourceTree:
+    """Resources grouped by file. A file is joined when it is read, since CRDs are large."""
+
+    def __init__(self, resources: Iterable[Manifest]) -> None:
+        self._texts: dict[str, list[str]] = defaultdict(list)
+        for resource in resources:
+            # The suffix keeps JSON files and generated resources readable.
+            self._texts[f"{resource.file}.yaml"].append(resource.text)
+        self.entries = {
+            path: FileEntry(FileKind.FILE, blob_id(self.read(path))) for path in self._texts
+        }
+
+    def read(self, path: str) -> bytes:
+        texts = (text.removeprefix("---\n") for text in self._texts[path])
+        return "\n---\n".join(texts).encode(errors="replace")

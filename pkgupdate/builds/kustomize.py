@@ -7,14 +7,17 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 import time
 from collections.abc import Sequence
-from functools import lru_cache
+from dataclasses import dataclass
+from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.usage import RepositoryFile
+from pkgupdate.document.stream import Stream
 from pkgupdate.printable import sanitize_program_output
 from pkgupdate.regex import regex
 from pkgupdate.scratch import scratch_folder
@@ -25,6 +28,8 @@ _MAX_MESSAGE: Final = 500
 _COPY: Final = "repository"
 _ENVIRONMENT: Final = {"GIT_ALLOW_PROTOCOL": "none", "KUBERC": "off"}
 """No clone can start, and kubectl's preferences cannot add flags such as `--enable-helm`."""
+_MEMORY_LIMIT: Final = {"GOMEMLIMIT": "200MiB"}
+"""A soft limit, near which Go collects garbage sooner. The user's own setting wins."""
 _DEAD_PROXY: Final = "http://127.0.0.1:99999"
 """The port is out of range, so Go gives up before it opens a socket."""
 _WITHOUT_HTTP: Final = {
@@ -37,6 +42,8 @@ _WITHOUT_HTTP: Final = {
 }
 """Stops the downloads that the scan for remote addresses misses. It needs no privileges."""
 _DENIED: Final = regex(r"HTTP_PROXY value in CGI|proxyconnect tcp|\bGet \\*.https://")
+_ORIGIN: Final = regex(r"(?m)^    config\.kubernetes\.io/origin: \|\n((?:      .*\n)+)")
+_NO_ANNOTATIONS: Final = regex(r"(?m)^  annotations:\n(?!    )")
 _WRAPPED: Final = regex(r"(?s).*(?:recursed accumulation of path '[^']*'|Error|error): ")
 _NEEDS_MORE: Final = regex(r"--enable-helm|external plugins disabled")
 _GENERATOR_INPUT: Final = regex(r"(?s)literal sources \[.*|line \[[\d ]*\] has invalid utf8.*")
@@ -47,11 +54,26 @@ class BuildSkipped(Exception):
     """The build did not run to its end. The argument says why."""
 
 
-class BuildOutput(NamedTuple):
-    """The built resources as YAML, or kustomize's message if the build failed."""
+class BuiltDocument(NamedTuple):
+    """A built resource as YAML, without the annotation that says where it came from."""
 
-    text: str = ""
+    text: str
+    origin: str
+
+
+@dataclass
+class BuildOutput:
+    """The built resources, or kustomize's message if the build failed."""
+
+    stdout: bytes = b""
     error: str = ""
+
+    @cached_property
+    def documents(self) -> Sequence[BuiltDocument]:
+        """The resources. The reader splits them, since a worker thread's memory is not reused."""
+        documents = _split_output(self.stdout)
+        self.stdout = b""
+        return documents
 
     @property
     def needs_plugins(self) -> bool:
@@ -112,14 +134,28 @@ def _run_kustomize(
             stdin=subprocess.DEVNULL,
             capture_output=True,
             timeout=SECONDS_PER_BUILD,
-            env=os.environ | _ENVIRONMENT | _WITHOUT_HTTP,
+            env=_MEMORY_LIMIT | dict(os.environ) | _ENVIRONMENT | _WITHOUT_HTTP,
         )
     if not done.returncode:
-        return BuildOutput(done.stdout.decode(errors="replace"))
+        return BuildOutput(done.stdout)
     error = re.sub(
         rf"(?:{re.escape(str(scratch))}|\.\.)/{_COPY}/?", "", done.stderr.decode(errors="replace")
     )
     return BuildOutput(error=error.strip() or f"exit code {done.returncode}")
+
+
+def _split_output(output: bytes) -> list[BuiltDocument]:
+    """Split kustomize's output. With CRDs it has many megabytes, so only this copy is kept."""
+    documents = []
+    # Latin-1 takes one byte per character, whereas one emoji would make a whole text take four.
+    parts = Stream(output.decode("latin-1")).parts[::-1]
+    while parts:
+        raw = parts.pop().text.removeprefix("---\n")
+        text = raw.encode("latin-1").decode(errors="replace")
+        origin = _ORIGIN.search(text)
+        text = _NO_ANNOTATIONS.sub("", _ORIGIN.sub("", text))
+        documents.append(BuiltDocument(sys.intern(text), origin[1] if origin else ""))
+    return documents
 
 
 def origin_path(annotated: str) -> str:

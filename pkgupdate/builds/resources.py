@@ -8,9 +8,9 @@ from functools import lru_cache
 from typing import Final
 
 from pkgupdate.builds.inputs import BuildInputs
-from pkgupdate.builds.kustomize import origin_path
+from pkgupdate.builds.kustomize import BuildOutput, origin_path
 from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.document.stream import Part, Stream
+from pkgupdate.document.stream import Part
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
 from pkgupdate.package.checks.context import split_manifests
 from pkgupdate.package.checks.resources import is_deployed
@@ -20,22 +20,20 @@ from pkgupdate.regex import regex
 
 GENERATED: Final = ""
 """The `file` of a resource that a generator made."""
-_ORIGIN: Final = regex(r"(?m)^    config\.kubernetes\.io/origin: \|\n((?:      .*\n)+)")
 _PATH: Final = regex(r"(?m)^ {6}path: ['\"]?(.*?)['\"]?$")
-_NO_ANNOTATIONS: Final = regex(r"(?m)^  annotations:\n(?!    )")
 _HASH: Final = regex(r"-[2456789bcdfghkmt]{10}$")
 """The suffix of a generated name, in the alphabet of kustomize's hasher."""
 
 
-def built_resources(output: str, inputs: BuildInputs) -> list[Manifest]:
-    """Split kustomize's output. The `file` of each resource is the file that it came from."""
-    texts = (part.text.removeprefix("---\n") for part in Stream(output).parts)
-    return [_built_resource(text, _source_file(text, inputs)) for text in texts]
+def built_resources(output: BuildOutput, inputs: BuildInputs) -> list[Manifest]:
+    """Return a build's resources. The `file` of each is the file that it came from."""
+    return [
+        _built_resource(text, _source_file(text, origin, inputs))
+        for text, origin in output.documents
+    ]
 
 
-def _source_file(text: str, inputs: BuildInputs) -> str:
-    annotation = _ORIGIN.search(text)
-    origin = annotation[1] if annotation else ""
+def _source_file(text: str, origin: str, inputs: BuildInputs) -> str:
     if path := _PATH.search(origin):
         return origin_path(path[1])
     if "Generator\n" in origin:
@@ -49,7 +47,7 @@ def _source_file(text: str, inputs: BuildInputs) -> str:
 
 @lru_cache(maxsize=4096)  # most resources are the same in several builds, and are parsed once
 def _built_resource(text: str, file: str) -> Manifest:
-    part = Part(_NO_ANNOTATIONS.sub("", _ORIGIN.sub("", text)), file, 1)
+    part = Part(text, file, 1)
     return Manifest(part, document_identity(part))
 
 

@@ -5,15 +5,19 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.merge_comment import is_fetched_copy
+from pkgupdate.merge.decisions import Subject
 from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import MemoryTree, Tree
+
+_COMMENTS: Final = (Subject.COMMENT_HEAD, Subject.COMMENT_LINE, Subject.COMMENT_FOOT)
+"""kpt moves and drops some comments, and no comment changes a build."""
 
 
 class RepositoryUpdate(NamedTuple):
@@ -138,4 +142,5 @@ class Targets:
         # kpt formats and annotates every file that it fetches, which is no edit.
         name = path.rpartition("/")[2]
         fetched, current = MemoryTree({name: original.content}), MemoryTree({name: local.content})
-        return bool(diff_trees(fetched, current))
+        differences = diff_trees(fetched, current)
+        return any(difference.place.subject not in _COMMENTS for difference in differences)
