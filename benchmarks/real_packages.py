@@ -21,7 +21,9 @@ from synthetic import git
 from timing import caches, interleaved
 
 
-def make(data: Path, repository: Path, directory: str, versions: list[str]) -> None:
+def make(
+    data: Path, repository: Path, directory: str, versions: list[str], *, edits: bool = True
+) -> None:
     """Create an upstream with both versions, and an edited fork of the older one."""
     up, use = data / "up", data / "use"
     for place in (up, use):
@@ -38,7 +40,8 @@ def make(data: Path, repository: Path, directory: str, versions: list[str]) -> N
         git(up, "tag", tag)
     git(up, "gc", "-q")  # as a server has it
     kpt(data, "get", f"{up}/.git/pkg@v1", str(use / "pkg"))
-    for file in sorted((use / "pkg").rglob("*.yaml"))[::10]:
+    edited = sorted((use / "pkg").rglob("*.yaml"))[::10] if edits else []
+    for file in edited:
         text = file.read_text()
         labels = re.compile(r"(?m)^  labels:\n|^metadata:.*\n(?!(?:  .*\n)*  labels:)")
         found = labels.search(text)

@@ -129,3 +129,9 @@ def newer_format_error(what: str, file: str, version: object) -> ApplyError:
         why=f"this release does not know format {version!r}",
         hint="upgrade pkgupdate and run the command again; do not delete the file",
     )
+
+
+def install_hint(*libraries: str) -> str:
+    """Say how to add optional libraries. Naming an extra would fetch pkgupdate from an index."""
+    names = " ".join(libraries)
+    return f"pip install {names}; with pipx: pipx inject pkgupdate {names}"

@@ -24,7 +24,7 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager, suppre
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, TypeAlias, TypeVar
 
-from pkgupdate.errors import PkgUpdateError, UsageError
+from pkgupdate.errors import PkgUpdateError, UsageError, install_hint
 
 if TYPE_CHECKING:
     from multiprocessing.connection import Connection
@@ -204,7 +204,7 @@ def open_engine(name: str, workers: int | None, listener: Listener | None = None
             "dask-unavailable",
             "Dask is not installed",
             why=error.msg,
-            hint="pip install 'pkgupdate[fleet]', on this machine and on the workers",
+            hint=f"on this machine and on the workers: {install_hint('distributed')}",
         ) from error
     return Engine(
         lambda stack: _connect_to_dask(stack, address, workers or available_cpus(), listener),

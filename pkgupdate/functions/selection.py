@@ -10,6 +10,7 @@ from typing import Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.document.values import from_plain, key_text
+from pkgupdate.errors import install_hint
 from pkgupdate.functions.failures import Unsupported
 from pkgupdate.patch.json_values import Map
 from pkgupdate.regex import regex
@@ -122,7 +123,7 @@ def evaluate_when_condition(condition: str, resources: Sequence[Map]) -> bool:
     try:
         from cel_expr_python import cel
     except ImportError as error:
-        raise Unsupported("`when` needs CEL: pip install 'pkgupdate[rules]'") from error
+        raise Unsupported(f"`when` needs CEL: {install_hint('cel-expr-python')}") from error
     environment = cel.NewEnv(variables={"resources": cel.Type.List(cel.Type.DYN)})
     plain = json.loads(json.dumps(resources))  # the library rejects subclasses of int and float
     with suppress(RuntimeError):

@@ -16,7 +16,7 @@ from itertools import count
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.errors import UsageError
+from pkgupdate.errors import UsageError, install_hint
 
 if TYPE_CHECKING:
     from jinja2 import Environment
@@ -56,8 +56,7 @@ def require_review_extra(*, serves: bool = False) -> None:
             "review-unavailable",
             "HTML output needs libraries that are not installed",
             why=error.msg,
-            hint="pip install 'pkgupdate[review]'; "
-            "with pipx: pipx inject pkgupdate jinja2 starlette uvicorn",
+            hint=install_hint("jinja2", "starlette", "uvicorn"),
         ) from error
 
 

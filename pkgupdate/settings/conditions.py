@@ -13,7 +13,7 @@ from functools import cache
 from typing import Any, Final
 
 from pkgupdate.document.values import Missing, to_plain
-from pkgupdate.errors import Location, PolicyError
+from pkgupdate.errors import Location, PolicyError, install_hint
 from pkgupdate.merge.decisions import Then
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy_rules import Asked, ConditionFailed, PolicyRule
@@ -142,7 +142,7 @@ def _cel_environment(names: tuple[str, ...]) -> Any:
             "rules-unavailable",
             "conditions need a library that is not installed",
             why=str(error),
-            hint="pip install 'pkgupdate[rules]'",
+            hint=install_hint("cel-expr-python"),
         ) from error
     text = cel.Type.STRING
     types = {

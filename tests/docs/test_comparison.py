@@ -7,6 +7,7 @@ import sys
 
 import pytest
 
+from pkgupdate import merge_yaml
 from tests.docs.console_blocks import ROOT
 
 
@@ -44,3 +45,16 @@ def test_readme_has_the_figures_of_the_page() -> None:
 def _cells(page: str, row: str) -> list[str]:
     line = next(line for line in page.splitlines() if line.startswith(f"| {row} |"))
     return [cell.strip() for cell in line.split("|")[2:-1]]
+
+
+def test_the_readme_opens_with_a_true_merge_that_git_cannot_do(tmp_path):
+    table = (ROOT / "README.md").read_text().partition("```text\n")[2].partition("```")[0]
+    rows = [re.split(" {2,}", line) for line in table.splitlines()[1:]]
+    original, upstream, local, result = (
+        "\n".join(lines) + "\n" for lines in zip(*rows, strict=True)
+    )
+    assert merge_yaml(original, upstream, local).text == result
+    for name, text in (("local", local), ("original", original), ("upstream", upstream)):
+        (tmp_path / name).write_text(text)
+    command = ["git", "merge-file", "local", "original", "upstream"]
+    assert subprocess.run(command, cwd=tmp_path, check=False).returncode == 1

@@ -140,5 +140,5 @@ def test_a_missing_library_is_named_before_anything_is_done(
     monkeypatch.setitem(sys.modules, "jinja2", None)
     done = run("update", "shop@v2", "--format", "html")
     assert done.code == 2
-    assert "pip install 'pkgupdate[review]'" in done.err
+    assert "pip install jinja2 starlette uvicorn" in done.err
     assert git(shop.parent, "status", "--short") == ""

@@ -548,9 +548,9 @@ def test_unnamed_resource_has_no_successor_in_another_folder() -> None:
     component = text.replace("Kustomization", "Component")
     for folder, is_named in (("x", True), ("y", False)):
         result = merge(
-            {"x/kustomization.yaml": text},
-            {f"{folder}/kustomization.yml": component},
-            {"x/kustomization.yaml": text + "- mine.yaml\n"},
+            {"x/base.yaml": text},
+            {f"{folder}/part.yaml": component},
+            {"x/base.yaml": text + "- mine.yaml\n"},
         )
         [collision] = collisions(result)
         assert ("replaced it" in collision.note) == is_named
