@@ -38,12 +38,9 @@ def excerpt_at_path(text: str, path: str) -> str:
         return text
     text = f"\n{text}"
     for key in parse_pattern(path):
-        if (
-            not isinstance(key, str)
-            or not key.isalnum()
-            or (block := _text_below_key(text, key)) is None
-        ):
-            break
+        block = _text_below_key(text, key) if isinstance(key, str) and key.isalnum() else None
+        if block is None:
+            break  # the text so far still contains the value
         text = block
     return text
 

@@ -63,57 +63,53 @@ def added_rbac_permissions(earlier_roles: Iterable[Any], role: Any) -> Iterator[
 def changed_permissions(ctx: CheckContext) -> Iterator[Finding]:
     """Compare the permissions of each role, binding and policy that both sides edited."""
     for merged in ctx.merged:
-        local, versions = merged.unit.local, [r for r in merged.unit if r]
-        if (
-            not (local and local.identity and merged.text)
-            or len({r.bare_text for r in versions}) < 3
-        ):
+        original, upstream, local = merged.unit
+        if not (original and upstream and local and local.identity and merged.text):
             continue
+        if len({original.bare_text, upstream.bare_text, local.bare_text}) < 3:
+            continue
+        texts = (original.part.text, upstream.part.text, local.part.text, merged.text)
+        collisions = (d for d in merged.decisions if d.kind is Kind.COLLISION)
+        collided = any(collision.path[:1] != ("metadata",) for collision in collisions)
         for row in profiles.rows("permissions", "grant"):
-            if local.identity.kind in row["kinds"]:
-                texts = (*(r.part.text for r in versions), merged.text)
-                collided = any(
-                    d.kind is Kind.COLLISION and d.path[:1] != ("metadata",)
-                    for d in merged.decisions
-                )
-                for message in _describe_permission_differences(
-                    texts, row["rules"], collided=collided
-                ):
-                    yield Finding(Place(local.path, str(local.identity)), message)
+            if local.identity.kind not in row["kinds"]:
+                continue
+            for message in _describe_permission_differences(texts, row["rules"], collided=collided):
+                yield Finding(Place(local.path, str(local.identity)), message)
 
 
 def _describe_permission_differences(
     texts: Iterable[str], rules: profiles.Row, *, collided: bool
 ) -> list[str]:
     """Describe unintended differences. A collision gets reviewed anyway, so only losses count."""
-    documents = [Manifest(Part(text, "", 1), None).data for text in texts]
-    versions = [
-        [*islice(_granted_permissions(data, rules), MAX_PERMISSIONS + 1)] for data in documents
-    ]
-    if None in documents or max(map(len, versions)) > MAX_PERMISSIONS:
-        return []
-    old, upstream, local, new = map(frozenset, versions)
-    found = {}
+    versions = []
+    for text in texts:
+        data = Manifest(Part(text, "", 1), None).data
+        permissions = list(islice(_granted_permissions(data, rules), MAX_PERMISSIONS + 1))
+        if data is None or len(permissions) > MAX_PERMISSIONS:
+            return []
+        versions.append(frozenset(permissions))
+    original, upstream, local, result = versions
+    problems = {}
     if not collided:
-        found["restores permissions that were removed locally"] = _permissions_only_in_one(
-            old | new, (old, new), (local,)
-        )
-    if not collided and len(new) > len(old):  # otherwise one permission merely replaced another
-        found["grants permissions that neither side did"] = _permissions_only_in_one(
-            new, (), (upstream, local)
-        )
-    found["drops permissions that both sides grant"] = _permissions_only_in_one(
-        old, (upstream, local), (new,)
-    )
-    return [f"{what}: {_format_permissions(granted)}" for what, granted in found.items() if granted]
+        restored = _select(original | result, allowed_by=(original, result), denied_by=(local,))
+        problems["restores permissions that were removed locally"] = restored
+        # A rule grants a cross product: upstream's new verb also applies to local's new resource.
+        if len(result) > len(original):  # otherwise one permission merely replaced another
+            widened = _select(result, allowed_by=(), denied_by=(upstream, local))
+            problems["grants permissions that neither side did"] = widened
+    dropped = _select(original, allowed_by=(upstream, local), denied_by=(result,))
+    problems["drops permissions that both sides grant"] = dropped
+    return [f"{what}: {_format_permissions(some)}" for what, some in problems.items() if some]
 
 
-def _permissions_only_in_one(
-    granted: Set[_Permission],
+def _select(
+    permissions: Set[_Permission],
+    *,
     allowed_by: Sequence[Set[_Permission]],
     denied_by: Sequence[Set[_Permission]],
 ) -> list[_Permission]:
-    allowed = (p for p in granted if all(_allows_permission(side, p) for side in allowed_by))
+    allowed = (p for p in permissions if all(_allows_permission(side, p) for side in allowed_by))
     return [p for p in allowed if not any(_allows_permission(side, p) for side in denied_by)]
 
 
@@ -125,23 +121,24 @@ def _granted_permissions(data: Any, locations: profiles.Row) -> Iterator[_Permis
         direction = path.rpartition(".")[2] if len(locations) > 1 else ""
         for rule in rules if isinstance(rules, list) else [rules]:
             if isinstance(rule, dict):
-                items = (
-                    [*_expand_rule_values(rule.get(field), field)] or [_ALL] for field in fields
-                )
-                yield from ((*permission, direction) for permission in product(*items))
+                # An omitted field restricts nothing.
+                values = [list(_expand_rule_values(rule.get(f), f)) or [_ALL] for f in fields]
+                for permission in product(*values):
+                    yield (*permission, direction)
 
 
 def _expand_rule_values(value: Any, field: str, name: str = "") -> Iterator[str]:
     """Expand a value into alternatives. Map fields and `when` conditions must all hold."""
     if isinstance(value, dict) or (isinstance(value, list) and field == "when"):
         entries = sorted(value.items()) if isinstance(value, dict) else enumerate(value)
-        parts = (
-            [*_expand_rule_values(each, str(key), str(key))]
-            for key, each in entries
-            if key != "apiGroup"
-        )
-        start = [[name]] if name.endswith("Selector") else []
-        yield from (" ".join(part) or _ALL for part in product(*start, *filter(None, parts)))
+        # An empty `podSelector` selects every pod, so its name must remain.
+        conditions = [[name]] if name.endswith("Selector") else []
+        for key, child in entries:
+            alternatives = list(_expand_rule_values(child, str(key), str(key)))
+            if alternatives and key != "apiGroup":
+                conditions.append(alternatives)
+        for combination in product(*conditions):
+            yield " ".join(combination) or _ALL
     elif isinstance(value, list):
         yield from chain.from_iterable(_expand_rule_values(item, "", name) for item in value)
     elif value is not None:
@@ -149,23 +146,25 @@ def _expand_rule_values(value: Any, field: str, name: str = "") -> Iterator[str]
 
 
 def _allows_permission(granted: Set[_Permission], permission: _Permission) -> bool:
-    if any(r in granted for r in product(*((part, _ALL) for part in permission))):
+    with_wildcards = product(*((part, _ALL) for part in permission))
+    if any(variant in granted for variant in with_wildcards):
         return True
-    if not any("=" in part for part in permission):
+    has_conditions = any("=" in part for part in permission)
+    if not has_conditions:
         return False
-    return len(granted) > MAX_CONDITIONAL or any(
-        all(map(_includes_permission, o, permission)) for o in granted
-    )
+    if len(granted) > MAX_CONDITIONAL:
+        return True
+    return any(all(map(_includes_permission, other, permission)) for other in granted)
 
 
 def _includes_permission(other: str, part: str) -> bool:
     """Return whether `other` includes `part`, which may have more conditions."""
     if other in (part, _ALL):
         return True
-    wide, narrow = ({*words.split(" ")} for words in (other, part))
-    return {w for w in wide if "=" not in w} == {w for w in narrow if "=" not in w} and all(
-        any(_is_within_cidr(word, condition) for word in narrow) for condition in wide
-    )
+    wide, narrow = set(other.split(" ")), set(part.split(" "))
+    if {word for word in wide if "=" not in word} != {word for word in narrow if "=" not in word}:
+        return False
+    return all(any(_is_within_cidr(word, condition) for word in narrow) for condition in wide)
 
 
 def _is_within_cidr(part: str, whole: str) -> bool:
@@ -185,7 +184,10 @@ def _format_permissions(granted: Iterable[_Permission]) -> str:
     for target, allowed in sorted(verbs.items()):
         objects[", ".join(sorted(allowed))].append(target)
     text = "; ".join(f"{allowed} {', '.join(on)}".rstrip() for allowed, on in objects.items())
+    return re.sub(r"kind=(\w+) name=(\S+)", _format_role_or_subject, text)
+
+
+def _format_role_or_subject(reference: re.Match[str]) -> str:
+    kind, name = reference.groups()
     # In a binding, a role is followed by its subjects.
-    return re.sub(
-        r"kind=(\w+) name=(\S+)", lambda m: f"{m[1]} {m[2]}" + " to" * m[1].endswith("Role"), text
-    )
+    return f"{kind} {name} to" if kind.endswith("Role") else f"{kind} {name}"

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from re import Match
-from typing import Final
+from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.errors import DocumentError
@@ -29,6 +29,9 @@ _TEMPLATE_TOKEN: Final = regex(
 )
 _TEMPLATES: Final = (".yaml", ".yml", ".tpl", ".tmpl", ".gotmpl", "NOTES.txt")
 
+_Branches: TypeAlias = dict[int, int]
+"""For the offset of each open template action, the offset of its current branch."""
+
 
 def duplicate_keys(ctx: CheckContext) -> Iterator[Finding]:
     """Report the keys that the update makes a YAML file or template repeat."""
@@ -46,26 +49,27 @@ def _new_duplicates_in_documents(ctx: CheckContext) -> Iterator[Finding]:
     }
     if not suspects:
         return
-    before = (
-        m
-        for p in ctx.before.paths
-        if ctx.before.documents(p)
-        for m in split_manifests(p, ctx.sources.local.text(p) or "")
-    )
-    known = Counter((m.kind, key) for m in before for key, _ in _find_duplicate_keys(m))
-    for manifest in (
-        m for path in sorted(suspects) for m in split_manifests(path, ctx.full_text(path))
-    ):
-        new = []
-        for key, line in _find_duplicate_keys(manifest):
-            known[manifest.kind, key] -= 1
-            if known[manifest.kind, key] < 0:
-                new.append((key, line))
-        if new:
-            message = "duplicate key " + ", ".join(f"`{key}` (line {line})" for key, line in new)
-            yield Finding(
-                Place(manifest.file), message + "; a `---` may be missing" * ("kind" in dict(new))
-            )
+    # Counted by kind and not by file, since upstream may move a document with its duplicate.
+    known: Counter[tuple[str, str]] = Counter()
+    for path in filter(ctx.before.documents, ctx.before.paths):
+        for manifest in split_manifests(path, ctx.sources.local.text(path) or ""):
+            known.update((manifest.kind, key) for key, _ in _find_duplicate_keys(manifest))
+    for path in sorted(suspects):
+        for manifest in split_manifests(path, ctx.full_text(path)):
+            new = []
+            for key, line in _find_duplicate_keys(manifest):
+                known[manifest.kind, key] -= 1
+                if known[manifest.kind, key] < 0:
+                    new.append((key, line))
+            if new:
+                message = _describe_duplicates(new)
+                if any(key == "kind" for key, _ in new):
+                    message += "; a `---` may be missing"
+                yield Finding(Place(path), message)
+
+
+def _describe_duplicates(duplicates: Iterable[tuple[str, int]]) -> str:
+    return "duplicate key " + ", ".join(f"`{key}` (line {line})" for key, line in duplicates)
 
 
 def _find_duplicate_keys(manifest: Manifest) -> list[tuple[str, int]]:
@@ -83,8 +87,10 @@ def _may_repeat_key(text: str) -> bool:
 def _may_repeat_flow_key(text: str) -> bool:
     """Scan the keys of flow-style maps by their braces."""
     first = _FLOW_MAP.search(text)
+    if first is None:
+        return False
     maps: list[set[str]] = []
-    for sign, key in _FLOW_TOKEN.findall(text, first.start()) if first else ():
+    for sign, key in _FLOW_TOKEN.findall(text, first.start()):
         if sign == "{":
             maps.append({key})
         elif maps and sign == "}":
@@ -96,71 +102,96 @@ def _may_repeat_flow_key(text: str) -> bool:
     return False
 
 
+class _OpenMap(NamedTuple):
+    """A block-style map around the current line, with the branches in which each key was seen."""
+
+    column: int
+    keys: dict[str, list[_Branches]]
+
+
+def _keys_of_map(open_maps: list[_OpenMap], indent: str, dashes: str) -> dict[str, list[_Branches]]:
+    """Close and open maps for a key at this indentation, and return the keys beside it."""
+    while open_maps and open_maps[-1].column > len(indent):
+        open_maps.pop()
+    column = len(indent) + len(dashes)
+    if not open_maps or open_maps[-1].column < column:
+        open_maps.append(_OpenMap(column, {}))
+    return open_maps[-1].keys
+
+
 def _may_repeat_block_key(text: str) -> bool:
     """Scan the keys of block-style maps by their indentation."""
-    maps: list[tuple[int, set[str]]] = [(-1, set())]
+    open_maps: list[_OpenMap] = []
     for indent, dashes, key in _KEY.findall(f"\n{text}"):
-        while maps[-1][0] > len(indent):
-            maps.pop()
-        if maps[-1][0] < (column := len(indent) + len(dashes)):
-            maps.append((column, set()))
-        if key in maps[-1][1]:
+        keys = _keys_of_map(open_maps, indent, dashes)
+        if key in keys:
             return True
-        maps[-1][1].add(key)
+        keys[key] = []
     return False
 
 
 def _new_duplicates_in_templates(ctx: CheckContext, reported: set[str]) -> Iterator[Finding]:
     """Report keys that a merged template repeats in one map more often than either side does."""
+    for path in _changed_templates(ctx):
+        upstream = ctx.sources.upstream.text(path) or ""
+        local = ctx.sources.local.text(path) or ""
+        result = ctx.full_text(path)
+        if path in reported or is_fetched_copy(result, upstream) or is_fetched_copy(result, local):
+            continue
+        known = _count_template_duplicates(upstream) | _count_template_duplicates(local)
+        new = _count_template_duplicates(result) - known
+        if new:
+            duplicates = [(key, line) for key, line in _template_duplicates(result) if key in new]
+            yield Finding(Place(path), _describe_duplicates(duplicates))
+
+
+def _changed_templates(ctx: CheckContext) -> Iterator[str]:
     for path in ctx.changed_files:
-        if not path.endswith(_TEMPLATES) or "{{" not in ctx.result.text(path):
-            continue
-        sides = [source.text(path) or "" for source in ctx.sources[1:]]
-        text = ctx.full_text(path)
-        if path in reported or any(is_fetched_copy(text, side) for side in sides):
-            continue
-        upstream, local = (Counter(key for key, _ in _template_duplicates(side)) for side in sides)
-        found = [*_template_duplicates(text)]
-        new = Counter(key for key, _ in found) - (upstream | local)
-        if places := [f"`{key}` (line {line})" for key, line in found if key in new]:
-            yield Finding(Place(path), "duplicate key " + ", ".join(places))
+        if path.endswith(_TEMPLATES) and "{{" in ctx.result.text(path):
+            yield path
+
+
+def _count_template_duplicates(text: str) -> Counter[str]:
+    return Counter(key for key, _ in _template_duplicates(text))
 
 
 def _template_duplicates(text: str) -> Iterator[tuple[str, int]]:
     """Yield the keys that repeat in a block-style map, except in the branches of one `if`."""
-    maps: list[tuple[int, dict[str, list[dict[int, int]]]]] = [(-1, {})]
-    branches: dict[int, int] = {}  # for the start of each open action, that of its current branch
+    open_maps: list[_OpenMap] = []
+    branches: _Branches = {}
     text = f"\n{text}"
     for token in _TEMPLATE_TOKEN.finditer(text):
         indent, dashes, key, action = token.groups()
         if token[0] == "\n---" or action == "define":
-            maps = [(-1, {})]
+            open_maps.clear()
         if action:
-            start = branches.popitem()[0] if action in ("else", "end") and branches else token.end()
-            branches |= {} if action == "end" else {start: token.end()}
+            action_start = token.end()
+            if action in ("else", "end") and branches:
+                action_start, _ = branches.popitem()
+            if action != "end":
+                branches[action_start] = token.end()
         elif key:
-            while maps[-1][0] > len(indent):
-                maps.pop()
-            if maps[-1][0] < (column := len(indent) + len(dashes)):
-                maps.append((column, {}))
-            earlier = maps[-1][1].setdefault(key, [])
-            if any(all(branches.get(at, b) == b for at, b in other.items()) for other in earlier):
+            earlier_uses = _keys_of_map(open_maps, indent, dashes).setdefault(key, [])
+            if any(_can_render_together(branches, earlier) for earlier in earlier_uses):
                 yield key, text.count("\n", 0, token.start() + 1)
-            earlier.append(branches.copy())
+            earlier_uses.append(branches.copy())
+
+
+def _can_render_together(one: _Branches, other: _Branches) -> bool:
+    """Two lines exclude each other only if they are in different branches of one action."""
+    return all(one[action] == other[action] for action in one.keys() & other.keys())
 
 
 def unbalanced_templates(ctx: CheckContext) -> Iterator[Finding]:
     """Report Go templates whose blocks were balanced before the update."""
-    for path in ctx.changed_files:
-        if (
-            path.endswith(_TEMPLATES)
-            and "{{" in ctx.result.text(path)
-            and (problem := _describe_unbalanced_tag(ctx.full_text(path)))
-        ):
-            before = ctx.sources.local.text(path) or ""
-            is_template = "templates" in path.split("/") or _ACTION.search(before)
-            if is_template and not _describe_unbalanced_tag(before):
-                yield Finding(Place(path), problem)
+    for path in _changed_templates(ctx):
+        problem = _describe_unbalanced_tag(ctx.full_text(path))
+        if not problem:
+            continue
+        before = ctx.sources.local.text(path) or ""
+        is_template = "templates" in path.split("/") or _ACTION.search(before)
+        if is_template and not _describe_unbalanced_tag(before):
+            yield Finding(Place(path), problem)
 
 
 def _describe_unbalanced_tag(text: str) -> str:
@@ -174,7 +205,7 @@ def _describe_unbalanced_tag(text: str) -> str:
                 break
     if not unmatched:
         return ""
-    word, line = unmatched[-1][1], text.count("\n", 0, unmatched[-1].start()) + 1
-    return f"`{{{{ {word} }}}}` at line {line} " + (
-        "closes nothing" if word == "end" else "has no `{{ end }}`"
-    )
+    word = unmatched[-1][1]
+    line = text.count("\n", 0, unmatched[-1].start()) + 1
+    problem = "closes nothing" if word == "end" else "has no `{{ end }}`"
+    return f"`{{{{ {word} }}}}` at line {line} {problem}"
