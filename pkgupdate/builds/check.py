@@ -243,6 +243,9 @@ class _BuildCheck:
         """A Git merge can also edit an overlay. The change of an override is then deliberate."""
         for path in target.before.non_resource_files & target.after.non_resource_files:
             is_changed = target.before.files[path] != target.after.files[path]
+            # A generated kustomization also changes with the files of the package.
+            if source := target.after.files[path].generated_from:
+                is_changed = self._update.before(source) != self._update.after(source)
             if is_changed and not self._update.is_in_package(path):
                 return True
         return False

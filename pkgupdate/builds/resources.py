@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from functools import lru_cache
@@ -34,8 +35,8 @@ def built_resources(output: BuildOutput, inputs: BuildInputs) -> list[Manifest]:
 
 
 def _source_file(text: str, origin: str, inputs: BuildInputs) -> str:
-    if path := _PATH.search(origin):
-        return origin_path(path[1])
+    if match := _PATH.search(origin):
+        return _without_links(origin_path(match[1]), text, inputs)
     if "Generator\n" in origin:
         return GENERATED
     # A JSON patch that sets all of `metadata.annotations` becomes the origin itself.
@@ -43,6 +44,17 @@ def _source_file(text: str, origin: str, inputs: BuildInputs) -> str:
     same_kind = [source for source in source_resources(inputs) if source.kind == built.kind]
     source = _best_source_by_name(same_kind, built)
     return source.file if source and not _HASH.search(built.name) else GENERATED
+
+
+def _without_links(path: str, text: str, inputs: BuildInputs) -> str:
+    """Return the file behind an origin, which kustomize names as the overlay reached it."""
+    if path in inputs.resources or not any(file.is_link for file in inputs.files.values()):
+        return path
+    built, name = _built_resource(text, path), posixpath.basename(path)
+    same_kind = [source for source in source_resources(inputs) if source.kind == built.kind]
+    same_file_name = [source for source in same_kind if posixpath.basename(source.file) == name]
+    source = _best_source_by_name(same_file_name or same_kind, built)
+    return source.file if source else path
 
 
 @lru_cache(maxsize=4096)  # most resources are the same in several builds, and are parsed once

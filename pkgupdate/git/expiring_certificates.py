@@ -31,7 +31,7 @@ def _has_certificate(text: str) -> bool:
 
 
 def _warnings_in_file(path: str, text: str) -> Iterator[MergeWarning]:
-    from pkgupdate.certificates import deciding_certificate
+    from pkgupdate.sources.certificates import deciding_certificate
 
     for resource in split_manifests(path, text):
         if not resource.name or not _has_certificate(resource.text):

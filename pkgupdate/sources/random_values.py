@@ -18,7 +18,6 @@ from functools import partial
 from itertools import groupby
 from typing import Final, NamedTuple
 
-from pkgupdate.certificates import deciding_certificate
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.stream import Part
@@ -26,6 +25,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.printable import printable
+from pkgupdate.sources.certificates import deciding_certificate
 from pkgupdate.sources.masking import PLACEHOLDER
 from pkgupdate.sources.previous_values import PreviousResources, list_resources, matching_scalars
 from pkgupdate.sources.random_spans import (

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate import certificates
+from pkgupdate.sources import certificates
 
 
 def issue(days, hosts="DNS:gate.svc", *, is_authority=False):

@@ -1,0 +1,167 @@
+"""Flux and Argo CD resources, and overlays behind symlinks, are built like other overlays."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from tests.support.example import git
+from tests.support.forks import config_map
+
+WEB = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: web
+spec:
+  replicas: 1
+  template:
+    spec:
+      containers:
+      - {name: web, image: "example.com/web:1"}
+"""
+PLAIN = {"web.yaml": WEB}
+BASE = PLAIN | {"kustomization.yaml": "resources: [web.yaml]\n"}
+RENAMED = {"web.yaml": WEB.replace("name: web\n", "name: server\n")}
+NEW_TAG = {"web.yaml": WEB.replace("web:1", "web:2")}
+SCALE = "- {op: replace, path: /spec/replicas, value: 5}"
+PATCHES = [{"target": {"kind": "Deployment", "name": "web"}, "patch": SCALE}]
+URL = "https://git.example.com/team/config.git"
+
+
+def resource(version, kind, spec, name="app"):
+    head = f"apiVersion: {version}\nkind: {kind}\nmetadata:\n  name: {name}\n"
+    return f"{head}spec: {json.dumps(spec)}\n"
+
+
+def flux(path="./base", source="GitRepository", **spec):
+    spec |= {"path": path, "sourceRef": {"kind": source, "name": "app"}}
+    return {"prod/app.yaml": resource("kustomize.toolkit.fluxcd.io/v1", "Kustomization", spec)}
+
+
+def argo(path="base", url=URL, directory=None, **kustomize):
+    source = {"repoURL": url, "path": path, "kustomize": kustomize, "directory": directory}
+    return {"prod/app.yaml": resource("argoproj.io/v1alpha1", "Application", {"source": source})}
+
+
+def builds(site):
+    return {build["path"]: build["status"] for build in site.report()["builds"]}
+
+
+def lost_overrides(site, build):
+    """The fields that a build no longer overrides."""
+    warnings = site.warnings()
+    return [
+        path for check, _, path, text in warnings if check == "stale-override" and build in text
+    ]
+
+
+OVERLAY = {"apps/kustomization.yaml": "resources: [../base]\n"}
+NEW_FILE = {"new.yaml": config_map("new", a="b")}
+
+
+@pytest.mark.parametrize(
+    ("package", "upstream", "local"),
+    [
+        (BASE, RENAMED, flux(patches=PATCHES)),
+        (BASE, RENAMED, argo(patches=PATCHES)),
+        (PLAIN, RENAMED | NEW_FILE, flux(patches=PATCHES)),
+        (BASE, RENAMED, flux("./", patches=PATCHES)),
+        (BASE, RENAMED, flux("apps", patches=PATCHES) | OVERLAY),
+    ],
+    ids=["flux", "argo", "no-kustomization", "folder-above", "through-an-overlay"],
+)
+def test_patch_that_loses_its_target_is_reported(site, package, upstream, local):
+    site.prepare(package, upstream, local)
+    assert lost_overrides(site, "prod/app.yaml#app") == ["spec.replicas"]
+
+
+@pytest.mark.parametrize(
+    "local",
+    [
+        flux(images=[{"name": "example.com/web", "newTag": "pinned"}]),
+        argo(images=["example.com/web=mirror:5000/web:pinned"]),
+    ],
+    ids=["flux", "argo"],
+)
+def test_image_override_names_the_image_before_the_base_renames_it(site, local):
+    rename = "images: [{name: example.com/web, newName: cdn.example.com/web}]\n"
+    package = BASE | {"kustomization.yaml": BASE["kustomization.yaml"] + rename}
+    site.prepare(package, {"web.yaml": WEB.replace("com/web:1", "com/server:2")}, local)
+    (path,) = lost_overrides(site, "prod/app.yaml#app")
+    assert path.endswith(".image")
+
+
+@pytest.mark.parametrize(
+    ("package", "local"),
+    [
+        (BASE, flux(patches=PATCHES, targetNamespace="a", namePrefix="a-")),
+        (BASE, flux(components=["missing"], ignoreMissingComponents=True)),
+        (
+            BASE,
+            flux(
+                patchesJson6902=[
+                    PATCHES[0] | {"patch": [{"op": "remove", "path": "/spec/replicas"}]}
+                ]
+            ),
+        ),
+        (BASE, argo(replicas=[{"name": "web", "count": "3"}], commonLabels={"a": "b"})),
+        (PLAIN | {"values.yaml": "a: 1\n"}, argo(directory={"recurse": True})),
+    ],
+)
+def test_harmless_update_builds_without_a_warning(site, package, local):
+    site.prepare(package, NEW_TAG, local)
+    report = site.report()
+    assert [(b["path"], b["status"]) for b in report["builds"]] == [
+        ("prod/app.yaml#app", "changed")
+    ]
+    assert report["warnings"] == []
+
+
+def test_path_that_upstream_removes_fails_the_build(site):
+    old = {f"old/{name}": text for name, text in BASE.items()}
+    new = {f"new/{name}": text for name, text in BASE.items()} | dict.fromkeys(old)
+    site.prepare(old, new, flux("base/old"))
+    assert [warning[:2] for warning in site.warnings()] == [("build-failed", "../prod/app.yaml")]
+
+
+def test_resource_counts_as_the_repositorys_own_user(site):
+    package = {f"core/{name}": text for name, text in BASE.items()}
+    package |= {f"{name}/kustomization.yaml": "resources: [../core]\n" for name in ("aws", "gcp")}
+    site.prepare(package, {"core/web.yaml": NEW_TAG["web.yaml"]}, argo("base/gcp"))
+    report = site.report()
+    assert [build["path"] for build in report["builds"]] == ["prod/app.yaml#app"]
+    assert "does not use them: base/aws;" in report["notes"][0]
+
+
+OTHER = {"url": "https://git.example.com/other/product"}
+OTHER_SOURCE = {"source.yaml": resource("source.toolkit.fluxcd.io/v1", "GitRepository", OTHER)}
+
+
+@pytest.mark.parametrize(
+    "local",
+    [argo(url=OTHER["url"]), flux() | OTHER_SOURCE, flux(source="OCIRepository"), flux("${DIR}")],
+    ids=["argo", "flux", "oci", "variable"],
+)
+def test_same_path_in_a_different_source_is_not_this_package(site, local):
+    site.prepare(BASE, NEW_TAG, local)
+    git(Path(), "remote", "add", "origin", "git@git.example.com:fork/config")
+    assert builds(site) == {"base": "changed"}
+
+
+@pytest.mark.parametrize("is_committed", [True, False])
+@pytest.mark.parametrize(
+    ("link", "target", "listed"),
+    [
+        ("prod/upstream", "../base", "upstream"),
+        ("vendor", "base", "../vendor"),
+    ],
+)
+def test_patch_of_an_overlay_behind_a_symlink_is_checked(site, link, target, listed, is_committed):
+    text = json.dumps({"resources": [listed], "patches": PATCHES})
+    site.prepare(BASE, RENAMED, {"prod/kustomization.yaml": text})
+    Path(link).symlink_to(target)
+    if is_committed:
+        git(Path(), "add", link)
+        git(Path(), "commit", "-m", "link")
+    assert lost_overrides(site, "prod") == ["spec.replicas"]
