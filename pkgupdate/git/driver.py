@@ -251,7 +251,6 @@ def merge_contents(
         resolve_conflicts_with_side,
         write_conflict_markers,
     )
-    from pkgupdate.git.virtual_base import possible_bases
 
     texts: list[str] = []
     for content in contents:
@@ -262,8 +261,12 @@ def merge_contents(
     base, *branches = texts
     if any(map(has_conflict_markers, branches)):
         raise NotStructural("it has conflict markers already")
-    first_base, *other_bases = possible_bases(base)
-    texts = [first_base, *branches]
+    other_bases: list[str] = []
+    if has_conflict_markers(base):
+        from pkgupdate.git.virtual_base import possible_bases
+
+        base, *other_bases = possible_bases(base)
+    texts = [base, *branches]
     merged = merge_file(Sides(*texts), path, policy=policy or Policy())
     for other_base in other_bases:
         other = merge_file(Sides(other_base, *branches), path, policy=policy or Policy())

@@ -18,14 +18,13 @@ from pkgupdate.package.checks.stage import run_checks
 from pkgupdate.package.combine.stage import Draft, merge_files_and_resources
 from pkgupdate.package.load.stage import Loaded, MergeOptions, load_package
 from pkgupdate.package.match.directories import Successors
-from pkgupdate.package.match.kustomization_names import align_kustomization_names
 from pkgupdate.package.match.stage import (
     align_directories,
     align_subpackages,
     match_files_and_resources,
 )
 from pkgupdate.package.match.subpackages import add_subpackage_moves
-from pkgupdate.package.model.file_types import NotMergeable
+from pkgupdate.package.model.file_types import NotMergeable, is_kustomization
 from pkgupdate.package.model.subpackages import without_directories
 from pkgupdate.package.tree import FileState, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
@@ -61,7 +60,10 @@ def merge_trees(
     trees = sides.map(lambda tree: without_directories(tree, directories))
     check_upstream_paths(frozenset(trees.upstream.entries))
     aligned, renamed, guesses, decisions = align_subpackages(trees, policy)
-    aligned = align_kustomization_names(aligned)
+    if any(map(is_kustomization, aligned.local.entries)):
+        from pkgupdate.package.match.kustomization_names import align_kustomization_names
+
+        aligned = align_kustomization_names(aligned)
     options = MergeOptions(tuple(schema_entries), is_root, merge_comments, writes, around, renamed)
     result = _run_stages(aligned, policy, options._replace(guesses=guesses))
     if renamed.local:

@@ -23,11 +23,10 @@ from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
 from pkgupdate.merge.decisions import Rule, Subject, Then
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
-from pkgupdate.package.load.links import keep_links_inside
+from pkgupdate.package.load.links import external_links, keep_links_inside
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.model.subpackages import without_directories
 from pkgupdate.package.tree import EMPTY_TREE, Tree
-from pkgupdate.planning.linked_files import with_linked_files
 from pkgupdate.planning.next_version import NextVersion, next_version
 from pkgupdate.planning.package_rules import (
     PackageRules,
@@ -551,7 +550,12 @@ class Planner:
                 original = apply_pending_bases(original, holder, lock, kptfile)
         chosen = self._options.moved
         version = next_version(upstream, kptfile, lock, resolved, chosen, (original, local))
-        sides = Sides(*with_linked_files(original, version.tree, local, self._options), local)
+        sides = Sides(original, version.tree, local)
+        commits = [tree for tree in (original, version.tree) if isinstance(tree, CommitTree)]
+        if any(map(external_links, commits)):
+            from pkgupdate.planning.linked_files import with_linked_files
+
+            sides = Sides(*with_linked_files(original, version.tree, local, self._options), local)
         if lock and isinstance(original, CommitTree) and isinstance(version.tree, CommitTree):
             from pkgupdate.planning.left_behind import use_older_merge_bases
 

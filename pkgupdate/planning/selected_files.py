@@ -17,7 +17,6 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, TRACKING_PREFIX
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
-from pkgupdate.planning.linked_files import linked_paths
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import is_commit_id
@@ -179,6 +178,8 @@ def _linked_upstream_paths(upstream: Upstream, commit: str, directory: str) -> l
         return []
     if all(entry.kind != "link" for entry in upstream.tree(commit, directory).values()):
         return []
+    from pkgupdate.planning.linked_files import linked_paths
+
     upstream.cache_commits([commit], directory)
     return linked_paths(CommitTree(upstream, commit, directory))
 

@@ -9,7 +9,6 @@ from pkgupdate.document.values import MaybeValue, Value, key_text
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.paths import Path, format_path
-from pkgupdate.references.fields import find_fields
 from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
@@ -60,6 +59,8 @@ def _has_new_entries(entries: MaybeValue, original: MaybeValue) -> bool:
 
 def _sealing_target(document: Document | None, path: Path) -> tuple[object, ...]:
     """Return the namespace and name that the entries at a path are bound to, as far as they are."""
+    from pkgupdate.references.fields import find_fields
+
     resource_path = path[:-2]  # not empty for an item of a `List`
     found = (
         find_fields(document.data, format_path((*resource_path, "metadata"))) if document else ()
