@@ -24,6 +24,14 @@ inputs:
   fail-on-warning:
     description: If true, a package whose update has a warning is skipped, and the job fails.
     default: ""
+  auto-merge:
+    description: >-
+      If true, merge, squash or rebase, the host merges pull requests with the verdict clean once
+      their required checks pass.
+    default: ""
+  minimum-release-age:
+    description: How old a release must be before it is proposed, such as 12h or 3d.
+    default: ""
   token:
     description: The token for opening pull requests. With the default token, they trigger no workflows.
     default: ${{ github.token }}
@@ -39,12 +47,15 @@ runs:
   steps:
     - uses: actions/setup-python@v6
       with:
-        python-version: "3.x"
+        python-version: "3.13" # the extra `rules` has no build for every newer version
     - name: Install pkgupdate
       shell: bash
       env:
         WANTED: ${{ inputs.version }}
-      run: python -m pip install --quiet -- "${WANTED:-$GITHUB_ACTION_PATH}"
+      run: |
+        python -m pip install --quiet -- "${WANTED:-$GITHUB_ACTION_PATH}"
+        # The installed version satisfies this, so pip only adds what policy rules need.
+        python -m pip install --quiet "pkgupdate[rules]"
     - name: Find the programs that the packages need
       id: missing
       shell: bash
@@ -64,9 +75,12 @@ runs:
         RANGE: ${{ inputs.range }}
         BRANCH: ${{ inputs.branch }}
         REQUESTS: ${{ inputs.pull-requests }}
+        AUTO_MERGE: ${{ inputs.auto-merge }}
+        MINIMUM_AGE: ${{ inputs.minimum-release-age }}
         PKGUPDATE_ON_CONFLICT: ${{ inputs.on-conflict }}
         PKGUPDATE_FAIL_ON_WARNING: ${{ inputs.fail-on-warning }}
         GH_TOKEN: ${{ inputs.token }}
       run: >-
         python "$GITHUB_ACTION_PATH/tools/update_packages.py"
-        --range="$RANGE" --branch="$BRANCH" --requests="$REQUESTS" -- "$PACKAGES"
+        --range="$RANGE" --branch="$BRANCH" --requests="$REQUESTS"
+        --auto-merge="$AUTO_MERGE" --minimum-release-age="$MINIMUM_AGE" -- "$PACKAGES"

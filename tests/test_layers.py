@@ -42,10 +42,11 @@ LAYERS = (
     ("inspect",),
     ("git",),
     ("history",),
-    ("review",),
+    ("review", "pull_requests"),
     ("fleet",),
     ("krm",),
     ("operations",),
+    ("bot",),
     ("api", "cli"),
 )
 # Modules that are not listed form the data model, which every stage may import.

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import posixpath
+import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from pathlib import Path
@@ -121,14 +122,31 @@ def with_gitops_users(
     if not any(path.endswith(YAML_SUFFIXES) and not is_below(path, package) for path in paths):
         return users
     matches = os.fsdecode(run_git(*GITOPS_SEARCH)).split("\0")
-    files = [path for path in matches if path and not is_below(path, package)]
-    if not files:
-        return users
-    from pkgupdate.builds.gitops import GitOpsOverlays
 
     def remote_urls() -> list[str]:
         settings = os.fsdecode(run_git("config", "--get-regexp", r"^remote\..*\.url$"))
         return [line.partition(" ")[2] for line in settings.splitlines()]
+
+    return with_gitops_files(users, package, paths, matches, remote_urls)
+
+
+def may_have_gitops_resources(content: bytes) -> bool:
+    """Apply the test of `GITOPS_SEARCH` to one file."""
+    return re.search(_GITOPS_API.encode(), content) is not None
+
+
+def with_gitops_files(
+    users: Users,
+    package: str,
+    paths: list[str],
+    matches: Iterable[str],
+    remote_urls: Callable[[], list[str]],
+) -> Users:
+    """Like `with_gitops_users`, given the files that may have such resources."""
+    files = [path for path in matches if path and not is_below(path, package)]
+    if not files:
+        return users
+    from pkgupdate.builds.gitops import GitOpsOverlays
 
     overlays = GitOpsOverlays(files, paths, remote_urls)
     folders = users.folders + overlays.folders_using(package, users.folders, users.after)

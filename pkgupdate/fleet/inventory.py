@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.errors import Location, PolicyError
 from pkgupdate.limits import read_limited
+from pkgupdate.planning.release_age import duration_seconds
+from pkgupdate.pull_requests.host import HOSTS, merge_method
 from pkgupdate.settings.field_reader import FieldReader, settings_text
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.remote import parse_remote
@@ -22,7 +24,6 @@ if TYPE_CHECKING:
 API_VERSION: Final = "pkgupdate.dev/v1alpha1"
 KIND: Final = "Fleet"
 _MAX_WAIT: Final = 900
-_UNITS: Final = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
 def matches_directory(glob: str, directory: str) -> bool:
@@ -123,6 +124,8 @@ class HandIn(NamedTuple):
     command, update_command: open a pull request, and refresh its description.
     interval: the minimum seconds between two commands for one host.
     max_wait: the maximum seconds to wait out a rate limit.
+    host, api_url: the kind of host that pkgupdate calls itself, and its API if not the default.
+    merge_method: how that host merges clean updates; empty for no auto-merge.
     """
 
     push_options: tuple[str, ...] = ()
@@ -131,6 +134,9 @@ class HandIn(NamedTuple):
     update_command: tuple[str, ...] = ()
     interval: int = 0
     max_wait: int = _MAX_WAIT
+    host: str = ""
+    api_url: str = ""
+    merge_method: str = ""
 
 
 def _gh_edit_command(create: Sequence[str]) -> tuple[str, ...]:
@@ -150,6 +156,7 @@ class PackageGroup(NamedTuple):
 
     target: a ref or version constraint; empty for the newest version.
     policy: the text of a policy file, which policies in the repositories override.
+    minimum_release_age: in seconds.
     """
 
     name: str = "all"
@@ -158,6 +165,7 @@ class PackageGroup(NamedTuple):
     policy: str = ""
     waves: tuple[Wave, ...] = ()
     hand_in: HandIn = HandIn()
+    minimum_release_age: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -221,7 +229,7 @@ class _InventoryReader(FieldReader):
         return Member(url, branch, packages)
 
     def _read_group(self, node: nodes.Node) -> PackageGroup:
-        known = ("name", "select", "target", "policy", "waves", "handIn")
+        known = ("name", "select", "target", "policy", "waves", "handIn", "minimumReleaseAge")
         found = self.field_nodes(node, known)
         target = self._read_string(found, "target").removeprefix("@")
         with self.locate_errors(found.get("target", node)):
@@ -234,6 +242,7 @@ class _InventoryReader(FieldReader):
             self._read_policy(found),
             tuple(map(self._read_wave, waves)),
             self._read_submit_settings(found["handIn"]) if "handIn" in found else HandIn(),
+            self._read_duration(found, "minimumReleaseAge") or 0,
         )
 
     def _read_policy(self, found: Mapping[str, nodes.Node]) -> str:
@@ -279,7 +288,14 @@ class _InventoryReader(FieldReader):
 
     def _read_submit_settings(self, node: nodes.Node) -> HandIn:
         with_command = ("updateCommand", "interval", "maxWait")
-        found = self.field_nodes(node, ("pushOptions", "refsFor", "command", *with_command))
+        with_host = ("autoMerge", "apiUrl")
+        known = ("pushOptions", "refsFor", "command", *with_command, "host", *with_host)
+        found = self.field_nodes(node, known)
+        if "host" in found:
+            return self._read_host_settings(found)
+        for key in with_host:
+            if key in found:
+                raise self.error("policy-shape", f"{key} requires host", found[key])
         review = (
             self._read_string_matching(found, "refsFor", "true|false", "true or false") == "true"
         )
@@ -306,6 +322,29 @@ class _InventoryReader(FieldReader):
             _MAX_WAIT if max_wait is None else max_wait,
         )
 
+    def _read_host_settings(self, found: Mapping[str, nodes.Node]) -> HandIn:
+        for key in ("pushOptions", "refsFor", "command", "updateCommand"):
+            if key in found:
+                raise self.error("policy-shape", f"{key} cannot be used with host", found[key])
+        host = self._read_string(found, "host")
+        if host not in HOSTS:
+            wanted = ", ".join(HOSTS)
+            raise self.error("policy-shape", f"host must be one of {wanted}", found["host"])
+        try:
+            method = merge_method(self._read_string(found, "autoMerge"))
+        except ValueError as error:
+            raise self.error("policy-shape", f"autoMerge: {error}", found["autoMerge"]) from error
+        interval = self._read_duration(found, "interval")
+        max_wait = self._read_duration(found, "maxWait")
+        api_url = self._read_string_matching(found, "apiUrl", r"https?://\S+", "an HTTP(S) URL")
+        return HandIn(
+            interval=int(host == "github") if interval is None else interval,
+            max_wait=_MAX_WAIT if max_wait is None else max_wait,
+            host=host,
+            api_url=api_url.rstrip("/"),
+            merge_method=method,
+        )
+
     def _read_command(self, found: Mapping[str, nodes.Node], key: str) -> tuple[str, ...]:
         import shlex
 
@@ -315,10 +354,12 @@ class _InventoryReader(FieldReader):
             raise self.error("policy-shape", f"cannot parse {key}: {error}", found[key]) from error
 
     def _read_duration(self, found: Mapping[str, nodes.Node], key: str) -> int | None:
-        text = self._read_string_matching(
-            found, key, r"\d{1,9}[smhd]?", "a duration such as 30m, 24h or 2d"
-        )
-        return int(text.rstrip("smhd")) * _UNITS.get(text[-1], 1) if text else None
+        text = self._read_string(found, key)
+        try:
+            return duration_seconds(text) if text else None
+        except ValueError as wanted:
+            message = f"{key} must be {wanted}, not {text!r}"
+            raise self.error("policy-shape", message, found[key]) from wanted
 
     def _read_string_matching(
         self, found: Mapping[str, nodes.Node], key: str, pattern: str, wanted: str

@@ -41,6 +41,7 @@ class Order(NamedTuple):
     pending: the commit of an expired `PENDING` marker.
     is_busy: another run holds the marker.
     refreshes: the pull request exists and needs a new description.
+    has_unknown_age: the group has a minimum release age, but the source has no dates.
     """
 
     number: int
@@ -56,6 +57,7 @@ class Order(NamedTuple):
     pending: str = ""
     is_busy: bool = False
     refreshes: bool = False
+    has_unknown_age: bool = False
 
     @property
     def branch_name(self) -> str:

@@ -17,6 +17,7 @@ from pkgupdate.report.report import NAMES
 if TYPE_CHECKING:
     from pkgupdate.fleet.inventory import Member
     from pkgupdate.fleet.survey import Fork
+    from pkgupdate.report.verdict import Verdict
     from pkgupdate.review.page import PackagePage
     from pkgupdate.upstream.refs import ResolvedRef
 
@@ -39,6 +40,13 @@ class UpdateState(StrEnum):
     WAITING = "waiting"
     """It waits for an earlier wave, its parent package or a concurrent run."""
     CURRENT = "up to date"
+    MERGING = "merging"
+    """The host merges it when the required checks pass."""
+    MERGED = "merged"
+    DECLINED = "declined"
+    """Its pull request was closed without a merge."""
+    HELD_BACK = "held back"
+    """A newer version exists, but is too young or outside the range."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,6 +61,7 @@ class PackageOutcome:
     details, page: the report as text, and with the changed documents.
     answer: the last URL that the command printed, usually the pull request's.
     taken_over: the package's branches and reviews that people have pushed to.
+    verdict: None if this run did not merge the package. note: what else the user should know.
     """
 
     repository: str
@@ -71,6 +80,8 @@ class PackageOutcome:
     answer: str = ""
     taken_over: tuple[str, ...] = ()
     error: PkgUpdateError | None = None
+    verdict: Verdict | None = None
+    note: str = ""
 
 
 def new_outcome(member: Member, fork: Fork, target: ResolvedRef | None) -> PackageOutcome:
@@ -127,4 +138,6 @@ def outcome_json(outcome: PackageOutcome) -> dict[str, Any]:
         "answer": outcome.answer,
         "takenOver": list(outcome.taken_over),
         "error": error_json(outcome.error),
+        "verdict": outcome.verdict.to_json() if outcome.verdict else None,
+        "note": outcome.note,
     }

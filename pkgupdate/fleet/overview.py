@@ -142,8 +142,23 @@ def render_outcomes(
     for outcome in outcomes:
         for name in map(printable, outcome.taken_over):
             text.write(f"{package_label(outcome, short)}: {name} has manual commits; left alone\n")
+    for remark, names in _packages_by_remark(outcomes, short).items():
+        text.write(f"{abbreviate_names(sorted(names), everybody=verbose)}: {printable(remark)}\n")
     text.write(f"{summary_line(outcomes)}\n")
     return text.getvalue()
+
+
+def _packages_by_remark(
+    outcomes: Sequence[PackageOutcome], short: Mapping[str, str]
+) -> dict[str, list[str]]:
+    """Group the packages by the reasons for a review, and by their notes."""
+    packages = defaultdict(list)
+    for outcome in outcomes:
+        if outcome.verdict and outcome.verdict.reasons:
+            packages[f"verdict: {outcome.verdict.text}"].append(package_label(outcome, short))
+        if outcome.note:
+            packages[outcome.note].append(package_label(outcome, short))
+    return packages
 
 
 def _omit_repeated_changes(rendered: str, name: str, known: _Known) -> str:

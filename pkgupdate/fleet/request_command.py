@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import hashlib
 import re
-import subprocess
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
@@ -16,17 +15,14 @@ from typing import Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import HandIn
-from pkgupdate.lines import plain_lines
 from pkgupdate.locks import locked_file
-from pkgupdate.printable import environment_secrets, sanitize_lines, sanitize_program_output
+from pkgupdate.printable import environment_secrets, sanitize_lines
+from pkgupdate.pull_requests.commands import last_lines, run_command
 from pkgupdate.regex import regex
 from pkgupdate.user_folders import user_folder
 
-TIMEOUT: Final = 300
-"""Seconds after which a command is killed."""
 _FIRST_WAIT: Final = 60
 """Seconds before the first retry. GitHub asks for at least a minute, then exponential backoff."""
-_ERROR_LINES: Final = 5
 _URL: Final = regex(r"https?://[^\s\"'<>]+")
 _EXISTS: Final = regex(r"(?:pull|merge) request\b.* already exists")
 """The output of `gh` and `glab` if an interrupted run has opened the pull request."""
@@ -73,7 +69,7 @@ class RequestCommand(NamedTuple):
         """Open the pull request and return its URL. Raises PkgUpdateError `hand-in-failed`."""
         failed, output = self._run_rate_limited(self.settings.command)
         if failed and not _EXISTS.search(output):
-            raise request_failed_error(self.settings.command[0], _last_lines(output))
+            raise request_failed_error(self.settings.command[0], last_lines(output))
         if failed:  # the branch may have been replaced since
             self.update_description()
         return _find_url(output)
@@ -83,16 +79,17 @@ class RequestCommand(NamedTuple):
         command = self.settings.update_command
         failed, output = self._run_rate_limited(command) if command else (False, "")
         if failed:
-            raise request_failed_error(command[0], _last_lines(output), "refresh")
+            raise request_failed_error(command[0], last_lines(output), "refresh")
         return _find_url(output)
 
     def _run_rate_limited(self, command: Sequence[str]) -> tuple[bool, str]:
+        return self.run_when_allowed([fill_placeholders(word, self.values) for word in command])
+
+    def run_when_allowed(self, command: Sequence[str], stdin: str = "") -> tuple[bool, str]:
         """Run a command when its turn comes, and retry while it is rate-limited."""
         waited = 0
         while self._wait_for_rate_limit():
-            failed, output = _run_request_command(
-                [fill_placeholders(word, self.values) for word in command]
-            )
+            failed, output = run_command(command, stdin)
             if not failed or _EXISTS.search(output) or not _RATE_LIMITED.search(output):
                 return failed, output
             delay = min(waited + _FIRST_WAIT, self.settings.max_wait - waited)
@@ -116,29 +113,6 @@ class RequestCommand(NamedTuple):
                     schedule.start = time.time() + self.settings.interval
                     return True
             time.sleep(delay)
-
-
-def _run_request_command(command: Sequence[str]) -> tuple[bool, str]:
-    """Return whether a command failed, and its output."""
-    try:
-        done = subprocess.run(
-            command,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            check=False,
-            timeout=TIMEOUT,
-            start_new_session=True,
-        )
-    except (OSError, subprocess.TimeoutExpired) as error:
-        return True, str(error.strerror if isinstance(error, OSError) else "it timed out")
-    if not done.returncode:
-        return False, done.stdout.decode("utf-8", "replace")
-    output = (done.stderr or done.stdout).decode("utf-8", "replace")
-    return True, output.strip() or f"it exited with status {done.returncode}"
-
-
-def _last_lines(output: str) -> str:
-    return "\n".join(plain_lines(sanitize_program_output(output))[-_ERROR_LINES:])
 
 
 def _find_url(output: str) -> str:

@@ -58,7 +58,14 @@ _PLAN_LENGTH: Final = 20
 _MAX_PAGES: Final = 100
 """How many packages a report shows with their documents, at about 50 KB each."""
 _CONCURRENT_RUN: Final = "another run is opening pull requests for the waiting branches"
-_FAILURES: Final = (UpdateState.FAILED, UpdateState.REFUSED)
+_FAILURES: Final = (UpdateState.FAILED, UpdateState.REFUSED, UpdateState.DECLINED)
+_AT_TARGET: Final = (UpdateState.CURRENT, UpdateState.HELD_BACK)
+_SUBMITTED: Final = (
+    UpdateState.HANDED_IN,
+    UpdateState.IN_REVIEW,
+    UpdateState.MERGING,
+    UpdateState.MERGED,
+)
 
 
 @dataclass(slots=True)
@@ -103,7 +110,8 @@ class Rollout:
             elif package.target is None:
                 continue
             elif package.is_at_target_version:
-                outcome = replace(_package_outcome(package), state=UpdateState.CURRENT)
+                state = UpdateState.HELD_BACK if package.held_back else UpdateState.CURRENT
+                outcome = replace(_package_outcome(package), state=state)
             else:
                 try:
                     order = self._make_update_task(number)
@@ -117,7 +125,9 @@ class Rollout:
                     )
                     self.notes[""] = "subpackages wait if their parent's update also changes them"
                     continue
-                if state is UpdateState.PLANNED or self.again:
+                # Only the host knows whether an open update was declined, or can be merged now.
+                asks_host = state is UpdateState.IN_REVIEW and bool(order.hand_in.host)
+                if state is UpdateState.PLANNED or self.again or asks_host:
                     self._orders[number], self._states[number] = order, state
                     continue
                 outcome = replace(_package_outcome(package), state=state, branch=order.branch_name)
@@ -184,8 +194,7 @@ class Rollout:
                 found[survey.member].append(RefChange(request.ref, "", request.commit))
         for number, package in enumerate(self.packages):
             outcome = self.outcomes.get(number)
-            states = (UpdateState.CURRENT, UpdateState.HANDED_IN, UpdateState.IN_REVIEW)
-            if outcome is None or outcome.state not in states:
+            if outcome is None or outcome.state not in (*_AT_TARGET, *_SUBMITTED):
                 continue
             for request in package.survey.requests.get(package.fork.trailer_directory, ()):
                 is_other = request.ref.removeprefix("refs/heads/") != outcome.branch
@@ -294,6 +303,7 @@ class Rollout:
             present,
             pending if group.hand_in.command and seconds <= 0 else "",
             seconds > 0,
+            has_unknown_age=package.has_unknown_age,
         )
 
     def _required_upstream_reads(self) -> Needs:
@@ -328,7 +338,7 @@ class Rollout:
                 return f"wave {number} may have packages that cannot be read"
             if earlier.pause is None:
                 continue
-            if any(self.outcomes[n].state is not UpdateState.CURRENT for n in left):
+            if any(self.outcomes[n].state not in _AT_TARGET for n in left):
                 return f"wave {number} is not merged yet"
             landed = max((self._merge_time(self.packages[n]) for n in left), default=0)
             if time.time() - landed < earlier.pause:
@@ -403,7 +413,13 @@ def _with_branch_details(
     outcome: PackageOutcome, package: Package, taken_over: tuple[str, ...]
 ) -> PackageOutcome:
     survey = package.survey
-    return replace(outcome, base=survey.branch, is_default=survey.is_default, taken_over=taken_over)
+    return replace(
+        outcome,
+        base=survey.branch,
+        is_default=survey.is_default,
+        taken_over=taken_over,
+        note=outcome.note or package.held_back,
+    )
 
 
 class Deletion(NamedTuple):

@@ -9,18 +9,18 @@ from dataclasses import replace
 from typing import Final
 
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.fleet.hosted import HostedRepository, pull_request_body
 from pkgupdate.fleet.orders import Batch, Order, Prepared
 from pkgupdate.fleet.outcome import PackageOutcome, UpdateState
 from pkgupdate.fleet.request_command import (
-    TIMEOUT,
     RequestCommand,
     fill_placeholders,
     request_failed_error,
 )
 from pkgupdate.fleet.requests import BRANCHES, PENDING, message_with_checksum, read_requests
 from pkgupdate.git.commit import commit_title
-from pkgupdate.report.markdown import render_markdown
-from pkgupdate.report.report import Report
+from pkgupdate.pull_requests.commands import TIMEOUT
+from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.upstream.downstream import (
     IN_THE_WAY,
     NOT_ASKED,
@@ -30,8 +30,6 @@ from pkgupdate.upstream.downstream import (
     RefChange,
 )
 
-_MAX_BODY: Final = 48_000
-"""In bytes. Hosts and push options allow 65,536, which must also hold after base64."""
 _ENCODED: Final = "{base64}"
 """Requests base64 for the rest of a push option, as Gitea needs for multi-line text."""
 _MAX_BRANCHES: Final = 10
@@ -64,7 +62,15 @@ def submit_updates(
             ends[number] = len(drafts) - 1
     tips = _make_commits(repository, drafts, ends)
     outcomes = [update.outcome for update in prepared]
+    hosted = HostedRepository(batch, repository)
     for number, order in [(number, prepared[number].order) for number in tips]:
+        if order.hand_in.host and not batch.dry_run:
+            tip = tips.pop(number)
+            is_unchanged = order.is_open and _is_request_unchanged(batch, repository, order, tip)
+            outcomes[number] = hosted.publish_update(
+                prepared[number], tip, is_unchanged=is_unchanged
+            )
+            continue
         if not order.present or not order.is_open:
             continue
         if _is_request_unchanged(batch, repository, order, tips[number]):
@@ -327,7 +333,6 @@ def _open_pull_requests(
     A new branch without a marker is deleted on failure, so that the next run recreates it.
     `unopened` holds the server's reasons for ignoring push options.
     """
-    done = []
     for number, marker in markers.items():
         order, tip = prepared[number].order, tips[number]
         end = RefChange(_pending_ref(order), "", marker) if marker else None
@@ -344,17 +349,19 @@ def _open_pull_requests(
             except PkgUpdateError as error:
                 outcomes[number] = replace(outcomes[number], state=UpdateState.FAILED, error=error)
                 end = _ref_change_for_retry(repository, order, tip, marker)
-        if end:
-            done.append(end)
-    if done:
-        try:
-            kept: Iterable[str] = repository.push(done)
-        except PkgUpdateError:
-            kept = [change.name for change in done]
-        for number in markers:  # the next run takes a branch without a marker for done
-            failure = outcomes[number].error
-            if failure and prepared[number].order.branch in kept:
-                failure.hint = f"the server keeps the branch: delete it, {failure.hint}"
+        # Record each result at once: if this worker is lost, only a running command is repeated.
+        is_recorded = end is None or _push_one_ref(repository, end)
+        failure = outcomes[number].error
+        # The next run takes a branch without a marker for done.
+        if failure and not is_recorded and end and end.name == order.branch:
+            failure.hint = f"the server keeps the branch: delete it, {failure.hint}"
+
+
+def _push_one_ref(repository: Downstream, change: RefChange) -> bool:
+    try:
+        return not repository.push([change])
+    except PkgUpdateError:
+        return False
 
 
 def _placeholder_values(batch: Batch, prepared: Prepared) -> dict[str, str]:
@@ -366,16 +373,9 @@ def _placeholder_values(batch: Batch, prepared: Prepared) -> dict[str, str]:
         "package": prepared.order.fork.trailer_directory,
         "version": prepared.order.target.ref,
         "title": commit_title([prepared.report]),
-        "body": _pull_request_body(prepared.report),
+        "body": pull_request_body(prepared.report),
+        "verdict": decide_verdict(prepared.report).status,
     }
-
-
-def _pull_request_body(report: Report) -> str:
-    text = render_markdown(report)
-    whole = text.encode()
-    if len(whole) <= _MAX_BODY:
-        return text
-    return f"{whole[:_MAX_BODY].decode('utf-8', 'ignore')}\n\n…\n"
 
 
 def _substitute_push_option(text: str, values: Mapping[str, str]) -> str:

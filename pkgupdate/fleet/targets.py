@@ -14,16 +14,18 @@ from pkgupdate.fleet.survey import Fork, Survey, parent_directories
 from pkgupdate.kptfile.kptfile import normalized_source
 from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.planner import is_downgrade
+from pkgupdate.planning.release_age import AgedTarget, old_enough_target
 from pkgupdate.planning.selected_files import is_earlier_commit
 from pkgupdate.planning.trees import CommitTree
-from pkgupdate.planning.version_range import newer_in_range
+from pkgupdate.planning.version_range import newer_in_range, range_to_constraint
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import SettingsFile, parse_policy
+from pkgupdate.sources.versions import VersionList
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.gateway import run_concurrently
 from pkgupdate.upstream.refs import ResolvedRef, is_commit_id
 from pkgupdate.upstream.remote import same_repo
-from pkgupdate.upstream.versions import is_constraint
+from pkgupdate.upstream.versions import LATEST, higher_version, is_constraint
 
 if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection
@@ -40,6 +42,8 @@ class Package(NamedTuple):
     target: None if it has no upstream, or an error.
     content: the upstream tree ID, if it follows a branch.
     has_older_files: an adopted file has its own base, and that is not later than the lock.
+    held_back: why the target is not the newest version, if its age or a range is the reason.
+    has_unknown_age: see `Order`.
     """
 
     survey: Survey
@@ -50,6 +54,8 @@ class Package(NamedTuple):
     error: PkgUpdateError | None = None
     content: str = ""
     has_older_files: bool = False
+    held_back: str = ""
+    has_unknown_age: bool = False
 
     @property
     def name(self) -> str:
@@ -103,7 +109,43 @@ def find_fleet_packages(
     _prefetch_refs(repositories, follows)
     found: dict[tuple[object, ...], ResolvedRef | PkgUpdateError] = {}
     targeted = [_assign_target(package, repositories, flags, found) for package in chosen]
-    return _assign_waves(_ignore_unrelated_commits(targeted, repositories))
+    targeted = _ignore_unrelated_commits(targeted, repositories)
+    aged: dict[tuple[object, ...], AgedTarget] = {}
+    return _assign_waves([_hold_back(package, repositories, flags, aged) for package in targeted])
+
+
+def _hold_back(
+    package: Package,
+    repositories: Repositories,
+    flags: Mapping[str, object],
+    cache: dict[tuple[object, ...], AgedTarget],
+) -> Package:
+    """Apply the group's minimum release age, and name a newer version that is not the target."""
+    fork, group, target = package.fork, package.group, package.target
+    if not (group and target and fork.follows and fork.lock):
+        return package
+    upstream = repositories.open(fork.follows.repo)
+    has_dates = not isinstance(upstream, VersionList)
+    key = (fork.follows, fork.lock, group, fork.policies)
+    try:
+        if key not in cache:
+            versions = group_settings(group, flags, fork.policies)["range"]
+            wanted = group.target or range_to_constraint(versions or LATEST, fork.lock.ref)
+            constraint = wanted if is_constraint(wanted) and wanted != target.ref else ""
+            seconds = group.minimum_release_age if has_dates else 0
+            aged = old_enough_target(upstream, fork.lock, target, constraint, seconds)
+            if versions and not (group.target or aged.held_back):
+                newest = _resolve_target(fork.follows, fork.lock, "", repositories, False)
+                if higher_version(newest.ref, target.ref) == newest.ref != target.ref:
+                    aged = AgedTarget(target, f"{newest.ref} is outside the range {versions}")
+            cache[key] = aged
+    except PkgUpdateError as error:
+        return package._replace(error=error, target=None)
+    return package._replace(
+        target=cache[key].target or ResolvedRef(fork.lock.commit, fork.lock.ref, target.kind),
+        held_back=cache[key].held_back,
+        has_unknown_age=bool(group.minimum_release_age) and not has_dates,
+    )
 
 
 def _unreadable_forks(survey: Survey) -> Iterator[Fork]:

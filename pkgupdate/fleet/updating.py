@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.fleet.builds import check_builds_at_commit
 from pkgupdate.fleet.engine import report_task, reportable_error
 from pkgupdate.fleet.orders import Batch, Detail, Order, Prepared
 from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, new_outcome
@@ -30,17 +31,19 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import fatal_warning_error
-from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.tree import FileKind
 from pkgupdate.package.write_check import check_write
-from pkgupdate.planning.plan import Plan, plan_tree
+from pkgupdate.planning.plan import Plan, plan_and_build
 from pkgupdate.planning.refusals import collisions_error
+from pkgupdate.planning.release_age import UNKNOWN_AGE
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update import UpdateResult
 from pkgupdate.planning.update_options import SourceInput, UpdateOptions
-from pkgupdate.report.report import Changelog, PackageReport, Report, report_plan
+from pkgupdate.pull_requests.publish import flags_for_review
+from pkgupdate.report.report import Changelog, PackageReport, Report, report_plan, with_unchecked
+from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import (
     SettingsFile,
@@ -140,19 +143,20 @@ def _prepare_update(
     values = SourceInput(partial(_read_helm_values, repository, batch.tip, order.fork.directory))
     options = UpdateOptions.from_config(config, order.target.ref)._replace(source=values)
     tree = CommitTree(repository, batch.tip, f"/{order.fork.directory}")
+    build = partial(check_builds_at_commit, batch, repository, order.fork.directory, options)
     if config["walk"] != "false" and not batch.dry_run:
-        return _prepare_stepwise_update(batch, order, tree, options, config, upstreams)
-    plan = plan_tree(tree, options, repositories=upstreams)
-    if plan.changes and any(map(is_kustomization, tree.entries)):
-        plan.notes.append("builds were skipped: fleets have no work tree")
+        whole = partial(plan_and_build, tree, options, build, repositories=upstreams)
+        return _prepare_stepwise_update(batch, order, tree, options, config, upstreams, whole)
+    plan = plan_and_build(tree, options, build, repositories=upstreams)
     changelog = _upstream_changelog(plan, upstreams)
     report = report_plan("update", plan, dry_run=batch.dry_run, changelog=changelog)
-    report = report._replace(directory=order.fork.directory)
+    report = _report_of_order(report, order)
     outcome = replace(
         _initial_outcome(batch, order),
         state=UpdateState.PLANNED,
         files=len(plan.changes),
         counts=dict(report.counts),
+        verdict=decide_verdict(report),
         details=text_details(report, batch.width) if batch.detail else "",
     )
     if batch.detail is Detail.DOCUMENTS:
@@ -164,6 +168,11 @@ def _prepare_update(
     return Prepared(
         order, outcome, report, [_build_commit(batch, order, plan.changes, report, changelog)]
     )
+
+
+def _report_of_order(report: Report, order: Order) -> Report:
+    report = report._replace(directory=order.fork.directory)
+    return with_unchecked(report, UNKNOWN_AGE) if order.has_unknown_age else report
 
 
 def _read_helm_values(repository: Downstream, tip: str, package: str, name: str) -> bytes:
@@ -211,8 +220,12 @@ def _prepare_stepwise_update(
     options: UpdateOptions,
     config: Config,
     upstreams: Repositories,
+    plan_whole: Callable[[], Plan],
 ) -> Prepared:
-    """Prepare the update with one commit per upstream step."""
+    """Prepare the update with one commit per upstream step.
+
+    plan_whole: plans it in one step, with the builds that the single steps lack.
+    """
 
     def decide_step(merge: Callable[[Policy], Plan]) -> UpdateResult:
         plan = merge(options.policy)
@@ -225,14 +238,22 @@ def _prepare_stepwise_update(
     state = StoppedWalk(order.target.ref, {}, "", "")
     walk = Walk(Path(), way, options, upstreams, decide_step, state, dry_run=True, tree=tree)
     is_complete = walk.merge_all_steps()
-    report = walk.report((), ())._replace(directory=order.fork.directory)
+    report = _report_of_order(walk.report((), ()), order)
+    if is_complete:
+        whole = plan_whole()
+        report = report._replace(
+            builds=tuple(whole.builds),
+            warnings=tuple(dict.fromkeys((*report.warnings, *whole.warnings))),
+            review_reasons=tuple(dict.fromkeys((*report.review_reasons, *whole.review_reasons))),
+        )
     outcome = replace(
         _initial_outcome(batch, order),
         state=UpdateState.PLANNED,
         files=len(report.changes),
         counts=dict(report.counts),
+        verdict=decide_verdict(report),
     )
-    if not is_complete:
+    if not is_complete or fatal_warning_error(report.warnings):
         refusal = fatal_warning_error(report.warnings) or _collisions_error(
             [item.decision for item in report.items_of_kind(Kind.COLLISION)]
         )
@@ -270,7 +291,12 @@ def _load_package_config(
             found.append(policy.relative_to_directory(below) if below else policy)
     if order.policy:
         found.append(parse_policy(order.policy, "the group's policy"))
-    return load_config(None, batch.flags, policies=found)
+    config = load_config(None, batch.flags, policies=found)
+    if order.hand_in.host:
+        explicit = [name for name, value in batch.flags.items() if value is not None]
+        flags = {**batch.flags, **flags_for_review(config, explicit)}
+        return load_config(None, flags, policies=found)
+    return config
 
 
 def _upstream_changelog(plan: Plan, upstreams: Repositories) -> Changelog:

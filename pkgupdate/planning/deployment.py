@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.builds.usage import (
+    Reader,
     Users,
     all_listed_paths,
     disk_reader,
@@ -44,27 +45,51 @@ class PlannedFiles(NamedTuple):
     warnings: list[MergeWarning]
 
 
+class RepositoryFiles(NamedTuple):
+    """The repository around a package, on disk or in a commit.
+
+    kustomizations: its kustomizations and symlinks.
+    add_gitops_users: adds Flux and Argo CD resources, given the paths in the package.
+    """
+
+    read: Reader
+    kustomizations: Iterable[str]
+    add_gitops_users: Callable[[Users, list[str]], Users]
+
+
 def check_deployment(
     root: Path, checkout: Checkout, planned: PlannedFiles, options: UpdateOptions
 ) -> BuildReport | None:
     """Build the kustomizations that use the package. Return None if there are none."""
     package, repository = path_in_repository(root), find_repository(root)
-    changed = [change.path for change in planned.changes]
-    own = filter(is_kustomization, (*planned.before.entries, *changed))
-    paths = {*parse_ls_files(checkout.ls_files_output), *(path_in(package, p) for p in own)}
+    listing = checkout.ls_files_output
     top = repository[0] if repository else root
-    paths.update(untracked_links(checkout.ls_files_output, top))
+    paths = [*parse_ls_files(listing), *untracked_links(listing, top)]
     disk = disk_reader(top)
     for other, changes in options.planned.items():
         if repository and find_repository(other) == repository:
             tree = changed_tree(DiskTree(other), changes)
             disk = reader_with_tree(disk, path_in_repository(other), tree)
-    before = reader_with_tree(disk, package, planned.before)
-    after = reader_with_tree(disk, package, changed_tree(planned.before, planned.changes))
+
+    def add_gitops_users(users: Users, in_package: list[str]) -> Users:
+        all_paths = (*all_listed_paths(listing), *in_package)
+        return with_gitops_users(users, package, all_paths, checkout.search_output)
+
+    files = RepositoryFiles(disk, paths, add_gitops_users)
+    return check_in_repository(package, files, planned, options)
+
+
+def check_in_repository(
+    package: str, files: RepositoryFiles, planned: PlannedFiles, options: UpdateOptions
+) -> BuildReport | None:
+    """Like `check_deployment`, for the package in a folder of any repository."""
+    changed = [change.path for change in planned.changes]
+    in_package = [path_in(package, path) for path in (*planned.before.entries, *changed)]
+    paths = {*files.kustomizations, *filter(is_kustomization, in_package)}
+    before = reader_with_tree(files.read, package, planned.before)
+    after = reader_with_tree(files.read, package, changed_tree(planned.before, planned.changes))
     users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
-    in_package = (path_in(package, path) for path in (*planned.before.entries, *changed))
-    all_paths = (*all_listed_paths(checkout.ls_files_output), *in_package)
-    folders, before, after = with_gitops_users(users, package, all_paths, checkout.search_output)
+    folders, before, after = files.add_gitops_users(users, in_package)
     if not folders:
         return None
     from pkgupdate.builds.check import RepositoryUpdate, check_builds

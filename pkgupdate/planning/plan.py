@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -29,12 +29,14 @@ from pkgupdate.printable import printable
 from pkgupdate.settings.policy_file import is_policy_file
 
 if TYPE_CHECKING:
+    from pkgupdate.builds.check import BuildReport
     from pkgupdate.builds.outcome import Build
     from pkgupdate.document.values import MaybeValue
     from pkgupdate.kptfile.kptfile import Kptfile
     from pkgupdate.merge.decisions import Decision, DecisionKey
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
+    from pkgupdate.planning.deployment import PlannedFiles
     from pkgupdate.planning.planner import Narrow, PackagePlan
     from pkgupdate.planning.repositories import Repositories
 
@@ -265,6 +267,23 @@ def plan_in_checkout(
     repositories: Repositories | None = None,
 ) -> Plan:
     """Plan a tree as `plan_tree` does, and check the builds that use it at `options.root`."""
+
+    def check_builds(planned: PlannedFiles) -> BuildReport | None:
+        from pkgupdate.planning.deployment import check_deployment
+
+        return check_deployment(options.root, checkout, planned, options) if options.root else None
+
+    return plan_and_build(tree, options, check_builds, narrow, repositories)
+
+
+def plan_and_build(
+    tree: Tree,
+    options: UpdateOptions,
+    check_builds: Callable[[PlannedFiles], BuildReport | None],
+    narrow: Narrow = lambda directory, sides: sides,
+    repositories: Repositories | None = None,
+) -> Plan:
+    """Plan a tree as `plan_tree` does, and add the findings of the builds that use it."""
     from pkgupdate.planning.repositories import Repositories
 
     originals: dict[str, Tree] = {}
@@ -279,12 +298,12 @@ def plan_in_checkout(
 
     with Repositories.borrow_or_open(repositories, options) as opened:
         plan = plan_tree(tree, options, narrow_and_record_trees, opened)
-        if options.build is None or options.root is None or partial or not _changes_content(plan):
+        if options.build is None or partial or not _changes_content(plan):
             return plan
-        from pkgupdate.planning.deployment import PlannedFiles, check_deployment
+        from pkgupdate.planning.deployment import PlannedFiles
 
         planned = PlannedFiles(tree, plan.changes, originals, plan.warnings)
-        if report := check_deployment(options.root, checkout, planned, options):
+        if report := check_builds(planned):
             for package in plan.packages:
                 below = ((w, w.below(package.directory)) for w in package.warnings)
                 package.warnings = [w for w, placed in below if placed in report.warnings]

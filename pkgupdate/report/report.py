@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import NOT_CHECKED, MergeWarning
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import WHOLE, count, one_line
 from pkgupdate.report.message import DOCUMENT, decision_message, is_breaking_crd_change, winner_name
@@ -24,7 +25,6 @@ if TYPE_CHECKING:
     from pkgupdate.document.values import MaybeValue
     from pkgupdate.errors import PkgUpdateError
     from pkgupdate.merge.policy import Policy
-    from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.plan import Plan
@@ -520,6 +520,12 @@ def report_plan(
     return report._replace(
         builds=tuple(plan.builds), review_reasons=tuple(plan.review_reasons), waived=plan.waived
     )
+
+
+def with_unchecked(report: Report, message: str) -> Report:
+    """Return the report with one more thing that could not be checked."""
+    reason = MergeWarning(NOT_CHECKED, "", "", (), message)
+    return report._replace(review_reasons=(*report.review_reasons, reason))
 
 
 def _describe_up_to_date(plan: Plan) -> str:

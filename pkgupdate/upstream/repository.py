@@ -233,6 +233,17 @@ class Upstream(CachedRepository):
         ahead, behind = (len(self._read_log(*span, directory)) for span in ((old, new), (new, old)))
         return ahead, behind
 
+    def release_time(self, version: ResolvedRef) -> int:
+        """Return the later of a commit's date and its annotated tag's. Upstream chooses both."""
+        committed = self._commit_dates([version.commit])[version.commit]
+        tag = version.ref.removeprefix("refs/tags/")
+        tag_object = self.refs().tag_objects.get(tag) if version.kind == "tag" else None
+        if tag_object is None:
+            return committed
+        self._run_online(lambda: self._fetch_tag(tag))
+        listed = "--format=%(taggerdate:unix)", f"refs/pkgupdate/tags/{tag}"
+        return max(committed, int(self.run_query("for-each-ref", *listed).strip() or 0))
+
     def _commit_dates(self, commits: Iterable[str]) -> dict[str, int]:
         """Return each commit's Unix timestamp; 0 if upstream no longer has the commit."""
         found = {}

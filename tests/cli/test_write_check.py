@@ -218,6 +218,7 @@ WRITERS = {
     "upstream/cache.py": "the cache",
     "provenance/history_cache.py": "the cache",
     "fleet/request_command.py": "when a host may next be called",
+    "bot/runner.py": "the summary and the outputs of a CI job",
     "cli/commands/fleet.py": "a log",
     "cli/ask.py": "a value for the person's editor",
     "cli/crashlog.py": "the log of a crash",

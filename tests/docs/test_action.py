@@ -6,7 +6,6 @@ import http.server
 import json
 import shutil
 import subprocess
-import sys
 import threading
 from collections.abc import Iterator
 from pathlib import Path
@@ -14,13 +13,11 @@ from pathlib import Path
 import pytest
 import yaml
 
+from pkgupdate.bot.runner import BODY_LIMIT, shorten
+from pkgupdate.planning.version_range import range_to_constraint
+from pkgupdate.upstream.versions import is_constraint, parse_constraint
 from tests.docs.console_blocks import ROOT, UPSTREAM, make_sandbox
 from tests.support.forks import POLICY
-
-sys.path.append(str(ROOT / "tools"))
-from update_packages import BODY_LIMIT, range_to_constraint, shorten
-
-from pkgupdate.upstream.versions import is_constraint, parse_constraint
 
 pytestmark = pytest.mark.slow
 
@@ -186,7 +183,7 @@ def test_one_pull_request_covers_all_packages(job: Job) -> None:
         assert job.act(branch="updates", pull_requests="one") == PINNED
         assert job.subjects("updates") == [subject("shop"), subject("cart")]
     requests = (job.home / "requests").read_text()
-    assert requests.startswith("head: updates\ntitle: Update 2 packages\n## Update cart")
+    assert requests.startswith("head: updates\ntitle: Update 2 packages\n**Verdict: clean")
     assert requests.endswith("edited: 7\n") and requests.count("head: ") == 1
 
 
@@ -254,7 +251,7 @@ def gitlab() -> Iterator[tuple[str, list[tuple[str, str, dict[str, str]]]]]:
             content = self.rfile.read(int(self.headers["Content-Length"]))
             assert self.headers["PRIVATE-TOKEN"] == "secret"
             seen.append((self.command, self.path, json.loads(content)))
-            self.answer({})
+            self.answer({"iid": 3})
 
         do_PUT = do_POST
 
@@ -290,8 +287,9 @@ def test_merge_requests_are_opened_on_gitlab(
         job.run("python3", script, "--branch=updates", "--requests=one", "shop", **env)
     assert [(method, path) for method, path, _ in seen] == [
         ("POST", "/projects/5/merge_requests"),
-        ("PUT", "/projects/5/merge_requests/3"),
+        *[("PUT", "/projects/5/merge_requests/3")] * 3,  # label, description, label
     ]
+    assert seen[1][2]["add_labels"] == "pkgupdate:clean"
     fields = seen[0][2]
     assert fields["target_branch"] == "release-1"
     assert fields["title"] == subject("shop") and fields["source_branch"] == "updates"

@@ -1,0 +1,75 @@
+"""What the CI system says about the job, and the files that it reads back."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Final
+
+from pkgupdate.errors import UsageError
+from pkgupdate.pull_requests.gitea import Gitea
+from pkgupdate.pull_requests.github import GitHub
+from pkgupdate.pull_requests.gitlab import GitLab
+from pkgupdate.pull_requests.host import Host
+
+BODY_LIMIT: Final = 65_536
+"""The characters of a pull request's body on GitHub."""
+SUMMARY_LIMIT: Final = 1_000_000
+
+
+def host_of_job() -> Host:
+    """Return the host that runs this job. Raises UsageError if a variable is missing."""
+    if "GITLAB_CI" in os.environ:
+        return GitLab(*map(_required, ("CI_API_V4_URL", "CI_PROJECT_ID", "PUSH_TOKEN")))
+    if "GITEA_ACTIONS" in os.environ or "FORGEJO_ACTIONS" in os.environ:
+        api_url = f"{_required('GITHUB_SERVER_URL').rstrip('/')}/api/v1"
+        return Gitea(api_url, _required("GITHUB_REPOSITORY"), _required("GH_TOKEN"))
+    return GitHub()
+
+
+def _required(variable: str) -> str:
+    if not os.environ.get(variable):
+        raise UsageError(
+            "usage", f"pull requests need the variable {variable}", hint="set it for this job"
+        )
+    return os.environ[variable]
+
+
+def branch_of_job() -> str:
+    """Return the branch that triggered the job; empty for a tag."""
+    for variable in ("CI_COMMIT_BRANCH", "CI_MERGE_REQUEST_SOURCE_BRANCH_NAME", "GITHUB_HEAD_REF"):
+        if os.environ.get(variable):
+            return os.environ[variable]
+    ref = os.environ.get("GITHUB_REF", "")
+    return ref.removeprefix("refs/heads/") if ref.startswith("refs/heads/") else ""
+
+
+def shorten(text: str, limit: int) -> str:
+    """Truncate text to a number of characters, with a link to the full report."""
+    if len(text) < limit:
+        return text
+    note = f"> Truncated. The full report is in [the job]({_job_url()}).\n\n"
+    kept = text[: limit - len(note) - 1]
+    return note + kept[: kept.rfind("\n") + 1]
+
+
+def _job_url() -> str:
+    if "CI_JOB_URL" in os.environ:
+        return os.environ["CI_JOB_URL"]
+    server = os.environ.get("GITHUB_SERVER_URL", "")
+    repository = os.environ.get("GITHUB_REPOSITORY", "")
+    return f"{server}/{repository}/actions/runs/{os.environ.get('GITHUB_RUN_ID', '')}"
+
+
+def write_results(summary: str, updated_folders: Iterable[str]) -> None:
+    """Write the job's summary page and its output `updates`, where the runner has them."""
+    folders = "".join(f"{folder}\n" for folder in updated_folders)
+    _append("GITHUB_STEP_SUMMARY", shorten(summary, SUMMARY_LIMIT))
+    _append("GITHUB_OUTPUT", f"updates<<END-OF-UPDATES\n{folders}END-OF-UPDATES\n")
+
+
+def _append(variable: str, text: str) -> None:
+    if path := os.environ.get(variable):
+        with Path(path).open("a", encoding="utf-8", errors="replace") as file:
+            file.write(text)

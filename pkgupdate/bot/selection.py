@@ -1,0 +1,154 @@
+"""Choose the packages of a job and their versions, and say why a newer one is not chosen."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path, PurePosixPath
+
+from pkgupdate.bot.summary import Outcome
+from pkgupdate.errors import PkgUpdateError, UpstreamError
+from pkgupdate.inspect.status import PackageStatus, package_statuses
+from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.operations.target import search_folders, split_at_ref_separator
+from pkgupdate.planning.packages import find_packages
+from pkgupdate.planning.release_age import old_enough_target
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.version_range import KPTFILE_REF, range_to_constraint
+from pkgupdate.report.report import FORM_UNKNOWN
+from pkgupdate.settings.config import load_config
+from pkgupdate.sources.base_file import parse_base
+from pkgupdate.upstream.address import check_ref, normalize_directory
+from pkgupdate.upstream.refs import may_resolve_to_lock
+from pkgupdate.upstream.versions import LATEST, is_constraint, parse_version
+
+
+class Selection:
+    """The packages in some folders.
+
+    wanted: `FOLDER`, or `FOLDER@REF` to set the ref of every package in it; empty for all.
+    versions: the range; empty for each package's `range` setting.
+    minimum_age: in seconds.
+    """
+
+    def __init__(self, wanted: Sequence[str], versions: str, minimum_age: int) -> None:
+        self._versions, self._minimum_age = versions, minimum_age
+        self._refs: dict[str, str] = {}
+        for folder, ref in map(split_at_ref_separator, wanted):
+            self._refs[str(PurePosixPath(folder))] = ref or ""
+        self._options = UpdateOptions.from_config(load_config(None))
+        roots = find_packages(search_folders([Path(f) for f in self._refs], everywhere=False))
+        self._statuses: dict[str, PackageStatus] = {}
+        for status in package_statuses(roots, self._options, local=False):
+            folder = str(status.root)
+            if status.upstream_section or status.error or folder in self._refs:
+                self._statuses[folder] = status
+
+    def choose_targets(self) -> list[Outcome]:
+        """Return an outcome for each package. Those to update have a `ref`."""
+        outcomes: list[Outcome] = []
+        with Repositories(self._options) as repositories:
+            for folder, status in self._statuses.items():
+                outcome = Outcome(folder, status.lock.ref if status.lock else "")
+                is_nested = any(o.ref is not None and _is_in(folder, o.folder) for o in outcomes)
+                try:
+                    if is_nested:
+                        _describe_subpackage(outcome, status)
+                    else:
+                        self._choose_target(outcome, status, repositories)
+                except PkgUpdateError as error:
+                    outcome.fail(error)
+                outcomes.append(outcome)
+        return outcomes
+
+    def has_release_dates(self, folder: str) -> bool:
+        """Return whether the minimum age can be checked for a package."""
+        return not self._statuses[folder].stores_base
+
+    def _choose_target(
+        self, outcome: Outcome, status: PackageStatus, repositories: Repositories
+    ) -> None:
+        folder, newest, lock = outcome.folder, status.newest, status.lock
+        if status.error and not status.package:
+            raise status.error
+        allowed = self._versions or str(load_config(status.root)["range"] or LATEST)
+        if allowed == KPTFILE_REF and folder not in self._refs and not _has_new_ref(status):
+            if status.is_behind and newest:
+                outcome.hold_back(f"{newest.ref} has changes, but the range is {allowed}")
+            elif status.error:
+                outcome.hold_back(f"newer versions may exist: {status.error.what}")
+            return
+        outcome.ref = explicit = _nearest_ref(folder, self._refs)
+        if not (lock and status.upstream_section):
+            return  # the update fetches it, or reports why it cannot
+        has_newer_tag = newest is not None and newest.kind == "tag" and newest.ref != lock.ref
+        if has_newer_tag and not explicit:
+            outcome.ref = range_to_constraint(allowed, lock.ref)
+        if status.error:
+            if self._minimum_age:  # an update must not slip past the check
+                raise status.error
+            return
+        limit = f"the ref {explicit}" if explicit else f"the range {allowed}"
+        self._check_target(outcome, status, repositories, limit)
+
+    def _check_target(
+        self, outcome: Outcome, status: PackageStatus, repositories: Repositories, limit: str
+    ) -> None:
+        """Apply the minimum age, and name any newer version. limit: what confines the ref."""
+        newest, lock = status.newest, status.lock
+        assert lock and status.upstream_section
+        ref = outcome.ref or check_ref(status.upstream_section.ref)
+        upstream = repositories.open(status.upstream_section.repo)
+        directory = normalize_directory(status.upstream_section.directory)
+        try:
+            target = upstream.resolve(
+                ref, directory, fetched=lock, prereleases=self._options.prereleases
+            )
+        except UpstreamError as error:
+            if error.code != "version-unknown":
+                raise
+            outcome.hold_back(f"{error.what}; {error.hint}")
+            return
+        if newest is None:
+            outcome.held_back = FORM_UNKNOWN
+        elif newest.kind == "tag" and newest.ref not in (lock.ref, target.ref):
+            outcome.held_back = f"{newest.ref} is outside {limit}"
+        if self._minimum_age and not status.stores_base:
+            constraint = ref if is_constraint(ref) and ref != target.ref else ""
+            aged = old_enough_target(upstream, lock, target, constraint, self._minimum_age)
+            if aged.target is None:
+                outcome.hold_back(aged.held_back)
+            elif aged.target.kind == "tag" and aged.target.ref != lock.ref:
+                # A constraint would be resolved again, perhaps to a release of this minute.
+                outcome.ref = aged.target.ref
+                outcome.held_back = aged.held_back or outcome.held_back
+
+
+def _is_in(folder: str, parent: str) -> bool:
+    return parent == "." or f"{folder}/".startswith(f"{parent}/")
+
+
+def _nearest_ref(folder: str, refs: Mapping[str, str]) -> str:
+    parents = [parent for parent in refs if _is_in(folder, parent)]
+    return refs[max(parents, key=len)] if parents else ""
+
+
+def _describe_subpackage(outcome: Outcome, status: PackageStatus) -> None:
+    if status.error:
+        outcome.hold_back(f"newer versions may exist: {status.error.what}")
+    elif status.is_behind and status.newest:
+        outcome.hold_back(f"{status.newest.ref} has changes, but it follows its parent package")
+
+
+def _has_new_ref(status: PackageStatus) -> bool:
+    """Return whether someone, such as Renovate, changed the Kptfile's ref since the last update."""
+    follows, lock = status.upstream_section, status.lock
+    if not (follows and lock and status.package):
+        return follows is not None
+    # Outside `upstream`, one annotation is both the ref and the lock's ref.
+    if "commit" in status.package.kptfile.tracking:
+        return parse_version(follows.ref) is not None  # at the locked commit, nothing is done
+    base = status.root / BASE_FILE
+    if base.is_file():
+        return follows.ref != parse_base(base.read_text(encoding="utf-8")).version
+    return bool(follows.ref) and not may_resolve_to_lock(follows.ref, lock.ref, follows.directory)

@@ -1,0 +1,48 @@
+"""Update one package of the job's checkout."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pkgupdate.git.commit import read_changelog
+from pkgupdate.operations.keyword_frontend import KeywordFrontend
+from pkgupdate.operations.target import PackageTarget, Targets
+from pkgupdate.operations.update import PackageUpdates
+from pkgupdate.planning.version_range import KPTFILE_REF
+from pkgupdate.pull_requests.publish import flags_for_review
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.plan import Plan
+    from pkgupdate.planning.update_options import UpdateOptions
+    from pkgupdate.report.report import PackageReport, Report
+
+_SETTINGS_OF_INPUTS = ("on_conflict", "fail_on_warning")
+
+
+class _JobFrontend(KeywordFrontend):
+    def __init__(self) -> None:
+        super().__init__({"range": KPTFILE_REF})  # the selection has applied the range
+        del self.flags["walk"]  # a policy may ask for one commit per step
+
+    def add_upstream_data(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
+        # The commit's id differs in every run, and would rewrite the description each time.
+        notes = tuple(note for note in report.notes if not note.startswith("committed as "))
+        return report._replace(notes=notes, changelog=read_changelog(plan.packages, options))
+
+
+def update_package(folder: str, ref: str, *, commit: bool, for_review: bool) -> PackageReport:
+    """Commit an update, or preview it. Raises PkgUpdateError.
+
+    for_review: a pull request follows, so that a person can decide what the policy refuses.
+    """
+    frontend = _JobFrontend()
+    if not commit:
+        frontend.flags["allow_dirty"] = True
+    if for_review:
+        explicit = [n for n in _SETTINGS_OF_INPUTS if os.environ.get(f"PKGUPDATE_{n.upper()}")]
+        frontend.flags |= flags_for_review(frontend.load_config(Path(folder)), explicit)
+    targets = Targets((PackageTarget(Path(folder), ref or None),), are_many=False)
+    (result,) = PackageUpdates(frontend, targets, dry_run=not commit, commit=commit).update_all()
+    return result

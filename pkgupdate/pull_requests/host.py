@@ -1,0 +1,86 @@
+"""What the bot needs from a Git host."""
+
+from __future__ import annotations
+
+from typing import Final, Literal, NamedTuple, Protocol
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.report.verdict import CLEAN, REVIEW
+
+HOSTS: Final = ("github", "gitlab", "gitea")
+MERGE_METHODS: Final = ("merge", "squash", "rebase")
+LABELS: Final = {CLEAN: "pkgupdate:clean", REVIEW: "pkgupdate:review"}
+LABEL_COLORS: Final = {LABELS[CLEAN]: "2da44e", LABELS[REVIEW]: "d4a72c"}
+
+
+class PullRequest(NamedTuple):
+    """A pull request from a branch of the repository itself, never from a fork.
+
+    id: what the host's calls take. commit: the head.
+    may_auto_merge: false only if the host says that auto-merge is off.
+    must_be_rebased: the host merges it only after it has caught up with its target branch.
+    """
+
+    id: str
+    state: Literal["open", "closed", "merged"] = "open"
+    url: str = ""
+    title: str = ""
+    body: str = ""
+    base: str = ""
+    commit: str = ""
+    labels: tuple[str, ...] = ()
+    may_auto_merge: bool = False
+    must_be_rebased: bool = False
+
+
+class Description(NamedTuple):
+    """The editable parts of a pull request. An empty `base` is the default branch."""
+
+    base: str
+    title: str
+    body: str
+
+
+class Host(Protocol):
+    """One repository on a host. Every method raises PkgUpdateError `hand-in-failed`."""
+
+    def find(self, branch: str) -> list[PullRequest]:
+        """Return the pull requests from a branch, in any state."""
+
+    def create(self, branch: str, description: Description) -> PullRequest:
+        """Open a pull request."""
+
+    def edit(self, request: PullRequest, description: Description) -> None:
+        """Replace the title, the body and the target branch."""
+
+    def set_label(self, request: PullRequest, label: str) -> None:
+        """Add one of `LABELS`, and remove the other."""
+
+    def enable_auto_merge(self, request: PullRequest, commit: str, method: str) -> bool:
+        """Have the host merge a commit once its checks pass. Return whether it is merged now."""
+
+    def disable_auto_merge(self, request: PullRequest) -> None:
+        """Withdraw auto-merge, if it is on."""
+
+
+def outdated_labels(request: PullRequest, label: str) -> list[str]:
+    """Return the verdict labels of a pull request that `label` replaces."""
+    return [old for old in LABELS.values() if old != label and old in request.labels]
+
+
+def merge_method(setting: str) -> str:
+    """Convert an auto-merge setting to a method; empty if it is off. Raises ValueError."""
+    method = {"": "", "false": "", "true": "merge"}.get(setting, setting)
+    if method and method not in MERGE_METHODS:
+        raise ValueError(f"use true, false, {', '.join(MERGE_METHODS)}")
+    return method
+
+
+def host_error(action: str, why: str) -> PkgUpdateError:
+    """Return the error for a failed call. It names no branch, so that equal failures group."""
+    return PkgUpdateError(
+        "hand-in-failed",
+        f"could not {action}",
+        why=why,
+        hint="check the token's permissions and the repository's merge settings, then run again",
+    )

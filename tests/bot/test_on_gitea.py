@@ -1,0 +1,51 @@
+"""Follow an upstream's releases unattended, on a real Gitea with a required check."""
+
+import pytest
+
+from tests.support.example import git
+from tests.support.gitea_server import running_gitea
+
+pytestmark = pytest.mark.slow
+AUTO = "--auto-merge=true"
+
+
+def test_clean_releases_merge_and_the_others_wait(runner, tmp_path, monkeypatch):
+    with running_gitea(tmp_path / "gitea") as gitea:
+        git(runner.local, "remote", "set-url", "origin", gitea.address("config"))
+        git(runner.local, "push", "-q", "origin", "main")
+        gitea.require_check("config")
+        monkeypatch.setenv("GITEA_ACTIONS", "true")
+        monkeypatch.setenv("GITHUB_SERVER_URL", f"http://127.0.0.1:{gitea.port}")
+        monkeypatch.setenv("GITHUB_REPOSITORY", "bob/config")
+        monkeypatch.setenv("GH_TOKEN", gitea.new_token())
+
+        def labels(number):
+            return [label["name"] for label in gitea.ask(f"config/pulls/{number}")["labels"]]
+
+        runner.publish("v1.1.0")
+        for _ in range(2):
+            assert "1 merging" in runner.job(AUTO)
+        assert labels(1) == ["pkgupdate:clean"]
+        assert not gitea.ask("config/pulls/1")["merged"]
+        gitea.pass_check("config", 1)
+        assert gitea.is_merged_within(60, "config", 1)
+        git(runner.local, "switch", "-q", "main")
+        git(runner.local, "pull", "-q", "origin", "main")
+        assert "All packages are up to date." in runner.job(AUTO)
+
+        # A major version replaces a clean update whose check is still running.
+        runner.publish("v1.2.0")
+        assert "1 merging" in runner.job(AUTO)
+        runner.publish("v2.0.0")
+        assert "1 in review" in runner.job(AUTO)
+        assert labels(2) == ["pkgupdate:review"]
+        gitea.pass_check("config", 2)
+        assert not gitea.is_merged_within(8, "config", 2)
+
+        gitea.ask("config/pulls/2", "PATCH", state="closed")
+        gitea.ask("config/branches/up-p", "DELETE")
+        assert "1 declined" in runner.job(AUTO)
+        runner.publish("v2.0.1")
+        assert "1 in review" in runner.job(AUTO)
+        (proposed,) = gitea.ask("config/pulls?state=open")
+        assert proposed["title"] == "Update p from v1.1.0 to v2.0.1"

@@ -1,0 +1,71 @@
+"""Verdicts, builds, release ages and hosts in a fleet."""
+
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from pkgupdate.fleet import engine, hosted
+from pkgupdate.pull_requests.host import Description
+from tests.fleet.small_fleet import validated_json
+from tests.support.memory_host import MemoryHost
+
+GROUP = "groups:\n- select: {directory: /shop}\n"
+
+
+def packages(run, command="update"):
+    return validated_json(run(command, "--format=json").out)["packages"]
+
+
+def test_a_young_release_is_held_back_and_named(fleet, run):
+    fleet.add_to_inventory(f"{GROUP}  minimumReleaseAge: 99999d\n")
+    output = run("update").out
+    assert "3 packages: 3 held back.\n" in output
+    assert "shop/v1.1.0 reaches the minimum release age on" in output
+    assert not fleet.branches("team-0")
+
+
+def test_overlays_outside_the_package_are_built(fleet, run):
+    fleet.add_to_inventory(GROUP)
+    overlay = (
+        "resources: [../../apps/shop/web.yaml]\npatches:\n- target: {kind: Deployment}\n"
+        "  patch: '[{op: test, path: /spec/template/spec/containers/0/image, value: IMAGE}]'\n"
+    )
+    web = fleet.git("team-0", "show", "main:apps/shop/web.yaml")
+    image = web.partition("image: ")[2].split()[0]
+    fleet.commit("team-0", "main", "envs/prod/kustomization.yaml", overlay.replace("IMAGE", image))
+    broken, untouched, _ = (package["verdict"] for package in packages(run, "plan"))
+    assert "build-failed" in [reason["message"] for reason in broken["reasons"]]
+    assert untouched["status"] == "clean"
+
+
+def test_a_host_merges_clean_updates_and_remembers_declined_ones(fleet, run, monkeypatch):
+    def open_host(batch, _settings):
+        host = MemoryHost()
+        if "team-1" in batch.member.name:
+            host.create(batch.orders[0].branch_name, closed)
+            host.change(0, state="closed")
+        return host
+
+    closed = Description("main", "Update shop from shop/v1.0.0 to shop/v1.1.0", "")
+    monkeypatch.setattr(hosted, "_open_host", open_host)
+    monkeypatch.setattr(engine, "_start_local_pool", lambda *_: (ThreadPoolExecutor(1), lambda: 1))
+    fleet.add_to_inventory(f"{GROUP}  handIn: {{host: gitlab, autoMerge: true}}\n")
+    assert [p["state"] for p in packages(run)] == ["merging", "declined", "handed in"]
+    assert not fleet.branches("team-1")
+
+
+@pytest.mark.parametrize(
+    ("settings", "message"),
+    [
+        ("{autoMerge: true}", "autoMerge requires host"),
+        ("{host: bitbucket}", "host must be one of"),
+        ("{host: gitea, command: x}", "command cannot be used with host"),
+        ("{host: gitea, autoMerge: always}", "use true, false, merge"),
+        ("{host: gitlab}", "GITLAB_TOKEN is not set"),
+    ],
+)
+def test_bad_host_settings_push_nothing(fleet, run, monkeypatch, settings, message):
+    monkeypatch.delenv("GITLAB_TOKEN", raising=False)
+    fleet.add_to_inventory(f"{GROUP}  handIn: {settings}\n")
+    assert message in run("update").err
+    assert not fleet.branches("team-0")

@@ -1,0 +1,121 @@
+"""A real Gitea on loopback."""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import socket
+import subprocess
+import time
+import urllib.request
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from tests.support.conda_programs import program
+
+USER = "bob:hunter22hunter22"
+SETTINGS = """\
+WORK_PATH = {folder}
+[server]
+HTTP_ADDR = 127.0.0.1
+HTTP_PORT = {port}
+ROOT_URL = http://127.0.0.1:{port}/
+DISABLE_SSH = true
+OFFLINE_MODE = true
+[database]
+DB_TYPE = sqlite3
+[security]
+INSTALL_LOCK = true
+[repository]
+ENABLE_PUSH_CREATE_USER = true
+DEFAULT_PUSH_CREATE_PRIVATE = false
+[log]
+LEVEL = error
+[cron]
+ENABLED = false
+"""
+
+
+class Gitea(NamedTuple):
+    """A server and one user of it."""
+
+    port: int
+
+    def ask(self, path: str, method: str | None = None, **data: object) -> Any:
+        """Call the API below `repos/bob/`. A request with data changes something."""
+        password = f"Basic {base64.b64encode(USER.encode()).decode()}"
+        request = urllib.request.Request(
+            f"http://127.0.0.1:{self.port}/api/v1/repos/bob/{path}",
+            data=json.dumps(data).encode() if data else None,
+            headers={"Authorization": password, "Content-Type": "application/json"},
+            method=method,
+        )
+        with urllib.request.urlopen(request) as answer:
+            text = answer.read()
+        return json.loads(text) if text else None
+
+    def address(self, repository: str) -> str:
+        """Return a repository's URL, with credentials."""
+        return f"http://{USER}@127.0.0.1:{self.port}/bob/{repository}.git"
+
+    def new_token(self) -> str:
+        """Return a token with the scopes that docs/unattended.md names."""
+        request = urllib.request.Request(
+            f"http://127.0.0.1:{self.port}/api/v1/users/bob/tokens",
+            json.dumps({"name": "bot", "scopes": ["write:repository", "write:issue"]}).encode(),
+            {
+                "Authorization": f"Basic {base64.b64encode(USER.encode()).decode()}",
+                "Content-Type": "application/json",
+            },
+        )
+        with urllib.request.urlopen(request) as answer:
+            return str(json.load(answer)["sha1"])
+
+    def require_check(self, repository: str) -> None:
+        """Let nothing merge into main before the check `ci` has passed."""
+        rule = {"enable_status_check": True, "status_check_contexts": ["ci"], "enable_push": True}
+        self.ask(f"{repository}/branch_protections", rule_name="main", **rule)
+
+    def pass_check(self, repository: str, number: int) -> None:
+        """Report success for the head of a pull request."""
+        commit = self.ask(f"{repository}/pulls/{number}")["head"]["sha"]
+        self.ask(f"{repository}/statuses/{commit}", state="success", context="ci")
+
+    def is_merged_within(self, seconds: float, repository: str, number: int) -> bool:
+        """Wait for a scheduled merge."""
+        end = time.monotonic() + seconds
+        while not self.ask(f"{repository}/pulls/{number}")["merged"]:
+            if time.monotonic() > end:
+                return False
+            time.sleep(0.2)
+        return True
+
+
+@contextmanager
+def running_gitea(folder: Path) -> Iterator[Gitea]:
+    """Run a server in a new folder. A push creates a repository."""
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        port = int(listener.getsockname()[1])
+    folder.mkdir()
+    (folder / "app.ini").write_text(SETTINGS.format(folder=folder, port=port))
+    own = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
+    own["GITEA_I_AM_BEING_UNSAFE_RUNNING_AS_ROOT"] = "true"
+    command = [program("gitea"), "--config", str(folder / "app.ini")]
+    name, password = USER.split(":")
+    user = ["--username", name, "--password", password, "--email", "bob@example.org", "--admin"]
+    for words in (["migrate"], ["admin", "user", "create", *user, "--must-change-password=false"]):
+        subprocess.run([*command, *words], check=True, capture_output=True, env=own)
+    server = subprocess.Popen([*command, "web"], stdout=subprocess.DEVNULL, env=own)
+    try:
+        while server.poll() is None:
+            with socket.socket() as client:
+                if client.connect_ex(("127.0.0.1", port)) == 0:
+                    break
+            time.sleep(0.05)
+        yield Gitea(port)
+    finally:
+        server.terminate()
+        server.wait()
