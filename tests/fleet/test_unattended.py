@@ -28,7 +28,7 @@ def test_overlays_outside_the_package_are_built(fleet, run):
     fleet.add_to_inventory(GROUP)
     overlay = (
         "resources: [../../apps/shop/web.yaml]\npatches:\n- target: {kind: Deployment}\n"
-        "  patch: '[{op: test, path: /spec/template/spec/containers/0/image, value: IMAGE}]'\n"
+        "  patch: |\n    - {op: test, path: /spec/template/spec/containers/0/image, value: IMAGE}\n"
     )
     web = fleet.git("team-0", "show", "main:apps/shop/web.yaml")
     image = web.partition("image: ")[2].split()[0]

@@ -100,16 +100,20 @@ def test_gitlab_is_asked_again_until_it_has_checked_the_merge_request(monkeypatc
 
 def test_gitlab_must_really_withdraw_auto_merge():
     armed = {"iid": 3, "merge_when_pipeline_succeeds": True}
-    with api((201, {"status": "error"}), (200, armed)) as (url, _):
-        with pytest.raises(PkgUpdateError, match="withdraw"):
-            GitLab(url, "5", "t").disable_auto_merge(OPEN)
+    with (
+        api((201, {"status": "error"}), (200, armed)) as (url, _),
+        pytest.raises(PkgUpdateError, match="withdraw"),
+    ):
+        GitLab(url, "5", "t").disable_auto_merge(OPEN)
 
 
 def test_an_error_does_not_show_the_token(monkeypatch):
     monkeypatch.setenv("PUSH_TOKEN", "hunter22hunter22")
-    with api((401, "bad token hunter22hunter22")) as (url, _):
-        with pytest.raises(PkgUpdateError) as raised:
-            GitLab(url, "5", "hunter22hunter22").find("up")
+    with (
+        api((401, "bad token hunter22hunter22")) as (url, _),
+        pytest.raises(PkgUpdateError) as raised,
+    ):
+        GitLab(url, "5", "hunter22hunter22").find("up")
     assert "HTTP 401" in raised.value.why and "hunter22" not in raised.value.why
 
 
