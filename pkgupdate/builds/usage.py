@@ -7,14 +7,12 @@ from __future__ import annotations
 
 import os
 import posixpath
-import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.file_names import YAML_SUFFIXES
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
@@ -25,13 +23,6 @@ _LINK: Final = regex(r"\x00. 120000 \w+ \d\t([^\x00]+)")
 _KUSTOMIZATION: Final = regex(r"ustomization(?:\.ya?ml)?\x00")
 _PATH: Final = regex(r"\x00(?:\? |[^\t\x00]*\t)([^\x00]+)")
 _UNTRACKED: Final = regex(r"\x00\? ([^\x00]+)")
-_GITOPS_API: Final = r"(kustomize|source)\.toolkit\.fluxcd\.io/v|argoproj\.io/v1alpha1"
-GITOPS_SEARCH: Final = (
-    *("grep", "--files-with-matches", "--null", "--full-name", "--no-color", "--untracked"),
-    *("--no-recurse-submodules", "--extended-regexp", "-e", _GITOPS_API),
-    *("--", *(f":(top)*{suffix}" for suffix in YAML_SUFFIXES)),
-)
-"""The Git command that finds the files with Flux or Argo CD resources. It exits 1 if none has."""
 
 
 class RepositoryFile(NamedTuple):
@@ -98,59 +89,6 @@ def untracked_links(listing: str, top: Path) -> list[str]:
 def all_listed_paths(listing: str) -> list[str]:
     """Return every path in `Checkout.ls_files_output`."""
     return _PATH.findall(listing)
-
-
-class Users(NamedTuple):
-    """The folders to build, and the two versions of the repository that have them."""
-
-    folders: list[str]
-    before: Reader
-    after: Reader
-
-
-def with_gitops_users(
-    users: Users,
-    package: str,
-    paths: Iterable[str],
-    run_git: Callable[..., bytes],
-) -> Users:
-    """Add the Flux and Argo CD resources outside the package that may deploy it.
-
-    paths: all files of both versions. run_git: returns the output of a command, even if it fails.
-    """
-    paths = list(paths)
-    if not any(path.endswith(YAML_SUFFIXES) and not is_below(path, package) for path in paths):
-        return users
-    matches = os.fsdecode(run_git(*GITOPS_SEARCH)).split("\0")
-
-    def remote_urls() -> list[str]:
-        settings = os.fsdecode(run_git("config", "--get-regexp", r"^remote\..*\.url$"))
-        return [line.partition(" ")[2] for line in settings.splitlines()]
-
-    return with_gitops_files(users, package, paths, matches, remote_urls)
-
-
-def may_have_gitops_resources(content: bytes) -> bool:
-    """Apply the test of `GITOPS_SEARCH` to one file."""
-    return re.search(_GITOPS_API.encode(), content) is not None
-
-
-def with_gitops_files(
-    users: Users,
-    package: str,
-    paths: list[str],
-    matches: Iterable[str],
-    remote_urls: Callable[[], list[str]],
-) -> Users:
-    """Like `with_gitops_users`, given the files that may have such resources."""
-    files = [path for path in matches if path and not is_below(path, package)]
-    if not files:
-        return users
-    from pkgupdate.builds.gitops import GitOpsOverlays
-
-    overlays = GitOpsOverlays(files, paths, remote_urls)
-    folders = users.folders + overlays.folders_using(package, users.folders, users.after)
-    return Users(folders, overlays.reader(users.before), overlays.reader(users.after))
 
 
 def kustomizations_using_package(

@@ -5,11 +5,9 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING
 
+from pkgupdate.builds.gitops_search import Users, may_have_gitops_resources, with_gitops_files
 from pkgupdate.builds.usage import (
     RepositoryFile,
-    Users,
-    may_have_gitops_resources,
-    with_gitops_files,
 )
 from pkgupdate.file_names import YAML_SUFFIXES
 from pkgupdate.package.model.file_types import is_kustomization

@@ -6,14 +6,13 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pkgupdate.builds.gitops_search import Users, with_gitops_users
 from pkgupdate.builds.usage import (
     Reader,
     RepositoryFile,
-    Users,
     disk_reader,
     kustomizations_using_package,
     reader_with_tree,
-    with_gitops_users,
 )
 from pkgupdate.git.merge_state import GitTree, MergeState
 from pkgupdate.git.process import Git

@@ -6,16 +6,15 @@ from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.builds.gitops_search import Users, with_gitops_users
 from pkgupdate.builds.usage import (
     Reader,
-    Users,
     all_listed_paths,
     disk_reader,
     kustomizations_using_package,
     parse_ls_files,
     reader_with_tree,
     untracked_links,
-    with_gitops_users,
 )
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules

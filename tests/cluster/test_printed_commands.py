@@ -69,18 +69,19 @@ def test_adopted_release_keeps_its_password_and_gets_the_new_objects(shell, fork
         (tmp_path / "app/templates/widgets").mkdir()
         (tmp_path / "app/templates/widgets/all.yaml").write_text(CUSTOM)
         charts.publish("2.0.0", SECRET + config_map("new", a="b"), name="app.yaml")
-        shell(f"helm install web {archive} --namespace shop --create-namespace")
-        read_password = "kubectl get -n shop secret/login -o jsonpath={.data.password}"
+        shell(f"helm install web {archive} --namespace prod --create-namespace")
+        read_password = "kubectl get -n prod secret/login -o jsonpath={.data.password}"
         password = shell(read_password)
 
-        shell("mkdir p && helm get manifest web --namespace shop > p/manifests.yaml")
-        fork.ok(
-            "adopt", "p", f"--chart={charts.url}/app@1.0.0", "--release=web", "--namespace=shop"
-        )
+        page = (Path(__file__).parents[2] / "docs/sources.md").read_text()
+        (recipe,) = re.findall(r"(?s)```sh\n(mkdir web.*?)```", page)
+        *preparation, adopt = recipe.replace("https://example.com", charts.url).splitlines()
+        shell(" && ".join(preparation))
+        fork.ok(*adopt.split()[1:])
         fork.edit({})
-        shown = fork.ok("update", "p@2.0.0", "--fail-on-warning")
+        shown = fork.ok("update", "web@2.0.0", "--fail-on-warning")
     for command in re.findall(r"(?m)^next: (kubectl .*)", shown):
         shell(command)
     assert shell(read_password) == password
-    objects = shell("kubectl get -n shop configmaps,widgets -o name").split()
+    objects = shell("kubectl get -n prod configmaps,widgets -o name").split()
     assert objects == ["configmap/new", "widget.example.com/first"]

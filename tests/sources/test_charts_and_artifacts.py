@@ -238,7 +238,9 @@ def test_documented_examples_run(fork, charts, host, tmp_path):
         push(tmp_path, f"{host}/bundle:{version}", "deploy", manifests(version))
     page = (Path(__file__).parents[2] / "docs/sources.md").read_text()
     page = page.replace("https://example.com", charts.url).replace("registry.example.com", host)
-    commands = "".join(re.findall(r"```sh\n(.*?)```", page, re.S)).splitlines()
+    blocks = re.findall(r"```sh\n(.*?)```", page, re.S)
+    # tests/cluster runs the block that needs a live release.
+    commands = "".join(block for block in blocks if "helm get" not in block).splitlines()
     assert len(commands) == 6
     for command in commands:
         assert "127.0.0.1" in command or "://" not in command

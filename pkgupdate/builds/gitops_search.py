@@ -1,0 +1,76 @@
+"""Find the files with Flux or Argo CD resources. `gitops.py` loads only if there are any."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterable
+from typing import Final, NamedTuple
+
+from pkgupdate.builds.usage import Reader
+from pkgupdate.file_names import YAML_SUFFIXES
+from pkgupdate.package.model.sources import is_below
+
+_APIS: Final = (
+    "kustomize.toolkit.fluxcd.io/v",
+    "source.toolkit.fluxcd.io/v",
+    "argoproj.io/v1alpha1",
+)
+_SEARCH: Final = (
+    *("grep", "--files-with-matches", "--null", "--full-name", "--no-color", "--untracked"),
+    *("--no-recurse-submodules", "--fixed-strings", *(f"-e{api}" for api in _APIS)),
+    *("--", *(f":(top)*{suffix}" for suffix in YAML_SUFFIXES)),
+)
+"""The Git command that finds them. It exits 1 if there are none."""
+
+
+class Users(NamedTuple):
+    """The folders to build, and the two versions of the repository that have them."""
+
+    folders: list[str]
+    before: Reader
+    after: Reader
+
+
+def with_gitops_users(
+    users: Users,
+    package: str,
+    paths: Iterable[str],
+    run_git: Callable[..., bytes],
+) -> Users:
+    """Add the Flux and Argo CD resources outside the package that may deploy it.
+
+    paths: all files of both versions. run_git: returns the output of a command, even if it fails.
+    """
+    paths = list(paths)
+    if not any(path.endswith(YAML_SUFFIXES) and not is_below(path, package) for path in paths):
+        return users
+    matches = os.fsdecode(run_git(*_SEARCH)).split("\0")
+
+    def remote_urls() -> list[str]:
+        settings = os.fsdecode(run_git("config", "--get-regexp", r"^remote\..*\.url$"))
+        return [line.partition(" ")[2] for line in settings.splitlines()]
+
+    return with_gitops_files(users, package, paths, matches, remote_urls)
+
+
+def may_have_gitops_resources(content: bytes) -> bool:
+    """Apply the test of `_SEARCH` to one file."""
+    return any(api.encode() in content for api in _APIS)
+
+
+def with_gitops_files(
+    users: Users,
+    package: str,
+    paths: list[str],
+    matches: Iterable[str],
+    remote_urls: Callable[[], list[str]],
+) -> Users:
+    """Like `with_gitops_users`, given the files that may have such resources."""
+    files = [path for path in matches if path and not is_below(path, package)]
+    if not files:
+        return users
+    from pkgupdate.builds.gitops import GitOpsOverlays
+
+    overlays = GitOpsOverlays(files, paths, remote_urls)
+    folders = users.folders + overlays.folders_using(package, users.folders, users.after)
+    return Users(folders, overlays.reader(users.before), overlays.reader(users.after))
