@@ -48,6 +48,7 @@ nav:
       - Walk and replay history: history.md
       - Blame a value: provenance.md
       - Git hooks and merge driver: git.md
+      - Unattended updates: unattended.md
       - Update in CI: ci.md
       - Update a fleet: fleet.md
       - Run as a KRM function: krm-function.md

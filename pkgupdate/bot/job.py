@@ -89,7 +89,9 @@ class Job:
         except Exception as unexpected:  # a bug in one package must not stop the others
             report, error = None, reportable_error(unexpected)
         if report and report.changes:
-            outcome.report = self._with_job_reasons(outcome.folder, report)
+            outcome.report = self._with_job_reasons(
+                outcome.folder, history.with_revert_noted(report)
+            )
         if error:
             self._on_error(outcome.folder, error)
             outcome.fail(error)

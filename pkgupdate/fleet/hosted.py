@@ -59,6 +59,7 @@ class HostedRepository:
         history = BranchHistory(host.find(order.branch_name))
         if declining := history.declining_request(report):
             return replace(update.outcome, state=UpdateState.DECLINED, answer=declining.url)
+        report = history.with_revert_noted(report)
         pushed = order.present.commit if order.present else ""
         stays = is_unchanged and not history.must_be_rebased
         push = None if stays else partial(self._push, RefChange(order.branch, tip, pushed))
@@ -69,7 +70,13 @@ class HostedRepository:
         state = UpdateState.IN_REVIEW if stays and history.open_request else UpdateState.HANDED_IN
         if published.is_auto_merging:
             state = UpdateState.MERGED if published.is_merged else UpdateState.MERGING
-        return replace(update.outcome, state=state, answer=published.url, note=published.problem)
+        return replace(
+            update.outcome,
+            state=state,
+            answer=published.url,
+            verdict=verdict,
+            note=published.problem,
+        )
 
     def _push(self, change: RefChange) -> None:
         if why := self._repository.push([change]).get(change.name):

@@ -198,6 +198,10 @@ class Rollout:
                 continue
             for request in package.survey.requests.get(package.fork.trailer_directory, ()):
                 is_other = request.ref.removeprefix("refs/heads/") != outcome.branch
+                # Deleting its branch closes a pull request, which would decline a wanted version.
+                is_wanted_later = bool(package.held_back) and not request.has_landed
+                if is_wanted_later and package.group and package.group.hand_in.host:
+                    continue
                 if is_other and request.is_branch and request.is_managed:
                     change = RefChange(request.ref, "", request.commit)
                     found[package.survey.member].append(change)

@@ -93,11 +93,13 @@ def find_fleet_packages(
     surveys: Iterable[Survey],
     repositories: Repositories,
     flags: Mapping[str, object],
+    *,
+    holds_back: bool = True,
 ) -> list[Package]:
     """Return each package once, in inventory order, with group, wave and target.
 
     Failures are recorded in `Package.error`. An unreadable repository contributes the packages that
-    the inventory lists.
+    the inventory lists. holds_back: apply the minimum release age, which `status` must not.
     """
     packages: dict[tuple[object, ...], Package] = {}
     for survey in surveys:
@@ -110,8 +112,10 @@ def find_fleet_packages(
     found: dict[tuple[object, ...], ResolvedRef | PkgUpdateError] = {}
     targeted = [_assign_target(package, repositories, flags, found) for package in chosen]
     targeted = _ignore_unrelated_commits(targeted, repositories)
-    aged: dict[tuple[object, ...], AgedTarget] = {}
-    return _assign_waves([_hold_back(package, repositories, flags, aged) for package in targeted])
+    if holds_back:
+        aged: dict[tuple[object, ...], AgedTarget] = {}
+        targeted = [_hold_back(package, repositories, flags, aged) for package in targeted]
+    return _assign_waves(targeted)
 
 
 def _hold_back(

@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.commit import commit_title
 from pkgupdate.pull_requests.host import LABELS, Description, Host, PullRequest
+from pkgupdate.report.report import Report, with_unchecked
 from pkgupdate.report.verdict import CLEAN, Verdict
 
 if TYPE_CHECKING:
-    from pkgupdate.report.report import Report
     from pkgupdate.settings.config import Config
 
 RETRY: Final = "[retry]"
@@ -63,6 +63,13 @@ class BranchHistory(NamedTuple):
         if any(request.state == "open" for request in same):
             return None
         return next((r for r in same if r.state == "closed" and RETRY not in r.title), None)
+
+    def with_revert_noted(self, report: Report) -> Report:
+        """Ask for a review of a version that was merged before, or it would undo its own revert."""
+        if not any(r.state == "merged" and _proposes(r, report) for r in self.requests):
+            return report
+        reverted = with_unchecked(report, "this version was merged before, and then reverted")
+        return reverted._replace(waived=())
 
     def has_finished_at(self, commit: str) -> bool:
         """Return whether a commit is the head of a finished pull request, which preserves it."""

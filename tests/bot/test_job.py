@@ -69,6 +69,14 @@ def test_a_declined_version_stays_declined_and_the_next_is_proposed(runner, host
     assert [r.state for r in host.requests] == ["closed", "open"]
 
 
+def test_a_reverted_version_is_not_merged_again(runner, host):
+    runner.publish("v1.1.0")
+    runner.job(AUTO)
+    host.change(0, state="merged")
+    assert "| in review | verdict: review (not-checked) |" in runner.job(AUTO)
+    assert not host.requests[1].may_auto_merge
+
+
 def test_a_title_can_ask_for_a_declined_version_again(runner, host):
     runner.publish("v1.1.0")
     runner.job()

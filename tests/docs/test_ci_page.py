@@ -12,7 +12,7 @@ from jsonata import Jsonata
 
 from tests.docs.console_blocks import ROOT, UPSTREAM, make_sandbox
 
-PAGE = (ROOT / "docs" / "ci.md").read_text()
+PAGE = "".join((ROOT / "docs" / name).read_text() for name in ("ci.md", "unattended.md"))
 
 
 def blocks(language: str) -> list[str]:
@@ -27,7 +27,7 @@ def compiled(pattern: str) -> re.Pattern[str]:
 
 
 def found_by_renovate(kptfile: str) -> dict[str, str]:
-    (query,) = MANAGER["matchStrings"]
+    query = MANAGER["matchStrings"][0]
     found: dict[str, str] = Jsonata(query).evaluate([yaml.safe_load(kptfile)])
     return found
 
@@ -63,8 +63,20 @@ LAYOUTS = {
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_renovate_reads_every_layout(layout: str) -> None:
     found = found_by_renovate(LAYOUTS[layout])
+    directory = "" if layout == "no directory" else "/shop"
     expected = {"packageName": "https://example.com/catalog.git", "currentValue": "v1.0.0"}
-    assert found == expected | ({} if layout == "no directory" else {"depName": "shop"})
+    assert found == expected | {"depName": expected["packageName"] + directory}
+
+
+def test_renovate_gives_a_single_file_the_versioning_that_knows_tag_prefixes() -> None:
+    tracking = {"source": "https://h/r", "path": "/a.yaml", "version": "app-v1.0.0", "commit": "1"}
+    annotations = {f"pkgupdate.dev/{key}": value for key, value in tracking.items()}
+    kptfile = [{"metadata": {"annotations": annotations}}]
+    assert Jsonata(MANAGER["matchStrings"][1]).evaluate(kptfile) == {
+        "packageName": "https://h/r",
+        "depName": "https://h/r/a.yaml",
+        "currentValue": "app-v1.0.0",
+    }
 
 
 @pytest.mark.parametrize(
@@ -79,7 +91,7 @@ def test_renovate_reads_every_layout(layout: str) -> None:
             ["github-tags", "o/r", "^v(?<version>.+)"],
         ),
         ("url", "https://example.com/{version}/a.yaml", None),
-        ("git-file", "https://example.com/r", ["git-tags", "https://example.com/r"]),
+        ("git-file", "https://example.com/r", None),
         ("generator", None, None),
     ],
 )
@@ -163,7 +175,7 @@ def test_renovate_moves_the_ref_and_an_update_follows(tmp_path: Path) -> None:
     assert re.search(MANAGER["managerFilePatterns"][0].strip("/"), "shop/Kptfile")
     assert found_by_renovate(kptfile.read_text()) == {
         "packageName": UPSTREAM.removesuffix(".git"),
-        "depName": "shop",
+        "depName": f"{UPSTREAM.removesuffix('.git')}/shop",
         "currentValue": "v1",
     }
     kptfile.write_text(kptfile.read_text().replace("ref: v1", "ref: v2", 1))

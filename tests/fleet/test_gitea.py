@@ -94,4 +94,4 @@ def test_clean_updates_merge_and_a_declined_one_stays_closed(
     gitea.ask("team-2/pulls/1", "PATCH", state="closed")
     gitea.ask(f"team-2/branches/{pull['head']['ref']}", "DELETE")
     assert "3 packages: 1 up to date, 1 merging, 1 declined.\n" in run("update").out
-    assert gitea.ask("team-2/pulls") == []
+    assert gitea.ask("team-2/pulls?state=open") == []

@@ -22,6 +22,7 @@ def test_a_young_release_is_held_back_and_named(fleet, run):
     assert "3 packages: 3 held back.\n" in output
     assert "shop/v1.1.0 reaches the minimum release age on" in output
     assert not fleet.branches("team-0")
+    assert "0 behind" not in run("status").out
 
 
 def test_overlays_outside_the_package_are_built(fleet, run):

@@ -127,7 +127,7 @@ def status(
     workers: WorkersOption = None,
 ) -> int:
     """Count the forks at each version, and list those that are behind or have no upstream."""
-    with _open_fleet_run(context, fleet, engine, workers) as run:
+    with _open_fleet_run(context, fleet, engine, workers, holds_back=False) as run:
         standing = fleet_status(run.surveys, run.packages, run.repositories)
     if form is TableFormat.JSON:
         console.print_result(json.dumps(status_json(standing), indent=2) + "\n")
@@ -328,7 +328,12 @@ class _FleetRun(NamedTuple):
 
 @contextmanager
 def _open_fleet_run(
-    context: typer.Context, fleet: Path, engine: str, workers: int | None
+    context: typer.Context,
+    fleet: Path,
+    engine: str,
+    workers: int | None,
+    *,
+    holds_back: bool = True,
 ) -> Iterator[_FleetRun]:
     """Survey all repositories and resolve each package's target version."""
     inventory, options, flags = read_fleet(fleet), _update_options(context), given_flags(context)
@@ -339,7 +344,9 @@ def _open_fleet_run(
     ):
         expect(len(inventory.members), "repositories")
         surveys = _survey_repositories(inventory.members, opened, flags, reviews=reviews)
-        packages = find_fleet_packages(inventory, surveys, repositories, flags)
+        packages = find_fleet_packages(
+            inventory, surveys, repositories, flags, holds_back=holds_back
+        )
         for line in unmatched_selector_notes(inventory, surveys, packages):
             console.print_note(f"note: {printable(line)}")
         yield _FleetRun(opened, expect, repositories, options, flags, surveys, packages)
