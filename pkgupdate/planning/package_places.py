@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from difflib import get_close_matches
+from itertools import chain
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -139,6 +140,23 @@ class PackagePlaces:
             return True
         names = [in_short(entry.policy_name) or entry.file for entry in self._entries]
         return bool(get_close_matches(in_short(target.resource), names, cutoff=_TYPO_SIMILARITY))
+
+    def may_keep_field_absent(self, target: Target) -> bool:
+        """Return whether a target without a match may be deliberate.
+
+        Heuristic: the field's parent exists, and has no key with a similar name. Teams delete
+        `spec.replicas` for an autoscaler, and protect it so that upstream cannot bring it back.
+        """
+        if not target.path or self.has_impossible_path(target):
+            return False
+        parent, key = target.path[:-1], str(target.path[-1])
+        selected = [entry for entry in self._entries if target.names(entry.policy_name, entry.file)]
+        siblings = []
+        for place in chain.from_iterable(map(self._list_values, selected)):
+            path = place.about.path
+            if len(path) == len(target.path) and matches_path(parent, path[:-1]):
+                siblings.append(str(path[-1]))
+        return bool(siblings) and not get_close_matches(key, siblings, cutoff=_TYPO_SIMILARITY)
 
     def _is_plausible_path(self, target: Target) -> bool:
         """Return whether the target is a plausible path, unlike a report's shorthand `image`."""

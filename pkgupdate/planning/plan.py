@@ -233,9 +233,7 @@ def plan_tree(
         _store_remembered_rules(plan, tree)
         plan.notes += lfs_notes(plan.changes)
         if plan.changes:
-            from pkgupdate.planning.policy_notes import ineffective_policy_notes
-
-            plan.notes += ineffective_policy_notes(tree, plan.changes, plan.decisions, options)
+            _check_policy(plan, tree, options)
         if _changes_content(plan):
             from pkgupdate.planning.deployment import render_warnings
 
@@ -249,12 +247,25 @@ def plan_tree(
         return plan
 
 
+def _check_policy(plan: Plan, local: Tree, options: UpdateOptions) -> None:
+    from pkgupdate.planning.policy_notes import ineffective_policy_notes
+    from pkgupdate.planning.review_reasons import not_checked
+
+    inputs = local, plan.changes, plan.decisions, options
+    notes = list(ineffective_policy_notes(*inputs))
+    plan.notes += notes
+    # Nobody reads the notes of an update that is merged automatically.
+    if notes and any(ineffective_policy_notes(*inputs, only_mistakes=True)):
+        plan.review_reasons.append(not_checked("a protection or policy has no effect"))
+
+
 def _add_review_reasons(plan: Plan, workspace: Workspace, options: UpdateOptions) -> None:
     from pkgupdate.planning import review_reasons
 
     reasons = review_reasons.privileges_of_changes(plan.changes, lambda: workspace.tree(""))
     for function in plan.skipped_functions:
         reasons.append(review_reasons.not_checked(f"the function {function} did not run"))
+    reasons += plan.review_reasons
     plan.review_reasons = review_reasons.without_waived(reasons, options.policy)
     plan.waived = review_reasons.waived_everywhere(options.policy)
 

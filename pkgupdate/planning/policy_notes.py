@@ -35,8 +35,13 @@ def ineffective_policy_notes(
     changes: Sequence[FileChange],
     decisions: Sequence[Decision],
     options: UpdateOptions,
+    *,
+    only_mistakes: bool = False,
 ) -> Iterator[str]:
-    """Yield a note for each policy that is not read, and each protection that matches nothing."""
+    """Yield a note for each policy that is not read, and each protection that matches nothing.
+
+    only_mistakes: see `unused_protection_notes`.
+    """
     yield from _misnamed_policies_in_package(local)
     if options.root:
         _, *parents = (folder for folder, _ in folder_and_parents(options.root))
@@ -52,6 +57,7 @@ def ineffective_policy_notes(
             decisions,
             is_on_disk=options.root is not None,
             is_one_of_several=options.is_one_of_several,
+            only_mistakes=only_mistakes,
         )
 
 

@@ -24,12 +24,14 @@ def unused_protection_notes(
     *,
     is_on_disk: bool = False,
     is_one_of_several: bool = False,
+    only_mistakes: bool = False,
 ) -> Iterator[str]:
     """Yield a note for each protection without effect in a merged package.
 
     policies: the files that the protections come from; the others come from `--protect`.
     is_on_disk: the other packages that a parent's policy applies to can be read.
     is_one_of_several: a target of `--protect` may belong to a different package.
+    only_mistakes: skip the protections that may be meant to keep a field absent.
     """
     own_name = find_policy_file(result.entries)
     own = parse_policy(result.read(own_name), own_name) if own_name else None
@@ -37,7 +39,9 @@ def unused_protection_notes(
     withheld = [decision for decision in decisions if decision.rule is Rule.PROTECTED]
     inherited: list[SettingsFile] = []
     for target in dict.fromkeys(protected):
-        if _has_withheld_addition(target, withheld) or not (why := places.explain_no_match(target)):
+        is_deliberate = only_mistakes and places.may_keep_field_absent(target)
+        is_effective = is_deliberate or _has_withheld_addition(target, withheld)
+        if is_effective or not (why := places.explain_no_match(target)):
             continue
         policy = next((policy for policy in policies if target in policy.protected), None)
         if target.directory:

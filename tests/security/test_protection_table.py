@@ -1,5 +1,6 @@
 """At every entry point, a protection holds, or the user is told that it does not."""
 
+import json
 import os
 import subprocess
 import sys
@@ -218,6 +219,22 @@ def test_protection_holds_or_is_reported(fork, monkeypatch, entry_point, case):
     else:
         assert "replicas: 1" in result  # the driver leaves it as our side of a conflict
         assert "has no effect" not in output
+
+
+@pytest.mark.parametrize(
+    ("files", "needs_review"),
+    [
+        (CASES["typo"][0], True),
+        (CASES["misnamed"][0], True),
+        (CASES["short-path"][0], True),
+        (policy("Deployment/web", "spec.replica"), True),
+        (policy("Deployment/web", "spec.paused"), False),  # valid, though no version sets it
+    ],
+)
+def test_update_with_an_ineffective_protection_needs_a_review(fork, files, needs_review):
+    output, _ = update(fork, files, "--format=json")
+    reasons = [reason["message"] for reason in json.loads(output)["verdict"]["reasons"]]
+    assert ("a protection or policy has no effect" in reasons) is needs_review
 
 
 def test_parent_policy_may_protect_a_similar_resource_of_another_package(fork):
