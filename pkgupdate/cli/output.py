@@ -18,14 +18,8 @@ from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
-from pkgupdate.report.report import (
-    Changelog,
-    PackageLine,
-    PackageReport,
-    Report,
-    package_line,
-    summary_line,
-)
+from pkgupdate.report.report import Changelog, PackageLine, PackageReport, Report, package_line
+from pkgupdate.report.verdict import summary_line
 
 if TYPE_CHECKING:
     from pkgupdate.planning.planner import PackagePlan

@@ -40,7 +40,8 @@ from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.package.write_check import check_write
-from pkgupdate.report.report import Report, make_report, report_plan, summary_line
+from pkgupdate.report.report import Report, make_report, report_plan
+from pkgupdate.report.verdict import summary_line
 from pkgupdate.settings.policy_file import (
     find_policy_file,
     parse_policy,

@@ -23,7 +23,8 @@ from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.printable import redact
 from pkgupdate.report.message import path_text
-from pkgupdate.report.report import Item, Report, package_line, summary_line
+from pkgupdate.report.report import Item, Report, package_line
+from pkgupdate.report.verdict import summary_line
 
 Result: TypeAlias = "dict[str, Any]"
 Locate: TypeAlias = Callable[[str, str], "tuple[dict[str, str], int] | None"]

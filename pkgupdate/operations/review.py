@@ -43,7 +43,8 @@ from pkgupdate.planning.update import Merge, run_update
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.report.display import count
-from pkgupdate.report.report import Report, package_line, package_lines, report_plan, summary_line
+from pkgupdate.report.report import Report, package_line, package_lines, report_plan
+from pkgupdate.report.verdict import summary_line
 from pkgupdate.review.answers import edit_value_from_result, protection_target
 from pkgupdate.review.deciding import FirstFiles, Review
 from pkgupdate.review.git_conflicts import GitConflicts

@@ -43,10 +43,9 @@ from pkgupdate.report.report import (
     change_action,
     counts_line,
     package_line,
-    shows_verdict,
     step_text,
 )
-from pkgupdate.report.verdict import Verdict, decide_verdict
+from pkgupdate.report.verdict import Verdict, decide_verdict, shows_verdict
 from pkgupdate.report.warnings import group_warnings
 from pkgupdate.upstream.remote import Remote, parse_remote
 

@@ -11,7 +11,8 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.printable import printable
 from pkgupdate.report.display import Style, unstyled
 from pkgupdate.report.message import change_text, format_location, source_text
-from pkgupdate.report.report import Item, Report, package_line, summary_line
+from pkgupdate.report.report import Item, Report, package_line
+from pkgupdate.report.verdict import summary_line
 
 _HEAD = ("OWNER", "POLICY", "OUTCOME", "RULE", "LOCAL SINCE", "PATH")
 

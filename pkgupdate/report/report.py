@@ -15,7 +15,6 @@ from pkgupdate.merge.warnings import NOT_CHECKED, MergeWarning
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import WHOLE, count, one_line
 from pkgupdate.report.message import DOCUMENT, decision_message, is_breaking_crd_change, winner_name
-from pkgupdate.report.verdict import decide_verdict, has_verdict
 from pkgupdate.repository import path_in_repository
 from pkgupdate.secrets import HIDDEN
 from pkgupdate.upstream.refs import is_commit_id
@@ -205,25 +204,14 @@ def short_ref(ref: str) -> str:
     return ref[:_COMMIT] if is_commit_id(ref) else ref
 
 
-def summary_line(report: Report) -> str:
-    """Summarize the report in one line, which ends with the verdict of an update."""
-    if shows_verdict(report):
-        return f"{counts_line(report)} {decide_verdict(report).sentence}"
-    return counts_line(report)
-
-
-def shows_verdict(report: Report) -> bool:
-    """Return whether the report is about an update that had something to do."""
-    return has_verdict(report) and not _has_nothing_to_do(report)
-
-
-def _has_nothing_to_do(report: Report) -> bool:
+def has_nothing_to_do(report: Report) -> bool:
+    """Return whether the command found nothing to change or to report."""
     return bool(report.standing) and not (report.changes or report.items or report.totals)
 
 
 def counts_line(report: Report) -> str:
     """Summarize the report in one line, without the verdict."""
-    if _has_nothing_to_do(report):
+    if has_nothing_to_do(report):
         return printable(f"Nothing to do: {report.standing}")
     return format_counts(
         len(report.changes), report.counts, dry_run=report.dry_run, warnings=len(report.warnings)

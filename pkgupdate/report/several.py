@@ -36,11 +36,10 @@ from pkgupdate.report.report import (
     PackageReport,
     Report,
     format_counts,
-    shows_verdict,
 )
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import BY_VERBOSE, render_text_details
-from pkgupdate.report.verdict import Verdict, review_lines, verdict_of_run
+from pkgupdate.report.verdict import Verdict, review_lines, shows_verdict, verdict_of_run
 
 KIND: Final = "ReportList"
 _NONE: Final = "-"

@@ -54,13 +54,11 @@ from pkgupdate.report.report import (
     Report,
     counts_line,
     package_line,
-    shows_verdict,
     status_letter,
     step_text,
-    summary_line,
 )
 from pkgupdate.report.styled import Text, cell_len
-from pkgupdate.report.verdict import decide_verdict, review_lines
+from pkgupdate.report.verdict import decide_verdict, review_lines, shows_verdict, summary_line
 from pkgupdate.report.warnings import group_warnings
 
 _STYLES: Final = {

@@ -10,12 +10,18 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import MAJOR_VERSION, NEW_PRIVILEGES, NOT_CHECKED
 from pkgupdate.printable import printable
 from pkgupdate.report.display import count
+from pkgupdate.report.report import (
+    PackageLine,
+    PackageReport,
+    Report,
+    counts_line,
+    has_nothing_to_do,
+)
 from pkgupdate.upstream.refs import is_commit_id
 from pkgupdate.upstream.versions import parse_version
 
 if TYPE_CHECKING:
     from pkgupdate.errors import PkgUpdateError
-    from pkgupdate.report.report import PackageLine, PackageReport, Report
 
 CLEAN: Final = "clean"
 REVIEW: Final = "review"
@@ -126,6 +132,18 @@ def combine_verdicts(verdicts: Iterable[tuple[str, Verdict]]) -> Verdict:
             package = f"{folder}/{reason.package}" if reason.package else folder
             reasons.append(reason._replace(package=package))
     return Verdict(tuple(reasons))
+
+
+def summary_line(report: Report) -> str:
+    """Summarize the report in one line, which ends with the verdict of an update."""
+    if shows_verdict(report):
+        return f"{counts_line(report)} {decide_verdict(report).sentence}"
+    return counts_line(report)
+
+
+def shows_verdict(report: Report) -> bool:
+    """Return whether the report is about an update that had something to do."""
+    return has_verdict(report) and not has_nothing_to_do(report)
 
 
 def review_lines(verdict: Verdict) -> Iterator[str]:

@@ -83,7 +83,8 @@ def template_environment() -> Environment:
 def report_page(package: PackageReport) -> PackagePage:
     """Build the page for a package's report."""
     from pkgupdate.package.tree import EMPTY_TREE, DiskTree
-    from pkgupdate.report.report import package_line, step_text, summary_line
+    from pkgupdate.report.report import package_line, step_text
+    from pkgupdate.report.verdict import summary_line
     from pkgupdate.review.content import SectionContent
     from pkgupdate.review.package_texts import PackageTexts, add_local_and_result_trees
     from pkgupdate.review.sections import build_sections

@@ -12,8 +12,9 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.report import detail
 from pkgupdate.report.display import cut_around_difference
 from pkgupdate.report.markdown import render_markdown
-from pkgupdate.report.report import PackageLine, make_report, package_line, summary_line
+from pkgupdate.report.report import PackageLine, make_report, package_line
 from pkgupdate.report.text import render_text
+from pkgupdate.report.verdict import summary_line
 from tests.package.support import merge, resource
 from tests.report.test_applied import decision, filler, one_line, updated
 
