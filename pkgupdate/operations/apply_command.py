@@ -22,7 +22,8 @@ from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import FileState
 from pkgupdate.references.fields import value_at_path
-from pkgupdate.references.index import Manifest
+from pkgupdate.references.index import Manifest, find_references
+from pkgupdate.references.mentions import scalar_tokens
 from pkgupdate.sources.helm_hooks import hook_events, is_kept_on_removal, runs_to_completion
 
 _CRD: Final = "CustomResourceDefinition"
@@ -78,8 +79,7 @@ class PackageManifests:
         for document in self.documents:
             if document.kind == _CRD:
                 crd = document.reduced_to(abridge_manifest(document.text))
-                group = str(value_at_path(crd.data, "spec.group"))
-                crds[group, str(value_at_path(crd.data, "spec.names.kind"))] = crd
+                crds[_defined_type(crd)] = crd
         return crds
 
     def has_known_scope(self, resource: Manifest) -> bool:
@@ -99,12 +99,45 @@ class PackageManifests:
             return ""
         return resource.namespace or self.release_namespace
 
+    def depends_on(self, resource: Manifest) -> bool:
+        """Return whether Kubernetes would delete some of these resources along with an object."""
+        if resource.kind == "Namespace":
+            return any(self.namespace_of(m) == resource.name for m in self.documents)
+        if resource.kind == _CRD:
+            defined_type = _defined_type(resource)
+            return any((m.group, m.kind) == defined_type for m in self.documents)
+        return False
+
+    def references(self, kind: str, namespace: str, name: str) -> bool:
+        """Return whether a resource names an object. An unknown namespace matches any."""
+        # If the kind moved to a different API group, the references now mean its successor.
+        namesakes = [m for m in self.documents if (m.kind, m.name) == (kind, name)]
+        if namespace in map(self.namespace_of, namesakes):
+            return False
+        for owner in self.documents:
+            if owner.holds_arbitrary_data or name not in scalar_tokens(owner.text):
+                continue
+            for row in profiles.rows("references", "reference"):
+                for reference in find_references(owner, row):
+                    if (reference.kind, reference.name) != (kind, name):
+                        continue
+                    target_namespace = reference.namespace or self.release_namespace
+                    if not namespace or target_namespace in ("", namespace):
+                        return True
+        return False
+
+
+def _defined_type(crd: Manifest) -> tuple[str, str]:
+    """Return the group and kind of a CRD's custom resources."""
+    data = crd.reduced_to(abridge_manifest(crd.text)).data
+    return str(value_at_path(data, "spec.group")), str(value_at_path(data, "spec.names.kind"))
+
 
 def steps_after_get(folder: str, package: PackageManifests) -> Iterator[str]:
     """Yield the commands that install a package."""
     if not (command := _apply_command(folder, package)):
         return
-    yield f"{command}   # deploys it"
+    yield f"{command}   # {_apply_effect(package)}"
     if package.install_files:
         apply = _apply_words(package, package.install_hooks)
         files = _file_options(folder, package.install_files)
@@ -120,16 +153,44 @@ def steps_after_update(folder: str, old: PackageManifests, new: PackageManifests
     if is_plain and (delete := _delete_command(old, _changed_hook_jobs(old, new))):
         yield f"{delete}   # lets the changed hooks run again"
     is_changed = command != _apply_command(folder, old)
-    yield f"{command}   # deploys it{'; this command has changed' if is_changed else ''}"
-    if not is_plain:
-        return
-    destructive_kinds = profiles.rows("lifecycle", "destructive")[0]["effects"]
-    removed = list(_removed_resources(old, new))
-    with_data = [m for m in removed if m.is_built_in and m.kind in destructive_kinds]
-    if delete := _delete_command(old, [m for m in removed if m not in with_data]):
-        yield f"{delete}   # removes what the package no longer has"
-    if delete := _delete_command(old, with_data):
-        yield f"{delete}   # these were removed too, but may hold data: back it up first"
+    yield f"{command}   # {_apply_effect(new)}{'; this command has changed' if is_changed else ''}"
+    if is_plain:
+        yield from _removal_steps(old, new)
+
+
+def _apply_effect(package: PackageManifests) -> str:
+    if not package.kustomizations and _needs_context_namespace(package):
+        return "deploys it, and changes the namespace of your kubectl context"
+    return "deploys it"
+
+
+def _removal_steps(old: PackageManifests, new: PackageManifests) -> Iterator[str]:
+    """Yield the delete commands. Those that can destroy data are separate, and say so."""
+    effects = profiles.rows("lifecycle", "destructive")[0]["effects"]
+    plain, custom, in_use = [], [], []
+    with_data = defaultdict(list)
+    for resource in _removed_resources(old, new):
+        # Charts stop shipping their Namespace or CRDs, and still need them.
+        is_referenced = new.references(resource.kind, old.namespace_of(resource), resource.name)
+        if is_referenced or new.depends_on(resource):
+            in_use.append(resource)
+        elif not resource.is_built_in:
+            custom.append(resource)
+        elif resource.kind in effects:
+            with_data[resource.kind].append(resource)
+        else:
+            plain.append(resource)
+    if plain:
+        yield f"{_delete_command(old, plain)}   # removes what the package no longer has"
+    if custom:
+        caution = "its controller may delete what it manages, such as a database"
+        yield f"{_delete_command(old, custom)}   # removed, but check first: {caution}"
+    for kind, resources in sorted(with_data.items()):
+        delete = _delete_command(old, resources)
+        yield f"{delete}   # removed, but back it up first: this {effects[kind]}"
+    if in_use:
+        names = join(sorted(map(_kubectl_name, in_use)))
+        yield f"# removed from the package but still in use, so keep in the cluster: {names}"
 
 
 def _apply_command(folder: str, package: PackageManifests) -> str:
@@ -147,10 +208,15 @@ def _apply_command(folder: str, package: PackageManifests) -> str:
         return ""
     apply = _apply_words(package, package.documents)
     command = ""
-    if package.release_namespace and "-n" not in apply:
+    if _needs_context_namespace(package):
         namespace = "--namespace", package.release_namespace
         command = join(["kubectl", "config", "set-context", "--current", *namespace]) + " && "
     return command + _prerequisites(folder, package, apply) + join([*apply, "-R", "-f", folder])
+
+
+def _needs_context_namespace(package: PackageManifests) -> bool:
+    """Without `-n`, only the context keeps resources without a namespace out of `default`."""
+    return bool(package.release_namespace) and "-n" not in _apply_words(package, package.documents)
 
 
 def _apply_words(package: PackageManifests, resources: Iterable[Manifest]) -> list[str]:
@@ -218,10 +284,14 @@ def _changed_hook_jobs(old: PackageManifests, new: PackageManifests) -> list[Man
 def _delete_command(package: PackageManifests, resources: Iterable[Manifest]) -> str:
     by_namespace = defaultdict(list)
     for resource in resources:
-        kind = ".".join(filter(None, (resource.kind.lower(), resource.group)))
-        by_namespace[package.namespace_of(resource)].append(f"{kind}/{resource.name}")
+        by_namespace[package.namespace_of(resource)].append(_kubectl_name(resource))
     commands = []
     for namespace, names in sorted(by_namespace.items()):
         scope = ["-n", namespace] if namespace else []
         commands.append(join(["kubectl", "delete", "--ignore-not-found", *scope, *sorted(names)]))
     return " && ".join(commands)
+
+
+def _kubectl_name(resource: Manifest) -> str:
+    kind = ".".join(filter(None, (resource.kind.lower(), resource.group)))
+    return f"{kind}/{resource.name}"

@@ -74,3 +74,53 @@ def test_changed_upgrade_hook_is_deleted_before_the_apply():
     old, new = package(hook + "spec: {a: 1}\n"), package(hook + "spec: {a: 2}\n")
     assert commands(old, new) == [f"{DELETE} -n shop job.batch/a", APPLY]
     assert commands(old, old) == [APPLY]
+
+
+WIDGET = resource("Widget", "w", version="a.io/v1")
+WIDGETS = resource("CustomResourceDefinition", "widgets.a.io")
+WIDGETS += "spec: {group: a.io, names: {kind: Widget}}\n"
+CLAIM = resource("PersistentVolumeClaim", "data")
+MOUNT = "spec:\n  volumes:\n  - persistentVolumeClaim:\n      claimName: data\n"
+
+
+@pytest.mark.parametrize(
+    ("removed", "remaining", "name"),
+    [
+        (resource("Namespace", "shop"), "", "namespace/shop"),
+        (WIDGETS, WIDGET, "customresourcedefinition/widgets.a.io"),
+        (CLAIM, resource("Pod", "db") + MOUNT, "persistentvolumeclaim/data"),
+    ],
+    ids=["namespace", "crd", "claim"],
+)
+def test_removed_object_that_the_package_still_needs_is_named_and_kept(removed, remaining, name):
+    *_, apply, kept = steps_after_update("p", package(removed, remaining), package(remaining))
+    assert APPLY in apply
+    assert kept.startswith("# ") and kept.endswith(f"keep in the cluster: {name}")
+
+
+def test_reference_in_a_different_namespace_keeps_nothing():
+    pod = resource("Pod", "db", "  namespace: far\n") + MOUNT
+    delete = commands(package(CLAIM, pod), package(pod))[-1]
+    assert delete == f"{DELETE} -n shop persistentvolumeclaim/data"
+
+
+def test_deletions_that_reach_further_say_what_they_take_along():
+    old = package(resource("Namespace", "far"), WIDGETS, WIDGET, resource("Secret", "a"))
+    _, plain, custom, crd, namespace = steps_after_update("p", old, package())
+    assert plain.startswith(f"{DELETE} -n shop secret/a   #")
+    assert "widget.a.io/w" in custom and "controller may delete" in custom
+    assert "widgets.a.io" in crd and crd.endswith("deletes all its custom resources")
+    assert "namespace/far" in namespace and namespace.endswith("deletes everything in it")
+
+
+def test_command_that_changes_the_kubectl_context_says_so():
+    spread = package(resource("Secret", "a", "  namespace: far\n"))
+    (step,) = steps_after_update("p", spread, spread)
+    assert step.startswith("kubectl config set-context") and step.endswith("your kubectl context")
+
+
+def test_reference_to_the_successor_in_a_different_group_keeps_nothing():
+    user = resource("Certificate", "c", version="a.io/v1")
+    user += "spec:\n  issuerRef: {kind: Issuer, name: ca}\n"
+    old, new = (package(resource("Issuer", "ca", "", v), user) for v in ("a.io/v1", "b.io/v1"))
+    assert commands(old, new) == [APPLY, f"{DELETE} -n shop issuer.a.io/ca"]
