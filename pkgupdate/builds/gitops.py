@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache
 from typing import Any, Final, NamedTuple
 
+from pkgupdate.builds.flux_sources import FluxSources
 from pkgupdate.builds.resources import deployable_resources
 from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
@@ -110,14 +111,10 @@ class GitOpsOverlays:
         for path in self._files:
             if file := read(path):
                 resources += split_manifests(path, decode_lenient(file.content))
-        git_urls = {
-            resource.name: str(value_at_path(resource.data, "spec.url") or "")
-            for resource in resources
-            if (resource.group, resource.kind) == ("source.toolkit.fluxcd.io", "GitRepository")
-        }
+        sources = FluxSources(resources)
         deployers: dict[str, Deployer] = {}
         for resource in resources:
-            for deployer in (*_flux_deployers(resource, git_urls), *_argo_deployers(resource)):
+            for deployer in (*_flux_deployers(resource, sources), *_argo_deployers(resource)):
                 while deployer.folder in deployers:  # several sources, or several namespaces
                     deployer = deployer._replace(name=f"{deployer.name}+")
                 deployers[deployer.folder] = deployer
@@ -208,13 +205,14 @@ def _folder_in_repository(path: object) -> str | None:
     return "" if folder == "." else folder
 
 
-def _flux_deployers(resource: Manifest, git_urls: dict[str, str]) -> Iterator[Deployer]:
+def _flux_deployers(resource: Manifest, sources: FluxSources) -> Iterator[Deployer]:
     if (resource.group, resource.kind) != ("kustomize.toolkit.fluxcd.io", "Kustomization"):
         return
     spec = value_at_path(resource.data, "spec")
-    path = _folder_in_repository(value_at_path(spec, "path"))
-    # The paths in an OCI artifact or a bucket need not be those of the repository.
-    if path is None or value_at_path(spec, "sourceRef.kind") != "GitRepository":
+    path_in_source = _folder_in_repository(value_at_path(spec, "path"))
+    if path_in_source is None or not (location := sources.locate(resource, path_in_source)):
+        return
+    if (path := _folder_in_repository(location.path)) is None:
         return
     edits = {field: spec[field] for field in _FLUX_FIELDS if spec.get(field)}
     if spec.get("targetNamespace"):
@@ -230,7 +228,7 @@ def _flux_deployers(resource: Manifest, git_urls: dict[str, str]) -> Iterator[De
     yield Deployer(
         resource.file,
         _safe_name(resource),
-        git_urls.get(str(value_at_path(spec, "sourceRef.name")), ""),
+        location.url,
         path,
         edits,
         YAML_SUFFIXES,

@@ -13,6 +13,7 @@ from pkgupdate.package.model.sources import is_below
 _APIS: Final = (
     "kustomize.toolkit.fluxcd.io/v",
     "source.toolkit.fluxcd.io/v",
+    "source.extensions.fluxcd.io/v",
     "argoproj.io/v1alpha1",
 )
 _SEARCH: Final = (

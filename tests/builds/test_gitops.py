@@ -44,6 +44,17 @@ def argo(path="base", url=URL, directory=None, **kustomize):
     return {"prod/app.yaml": resource("argoproj.io/v1alpha1", "Application", {"source": source})}
 
 
+def generator(*copies, folder="prod", source="GitRepository"):
+    """An ArtifactGenerator for the artifact `app`. A copy is a pattern and a destination."""
+    operations = [{"from": f"@repo/{pattern}", "to": f"@artifact/{to}"} for pattern, to in copies]
+    spec = {
+        "sources": [{"alias": "repo", "kind": source, "name": "app"}],
+        "artifacts": [{"name": "app", "copy": operations}],
+    }
+    text = resource("source.extensions.fluxcd.io/v1beta1", "ArtifactGenerator", spec)
+    return {f"{folder}/artifacts.yaml": text}
+
+
 def builds(site):
     return {build["path"]: build["status"] for build in site.report()["builds"]}
 
@@ -165,3 +176,33 @@ def test_patch_of_an_overlay_behind_a_symlink_is_checked(site, link, target, lis
         git(Path(), "add", link)
         git(Path(), "commit", "-m", "link")
     assert lost_overrides(site, "prod") == ["spec.replicas"]
+
+
+@pytest.mark.parametrize(
+    ("path", "generators"),
+    [
+        ("./", generator(("base/**", ""))),
+        ("./all/base", generator(("**", "all/"))),
+        ("./web", generator(("other/**", "db/"), ("base/**", "web/"))),
+        ("./", generator(("base/**", "")) | generator(("other/**", ""), folder="staging")),
+    ],
+    ids=["folder", "repository", "two-copies", "two-clusters"],
+)
+def test_patch_is_followed_through_an_artifact_generator(site, path, generators):
+    site.prepare(BASE, RENAMED, flux(path, "ExternalArtifact", patches=PATCHES) | generators)
+    assert lost_overrides(site, "prod/app.yaml#app") == ["spec.replicas"]
+
+
+@pytest.mark.parametrize(
+    "generators",
+    [
+        {},
+        generator(("base/*.yaml", "")),
+        generator(("base/**", ""), ("other/web.yaml", "web.yaml")),
+        generator(("base/**", ""), source="OCIRepository"),
+    ],
+    ids=["no-generator", "some-files", "overwritten", "oci"],
+)
+def test_artifact_that_is_not_a_copy_of_one_folder_is_not_built(site, generators):
+    site.prepare(BASE, NEW_TAG, flux("./", "ExternalArtifact") | generators)
+    assert builds(site) == {"base": "changed"}

@@ -1,0 +1,83 @@
+"""Find the Git repository and folder that the `path` of a Flux Kustomization refers to.
+
+An ArtifactGenerator copies folders of a repository into an ExternalArtifact, as in Flux's own
+example repository. Source: `docs/spec/v1beta1/artifactgenerators.md` in fluxcd/source-watcher.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator, Sequence
+from typing import Any, Final, NamedTuple
+
+from pkgupdate.package.model.sources import is_below
+from pkgupdate.references.fields import field_values, value_at_path
+from pkgupdate.references.index import Manifest
+from pkgupdate.regex import regex
+
+_WHOLE_FOLDER: Final = regex(r"@(?P<alias>[^/]+)/(?P<folder>(?:[^*?\[{]+/)?)\*\*")
+
+
+class GitFolder(NamedTuple):
+    """A folder of the repository at `url`, which is empty if unknown."""
+
+    url: str
+    path: str
+
+
+class FluxSources:
+    """The GitRepositories and ArtifactGenerators among some resources."""
+
+    def __init__(self, resources: Sequence[Manifest]) -> None:
+        self._git_urls: dict[str, str] = {}
+        self._generators: list[Manifest] = []
+        for resource in resources:
+            resource_type = resource.group, resource.kind
+            if resource_type == ("source.toolkit.fluxcd.io", "GitRepository"):
+                self._git_urls[resource.name] = str(value_at_path(resource.data, "spec.url") or "")
+            elif resource_type == ("source.extensions.fluxcd.io", "ArtifactGenerator"):
+                self._generators.append(resource)
+
+    def locate(self, kustomization: Manifest, path: str) -> GitFolder | None:
+        """Return None if the files are not those of one folder in Git, as in an OCI artifact."""
+        source = value_at_path(kustomization.data, "spec.sourceRef")
+        if value_at_path(source, "kind") != "ExternalArtifact":
+            return self._in_git(source, path)
+        artifacts = list(self._artifacts(value_at_path(source, "name")))
+        if len(artifacts) > 1:  # each cluster's folder defines its own artifact of that name
+            cluster = posixpath.dirname(kustomization.file)
+            artifacts = [(g, a) for g, a in artifacts if posixpath.dirname(g.file) == cluster]
+        if len(artifacts) != 1:
+            return None
+        ((generator, artifact),) = artifacts
+        return self._copied_from(generator, artifact, path)
+
+    def _in_git(self, source: Any, path: str) -> GitFolder | None:
+        if value_at_path(source, "kind") != "GitRepository":
+            return None
+        return GitFolder(self._git_urls.get(str(value_at_path(source, "name")), ""), path)
+
+    def _artifacts(self, name: object) -> Iterator[tuple[Manifest, Any]]:
+        for generator in self._generators:
+            for artifact in field_values(generator.data, "spec.artifacts.*"):
+                if value_at_path(artifact, "name") == name:
+                    yield generator, artifact
+
+    def _copied_from(self, generator: Manifest, artifact: Any, path: str) -> GitFolder | None:
+        """Follow a folder of an artifact back, if a single copy of a whole folder fills it."""
+        copies = []
+        for copy in field_values(artifact, "copy.*"):
+            destination = str(value_at_path(copy, "to")).removeprefix("@artifact").strip("/")
+            if is_below(f"{path}/", destination) or is_below(destination, path):
+                copies.append((str(value_at_path(copy, "from")), destination))
+        if len(copies) != 1:
+            return None
+        ((pattern, destination),) = copies
+        origin = _WHOLE_FOLDER.fullmatch(pattern)
+        if not origin or not is_below(f"{path}/", destination):
+            return None
+        folder = origin["folder"] + path.removeprefix(destination).lstrip("/")
+        for source in field_values(generator.data, "spec.sources.*"):
+            if value_at_path(source, "alias") == origin["alias"]:
+                return self._in_git(source, folder)
+        return None
