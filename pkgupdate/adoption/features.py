@@ -103,6 +103,15 @@ def resource_keys_in(content: bytes) -> set[Key]:
     return set(filter(all, map(kind_and_name, split_documents(content))))
 
 
+def deployed_resource_keys(content: bytes) -> set[Key]:
+    """Leave out function configs, which unrelated kpt packages have in common."""
+    from pkgupdate.package.checks.resources import says_local_config
+
+    deployed = (text for text in split_documents(content) if not says_local_config(text))
+    keys = set(filter(all, map(kind_and_name, deployed)))
+    return keys - {("ConfigMap", "setters")}  # older packages do not annotate it
+
+
 def is_manifest(path: str) -> bool:
     """Return whether a file is YAML that can be applied, judged by its name."""
     return file_type(path) is Route.RESOURCES and not is_kustomization(path)

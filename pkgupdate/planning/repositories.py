@@ -108,6 +108,6 @@ def public_repo(repo: str) -> str:
 
 
 def _identify_resources(content: bytes) -> Set[Hashable]:
-    from pkgupdate.adoption.features import resource_keys_in  # only a moved path needs it
+    from pkgupdate.adoption.features import deployed_resource_keys  # only a moved path needs it
 
-    return resource_keys_in(content)
+    return deployed_resource_keys(content)

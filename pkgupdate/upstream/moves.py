@@ -46,6 +46,8 @@ def _describe_candidate(candidate: Successor) -> str:
     facts = [f"{candidate.similarity:.0f}% similar"] if candidate.similarity else []
     if candidate.shared is not None:
         facts.append(f"has {candidate.shared:.0%} of its resources")
+    if candidate.is_partial:
+        facts.append("others are in other files")
     return f"{printable(candidate.path)} ({', '.join(facts)})"
 
 
@@ -206,9 +208,9 @@ def _clear_successor(path: str, candidates: Iterable[Successor]) -> Successor | 
         folder = PurePosixPath(namesakes[0].path).parent
         rivals = [c for c in plausible if PurePosixPath(c.path).parent != folder]
         plausible = namesakes + rivals
-    if len(plausible) == 1 and (namesakes or plausible[0].similarity >= MIN_FOLLOWED):
-        return plausible[0]
-    return None
+    if len(plausible) != 1 or plausible[0].is_partial:
+        return None
+    return plausible[0] if namesakes or plausible[0].similarity >= MIN_FOLLOWED else None
 
 
 def _same_name(one: str, other: str) -> bool:

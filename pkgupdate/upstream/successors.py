@@ -24,6 +24,7 @@ MIN_SHARED: Final = 0.5
 MAX_COMPARED: Final = 300
 """Compare at most this many files per side; those that keep their name come first."""
 _WORD: Final = regex(r"[a-z0-9]+")
+_RELEASE: Final = regex(r"\d+\.\d+\.\d+")
 
 
 class _History(Protocol):
@@ -47,12 +48,14 @@ class Successor(NamedTuple):
 
     similarity: in percent. shared: the share of the resources that it has; None if there are none.
     is_retired: it is in a folder for tests or discontinued files, and the old path was not.
+    is_partial: other new files have resources that it lacks, so following it would drop those.
     """
 
     path: str
     similarity: float
     shared: float | None
     is_retired: bool
+    is_partial: bool = False
 
     @property
     def shares_resources(self) -> bool:
@@ -82,15 +85,20 @@ def find_successors(upstream: History, path: str, old: str, new: str) -> list[Su
     scores = _mean_similarities(sources, _similarities(upstream, old, new, sources, added))
     scores.pop(path, None)
     resources = resources_at(upstream, old, path)
+    surviving: set[Hashable] = set()
     if resources and upstream.is_file(old, path):
-        # Git does not find a file similar that was rewritten, or merged into a larger one.
-        for name in (f"/{name}" for name in added if f"/{name}" not in scores):
-            if len(resources & resources_at(upstream, new, name)) >= MIN_SHARED * len(resources):
-                scores[name] = 0
+        for name in (f"/{name}" for name in added):
+            kept = resources & resources_at(upstream, new, name)
+            if not _is_retired(path, name):
+                surviving |= kept
+            # Git does not find a file similar that was rewritten, or merged into a larger one.
+            if len(kept) >= MIN_SHARED * len(resources):
+                scores.setdefault(name, 0)
     successors = []
     for name, score in scores.items():
-        shared = share_of(resources, resources_at(upstream, new, name))
-        successors.append(Successor(name, score, shared, _is_retired(path, name)))
+        own = resources_at(upstream, new, name)
+        is_retired, is_partial = _is_retired(path, name), not surviving <= own
+        successors.append(Successor(name, score, share_of(resources, own), is_retired, is_partial))
     return sorted(successors, key=lambda s: (not s.is_plausible, -s.similarity, s.path))
 
 
@@ -216,6 +224,11 @@ def _words(path: str) -> set[str]:
 
 
 def _is_retired(old_path: str, new_path: str) -> bool:
-    """Return whether a path gains a word such as `deprecated`, or dashboard's `test-resources`."""
+    """Return whether a path gains a word such as `deprecated`, or dashboard's `test-resources`.
+
+    A path that gains a release number is a snapshot, which later releases leave unchanged.
+    """
+    if _RELEASE.search(new_path) and not _RELEASE.search(old_path):
+        return True
     new_words = _words(new_path) - _words(old_path)
     return not new_words.isdisjoint(profiles.names("file_references", "retired_folder"))

@@ -215,6 +215,38 @@ def test_a_move_into_a_deprecated_folder_needs_a_decision(redis):
     redis.ok("update", "p@v2", "--moved=/p/redis=/p/deprecated/redis")
 
 
+@pytest.mark.parametrize("folder", ["releases/v1.2.0/redis", "chart/templates/redis"])
+def test_a_release_snapshot_or_chart_template_needs_a_decision(redis, folder):
+    redis.release(GONE | component(folder, "redis"), "v2")
+    assert f"/p/{folder} (100%" in redis.run("update", "p@v2").err
+
+
+def test_a_split_file_is_not_followed_to_its_larger_part(fork):
+    a, b, c = (resource(name) for name in "abc")
+    fork.release({"all.yaml": f"{a}---\n{b}---\n{c}"}, "v1")
+    fork.release({"all.yaml": None, "app.yaml": f"{a}---\n{b}", "crds.yaml": c}, "v2")
+    fork.ok("get", f"{fork.address}/all.yaml@v1", "p")
+    error = fork.run("update", "p@v2", "--allow-dirty").err
+    assert "/p/app.yaml (" in error and "others are in other files" in error
+
+
+LOCAL_CONFIG = 'name: labels\n  annotations:\n    config.kubernetes.io/local-config: "true"'
+
+
+@pytest.mark.parametrize("metadata", ["name: setters", LOCAL_CONFIG])
+def test_a_function_config_does_not_make_two_packages_the_same(fork, metadata):
+    setters = resource("setters").replace("name: setters", metadata)
+
+    def package(folder, name):
+        text = resource("a").replace("name: a", f"name: {name}")
+        return {f"{folder}/setters.yaml": setters, f"{folder}/subnet.yaml": text}
+
+    fork.release(old := package("gke/subnet", "gke"), "v1")
+    fork.release(dict.fromkeys(old) | package("examples/subnet", "example"), "v2")
+    fork.ok("get", f"{fork.address}/gke/subnet@v1", "p")
+    assert "has 0% of its" in fork.run("update", "p@v2", "--allow-dirty").err
+
+
 def test_an_unchanged_copy_does_not_beat_an_edited_one(redis):
     redis.release(GONE | component("v1/redis", "redis") | component("cache", "redis", "two"), "v2")
     error = redis.run("update", "p@v2").err

@@ -55,4 +55,9 @@ def resource_changes(before: Iterable[Manifest], after: Iterable[Manifest]) -> R
 def is_deployed(manifest: Manifest) -> bool:
     """Return whether a document is a named resource, and neither unparsable nor function config."""
     is_unreadable = "{{" in manifest.id and not manifest.data
-    return bool(manifest.name) and not is_unreadable and not _LOCAL_CONFIG.search(manifest.text)
+    return bool(manifest.name) and not is_unreadable and not says_local_config(manifest.text)
+
+
+def says_local_config(document: str) -> bool:
+    """Return whether a document's text has kpt's annotation for what is never applied."""
+    return bool(_LOCAL_CONFIG.search(document))
