@@ -18,7 +18,7 @@ _URL: Final = re.compile(
     r"""(?:https?://|(?<![\w./@-])github\.com/)(?:\$+\(\w+\)|[^\s"'`<>()\[\]|;,\\])+"""
 )
 _MANIFEST: Final = re.compile(r"\.ya?ml(?:\.\w+)?(?:$|[?#])")
-_UNSET_VARIABLE: Final = re.compile(r"v?\$+(?:\(\w+\)|\{\w+\}|\w+)")
+_UNSET_VARIABLE: Final = re.compile(r"v?\$+(?:\(\w+\)|\{\w+\}|\w+)|\bv?X\.Y\.Z\b")
 _REPOSITORY: Final = re.compile(r"https://(?:github|gitlab)\.com/[\w.-]+/[\w.-]+/?")
 _HELM_VERBS: Final = ("template", "install", "upgrade", "pull", "fetch")
 _HELM_OPTIONS: Final = {
@@ -124,7 +124,7 @@ def _chart_in(words: Sequence[str], repositories: Mapping[str, str]) -> Source |
         return None
     chart, _, pinned_version = chart.partition("@")
     version = values.get("--version", pinned_version)
-    if not version or "$" in version:
+    if not version or _UNSET_VARIABLE.search(version) or "$" in version:
         version = UNKNOWN_VERSION
     kept = [("--release", names[0])] if len(names) > 1 else []
     kept += [(_HELM_OPTIONS[name], value) for name, value in options if name in _HELM_OPTIONS]

@@ -13,6 +13,7 @@ from itertools import pairwise, takewhile
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
+from pkgupdate.adoption.clones import copies_from_clones
 from pkgupdate.adoption.features import is_manifest
 from pkgupdate.adoption.mentions import (
     UNKNOWN_VERSION,
@@ -35,6 +36,7 @@ _COPYING: Final = re.compile(
     r"(?i)\b(?:clone|copie|copy|vendor|upstream|based on|taken|adapted|import)"
 )
 _RESOURCE: Final = re.compile(r"(?m)^kind: *[\"']?(?!Kustomization|Component|Config\b)\w")
+_CHART_RELEASE: Final = re.compile(r"(?m)^kind: *[\"']?(?:HelmChart|HelmRelease|Application)\b")
 
 
 class Evidence(NamedTuple):
@@ -156,7 +158,7 @@ class Scan:
     def _from_text(self, path: str) -> list[Proposal]:
         """Propose the sources whose files are known; else those that can only mean the folder."""
         folder, commands = posixpath.dirname(path), self._commands[path]
-        with_files, for_folder = [], []
+        with_files, for_folder = list(self._from_clones(path)), []
         charts = self._chart_repositories | self._chart_dependencies(folder)
         for index, command in enumerate(commands):
             for source in sources_in(command, charts):
@@ -171,6 +173,17 @@ class Scan:
         if with_files:
             return with_files
         return [p for p in for_folder if p.source.kind != "repository"][:1] or for_folder[:1]
+
+    def _from_clones(self, path: str) -> Iterator[Proposal]:
+        folder = posixpath.dirname(path)
+        for copy in copies_from_clones(self._commands[path]):
+            # `cp` writes into a target folder, where the team may have files of its own.
+            outputs = [posixpath.join(copy.target, name) for name in copy.names]
+            files = frozenset(f for output in outputs for f in self._manifests_at(folder, output))
+            files = files or frozenset(self._manifests_at(folder, copy.target))
+            if files:
+                evidence = Evidence(f"{path}:{copy.line}", copy.source.address)
+                yield Proposal(_common_path(files), copy.source, (evidence,), files)
 
     def _files_written(
         self, folder: str, source: Source, commands: Sequence[Command]
@@ -217,6 +230,13 @@ class Scan:
             path = join_path(start, output)
             if path and self._below.get(path):
                 return self._below[path]
+        variable, _, rest = output.partition("/")
+        if variable.startswith("$") and rest:
+            # The script computes a folder, which may be inside the repository or above it.
+            paths = [path for path, files in self._below.items() if files and "/" in path]
+            matches = [p for p in paths if f"/{p}".endswith(f"/{rest}") or rest.endswith(f"/{p}")]
+            if len(matches) == 1:
+                return self._below[matches[0]]
         return set()
 
     def _with_local_values(self, source: Source, folder: str) -> Source:
@@ -248,7 +268,7 @@ class Scan:
             for command in read_commands("\n".join(header)):
                 sources = sources_in(command, self._chart_repositories)
                 source = next((s for s in sources if s.kind != "repository"), None)
-                if source:
+                if source and not _installs_chart(self._read(path), source):
                     evidence = Evidence(f"{path}:{command.line}", source.address)
                     yield Proposal(path, source, (evidence,), frozenset([path]))
                     break
@@ -271,6 +291,12 @@ class Scan:
 def _chart_folders(paths: Sequence[str]) -> set[str]:
     charts = {posixpath.dirname(path) for path in paths if path.endswith("/Chart.yaml")}
     return charts & {path.partition("/templates/")[0] for path in paths}
+
+
+def _installs_chart(text: str, source: Source) -> bool:
+    """A HelmRelease's header often links to its chart, of which it is no copy."""
+    is_chart = not is_manifest(source.address) or source.address.endswith("/Chart.yaml")
+    return is_chart and bool(_CHART_RELEASE.search(text))
 
 
 def _describes_folder(source: Source, command: Command, path: str) -> bool:
@@ -314,7 +340,7 @@ def _join_paths_of_one_repository(proposals: Iterable[Proposal]) -> Iterator[Pro
     groups: dict[object, list[Proposal]] = defaultdict(list)
     for proposal in proposals:
         git = proposal.source.git if proposal.files else None
-        if git and git.directory != "/":
+        if git and is_manifest(git.directory):
             folder = posixpath.dirname(proposal.evidence[0].place)
             groups[git.repo, git.ref, folder].append(proposal)
         else:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Iterator, Mapping
+from itertools import groupby
 from typing import Final, NamedTuple
 
 _ASSIGNMENT: Final = re.compile(
@@ -12,6 +13,7 @@ _ASSIGNMENT: Final = re.compile(
 )
 _VARIABLE: Final = re.compile(r"\$\$?(?:\((\w+)\)|\{(\w+)(?::?[-=]([^{}]*))?\}|([A-Za-z_]\w*))")
 _MAKE_RULE: Final = re.compile(r"([\w./-]+)\s*:(?!=)")
+_COMPUTED_VERSION: Final = re.compile(r"(/v?|-b |--branch )\$+\(\w+ ")
 _MAX_LENGTH: Final = 4000
 """Longer lines and values are data, and variables that double each other must stop growing."""
 
@@ -33,6 +35,16 @@ class Command(NamedTuple):
         except ValueError:  # prose, such as "don't"
             return self.text.split()
 
+    @property
+    def simple_commands(self) -> list[list[str]]:
+        """The words of each command between `;`, `&&` and `|`, without Make's `@` or a prompt."""
+        commands = []
+        for is_operator, words in groupby(self.words, lambda w: w in (";", "&&", "||", "|", "$")):
+            if not is_operator:
+                program, *arguments = words
+                commands.append([program.lstrip("@"), *arguments])
+        return commands
+
 
 def read_commands(text: str) -> Iterator[Command]:
     """Yield the non-empty lines of a file. A variable that it does not define stays as it is."""
@@ -46,7 +58,19 @@ def read_commands(text: str) -> Iterator[Command]:
         _record_assignment(line, variables)
         if rule := _MAKE_RULE.match(_substitute(line, variables)):
             target = rule[1]
-        yield Command(number, _substitute(line, variables).replace("$@", target).strip())
+        substituted = _substitute(line, variables).replace("$@", target)
+        yield Command(number, _without_computed_versions(substituted).strip())
+
+
+def _without_computed_versions(text: str) -> str:
+    """Replace a call such as `$(shell cat VERSION)` in an address by an undefined variable."""
+    while call := _COMPUTED_VERSION.search(text):
+        end, depth = call.end(), 1
+        while depth and end < len(text):
+            depth += {"(": 1, ")": -1}.get(text[end], 0)
+            end += 1
+        text = f"{text[: call.end(1)]}$(COMPUTED){text[end:]}"
+    return text
 
 
 def _joined_lines(text: str) -> Iterator[Command]:

@@ -29,8 +29,10 @@ _OWNER_REPO_HOSTS = frozenset(
 )
 _WEB_PAGE = regex(r"(?:-/)?(?:tree|blob|src)(?:/|$)")
 _WEB_URL = regex(
-    r"(?P<repo>https?://(?:[^/@]+@)?(?:www\.)?github\.com/[^/]+/[^/]+|https?://[^?#]+?(?=/-/))"
-    r"(?<!\.git)/(?:-/)?(?:blob|raw|tree)/(?:refs/(?:heads|tags)/)?(?P<ref>[^/?#@]+)"
+    r"(?P<repo>https?://(?:[^/@]+@)?(?:www\.)?github\.com/[^/]+/[^/]+|https?://[^?#]+?(?=/-/)"
+    r"|https?://[^/]+/[^/]+/[^/]+(?=/src/(?:branch|tag|commit)/))"  # Gitea
+    r"(?<!\.git)/(?:-/)?(?:src/(?:branch|tag|commit)|blob|raw|tree)/"
+    r"(?:refs/(?:heads|tags)/)?(?P<ref>[^/?#@]+)"
     r"(?P<path>[^?#@]*)(?:@(?P<other>[^?#]+))?"
 )
 _AZURE_URL = regex(r"(?P<repo>https?://[^?#]+/_git/[^/?#]+)/?\?(?P<query>[^#]*)(?:#.*)?")

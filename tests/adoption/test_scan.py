@@ -40,6 +40,46 @@ CASES = {
         {"shop/all.yaml": WEB, "shop/patch.yaml": WEB},
         [f"shop/all.yaml {RAW}/v1.2/install.yaml"],
     ),
+    "version from a make function": (
+        {"Makefile": f"get:\n\tcurl -o shop/all.yaml {RAW}/$(call tag,$(new))/install.yaml\n"},
+        {"shop/all.yaml": WEB},
+        [f"shop/all.yaml {RAW}/HEAD/install.yaml"],
+    ),
+    "computed folder and a placeholder for the version": (
+        {"docs/update.md": f"curl {RELEASE}/vX.Y.Z/shop.yaml > ${{ROOT}}/base/all.yaml\n"},
+        {"shop/base/all.yaml": WEB},
+        [f"shop/base/all.yaml {RELEASE}/VERSION/shop.yaml"],
+    ),
+    "folder of a clone": (
+        {
+            "Makefile": "get:\n\tcd /tmp; git clone -b $(shell cat V) https://github.com/acme/shop\n"
+            "\tcp -r /tmp/shop/config/* apps/upstream\n"
+        },
+        {"apps/upstream/a.yaml": WEB, "apps/upstream/rbac/b.yaml": WEB},
+        ["apps/upstream https://github.com/acme/shop.git/config"],
+    ),
+    "parts of a clone": (
+        {
+            "get.sh": "git clone --branch v2 https://github.com/acme/shop.git $TMP/src\n"
+            "$ cp -r $TMP/src/deploy/rbac apps/up && cp $TMP/src/deploy/a.yaml apps/up\n"
+            "cp $TMP/src/$X/c.yaml apps/other\ncp own.yaml apps/other\n"
+        },
+        {"apps/up/a.yaml": WEB, "apps/up/rbac/b.yaml": WEB, "apps/other/c.yaml": WEB},
+        ["apps/up https://github.com/acme/shop.git/deploy@v2"],
+    ),
+    "a release of a chart is no copy of it": (
+        {},
+        {"shop.yaml": "# https://github.com/acme/shop/tree/main/chart\nkind: HelmChart\n"},
+        [],
+    ),
+    "browser address of Gitea": (
+        {
+            "shop/get.sh": "wget https://git.example.com/acme/shop/src/tag/v1/deploy/a.yaml\n"
+            "wget https://git.example.com/acme/shop/src/tag/v1/deploy/b.yaml\n"
+        },
+        {"shop/a.yaml": WEB, "shop/b.yaml": WEB},
+        ["shop https://git.example.com/acme/shop.git/deploy@v1"],
+    ),
     "make target": (
         {"shop/Makefile": f"all.yaml:\n\tcurl {RAW}/v1/install.yaml \\\n\t  > $@\n"},
         {"shop/all.yaml": WEB},
