@@ -124,7 +124,9 @@ def test_a_report_of_several_packages_unfolds_warnings(stale):
     stale.ok("get", f"{stale.address}@v1", "q")
     stale.edit({})
     out = stale.ok("update", "p@v2", "q@v2", "-o", "markdown")
-    assert out.count(CHECK) == 1 and CHECK in out.partition("<details open>\n<summary>p")[2]
+    verdict, _, details = out.partition("<details open>\n<summary>p")
+    assert f"**warning**: p: {CHECK}" in verdict
+    assert verdict.count(CHECK) == details.count(CHECK) == 1
 
 
 def test_the_hook_warns_about_a_git_merge(stale, monkeypatch):

@@ -101,7 +101,7 @@ def test_unsafe_upstream_in_a_kptfile_is_rejected(
 
 @pytest.mark.parametrize(
     "commit",
-    ["--all", "../../x", "0" * 40, "HEAD", "v1\n", "deadbee", "f" * 64, "-" * 40, "9" * 5000],
+    ["--all", "../../x", "0" * 40, "HEAD~1", "v1\n", "deadbee", "f" * 64, "-" * 40, "9" * 5000],
 )
 def test_invalid_commit_in_a_lock_is_rejected(
     up: RawRepo, work: Path, run: Run, commit: str
