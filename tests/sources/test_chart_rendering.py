@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from pkgupdate.bot.selection import Selection
 from pkgupdate.sources.base_file import parse_base
 from tests.sources.test_charts_and_artifacts import call, host, programs
 from tests.sources.test_generators_and_urls import BASE, change, documents, manifests, tar
@@ -16,7 +17,6 @@ from tests.support.example import git
 from tests.support.forks import config_map
 from tests.support.helm_repository import helm_repository
 from tests.support.registry_server import registry
-from tools.update_packages import find_packages
 
 __all__ = ["host", "programs"]
 pytestmark = pytest.mark.slow
@@ -127,9 +127,11 @@ def test_action_merges_a_version_that_renovate_wrote(fork, charts, monkeypatch):
     for version in ("1.0.0", "2.0.0"):
         charts.publish(version, config_map(a=version))
     get(fork, charts)
-    assert not find_packages([], "kptfile")
+    (outcome,) = Selection([], "kptfile", minimum_age=0).choose_targets()
+    assert outcome.ref is None
     change(fork, "version: 1.0.0", "version: 2.0.0", "Kptfile")
-    assert [package.folder for package in find_packages([], "kptfile")] == ["p"]
+    (outcome,) = Selection([], "kptfile", minimum_age=0).choose_targets()
+    assert (outcome.folder, outcome.ref) == ("p", "")
     assert "1.0.0 → 2.0.0" in fork.ok("update", "p")
 
 

@@ -10,11 +10,11 @@ from urllib.error import HTTPError
 
 import pytest
 
+from pkgupdate.bot.selection import Selection
 from pkgupdate.sources import url as url_module
 from pkgupdate.sources.addresses import parse_source
 from tests.sources.test_generators_and_urls import change, documents, manifests, pipe, tar, web
 from tests.support.forks import config_map
-from tools.update_packages import Package, find_packages
 
 __all__ = ["pipe", "web"]
 RELEASES = "https://github.com/o/r/releases/download"
@@ -133,6 +133,7 @@ def test_action_merges_the_version_that_renovate_wrote_for_a_single_file(fork, m
         fork.release({"a.yaml": config_map(a=version)}, version)
     fork.ok("get", f"{fork.address}/a.yaml@v1", "p")
     change(fork, "version: v1", "version: v2", "Kptfile")
-    assert find_packages([], "kptfile") == [Package("p", "")]
+    (outcome,) = Selection([], "kptfile", minimum_age=0).choose_targets()
+    assert (outcome.folder, outcome.ref) == ("p", "")
     fork.ok("update", "p")
     assert "a: v2" in fork.read("a.yaml")
