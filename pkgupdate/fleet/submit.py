@@ -333,6 +333,7 @@ def _open_pull_requests(
     A new branch without a marker is deleted on failure, so that the next run recreates it.
     `unopened` holds the server's reasons for ignoring push options.
     """
+    deletions = []
     for number, marker in markers.items():
         order, tip = prepared[number].order, tips[number]
         end = RefChange(_pending_ref(order), "", marker) if marker else None
@@ -349,19 +350,23 @@ def _open_pull_requests(
             except PkgUpdateError as error:
                 outcomes[number] = replace(outcomes[number], state=UpdateState.FAILED, error=error)
                 end = _ref_change_for_retry(repository, order, tip, marker)
-        # Record each result at once: if this worker is lost, only a running command is repeated.
-        is_recorded = end is None or _push_one_ref(repository, end)
+        if end and marker:
+            # Record it at once: if this worker is lost, only a running command is repeated.
+            _push_and_list_refused(repository, [end])
+        elif end:
+            deletions.append(end)
+    kept = _push_and_list_refused(repository, deletions) if deletions else []
+    for number in markers:  # the next run takes a branch without a marker for done
         failure = outcomes[number].error
-        # The next run takes a branch without a marker for done.
-        if failure and not is_recorded and end and end.name == order.branch:
+        if failure and prepared[number].order.branch in kept:
             failure.hint = f"the server keeps the branch: delete it, {failure.hint}"
 
 
-def _push_one_ref(repository: Downstream, change: RefChange) -> bool:
+def _push_and_list_refused(repository: Downstream, changes: Sequence[RefChange]) -> list[str]:
     try:
-        return not repository.push([change])
+        return list(repository.push(changes))
     except PkgUpdateError:
-        return False
+        return [change.name for change in changes]
 
 
 def _placeholder_values(batch: Batch, prepared: Prepared) -> dict[str, str]:
