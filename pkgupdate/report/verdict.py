@@ -99,8 +99,11 @@ def decide_verdict(report: Report) -> Verdict:
         reasons.append(
             Reason(finding.check, finding.message, package, finding.file, finding.resource)
         )
+    # If the policy ignores the warning, a failed build has still checked nothing.
+    warns_of_failure = any(warning.check == "build-failed" for warning in report.warnings)
     for build in report.builds:
-        if build.status in _UNVERIFIED_BUILDS:
+        is_silent_failure = build.status == "failed" and not warns_of_failure
+        if build.status in _UNVERIFIED_BUILDS or is_silent_failure:
             reasons.append(Reason(NOT_CHECKED, f"build {build.report_line}"))
     for line in filter(_changes_major_version, report.packages):
         reasons.append(Reason(MAJOR_VERSION, f"{line.from_ref} → {line.to_ref}", line.directory))

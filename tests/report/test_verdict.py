@@ -5,6 +5,9 @@ from pathlib import Path
 
 import pytest
 
+from pkgupdate.builds.outcome import Build
+from pkgupdate.report.report import Report
+from pkgupdate.report.verdict import decide_verdict
 from tests.support.command_fixtures import isolated_home, run  # noqa: F401
 from tests.support.forks import POLICY, Fork, config_map
 
@@ -96,6 +99,8 @@ def test_only_the_first_number_of_a_version_is_major(fork, old, new, is_major):
 
 
 READER = role(rule("get", "secrets"), name="reader") + "---\n"
+RENAMED = READER.replace("reader", "viewer")
+IN_WEB = binding("admin", "a", kind="RoleBinding").replace("name: b", "name: b\n  namespace: web")
 PRIVILEGED = "securityContext: {privileged: true}"
 TEMPLATE = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: p\nspec:\n{{- if .Values.a }}\n  a: b\n"
 
@@ -107,6 +112,13 @@ TEMPLATE = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: p\nspec:\n{{- if .Valu
         (binding("admin", "a"), binding("admin", "a", "b"), "(admin for User/b)"),
         (READER, READER + binding("reader", "a"), "Secrets (through reader for User/a)"),
         (READER, READER + binding("reader", "a", kind="RoleBinding"), ""),
+        (READER + binding("reader", "a"), RENAMED + binding("viewer", "a"), ""),
+        (READER + binding("reader", "a"), RENAMED + binding("viewer", "a", "b"), "for User/b)"),
+        (IN_WEB, IN_WEB.replace("web", "kube-system"), "(admin for User/a)"),
+        (binding("admin", "a", kind="RoleBinding"), IN_WEB, ""),
+        (pod(), pod(container="securityContext: {capabilities: {add: [all]}}"), "(all in app)"),
+        (pod(), pod(container="securityContext: {capabilities: {add: [CAP_BPF]}}"), "CAP_BPF"),
+        (TEMPLATE + "  hostPID: true\n", TEMPLATE + "  hostPID: true\n" * 2, "(hostPID:)"),
         (role(rule("get", "pods")), role(rule("'*'", "pods")), "wildcard RBAC (* pods)"),
         (role(rule("get", "pods")), role(rule("bind", "roles", "x")), "(bind roles.x)"),
         (role(rule("get", "pods")), role(rule("get, list", "secrets")), "(get/list secrets)"),
@@ -183,6 +195,11 @@ def test_builds_that_did_not_run_need_a_review(fork):
     old = {"a.yaml": config_map(a=1), "kustomization.yaml": "resources: [a.yaml]\n"}
     prepare(fork, old, {"a.yaml": config_map(a=2)})
     assert names(fork, "--no-build") == ["not-checked"]
+
+
+def test_a_failed_build_needs_a_review_even_if_its_warning_is_ignored():
+    report = Report("update", builds=(Build("prod", "failed", "no such file"),))
+    assert decide_verdict(report).names == ["not-checked"]
 
 
 def test_a_run_has_the_reasons_of_all_packages(risky):

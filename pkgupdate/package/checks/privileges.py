@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import Final, NamedTuple
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.listing import abbreviate_names
@@ -20,6 +20,9 @@ from pkgupdate.references.index import Manifest
 _ROLES: Final = ("Role", "ClusterRole")
 _BINDINGS: Final = ("RoleBinding", "ClusterRoleBinding")
 _MAX_NAMED: Final = 4
+
+_RoleRef: TypeAlias = tuple[str, str]
+"""A role's kind and name."""
 
 
 class Privilege(NamedTuple):
@@ -40,9 +43,14 @@ def new_privileges(
     """
     before, after = list(before), list(after)
     changes = resource_changes(before, after)
-    added_roles = {(new.kind, new.name) for new in changes.added if new.kind in _ROLES}
+    added_roles = {}
+    for new in changes.added:
+        if new.kind in _ROLES:
+            replaced = _predecessors(new, changes.removed)
+            added_roles[new.kind, new.name] = [(role.kind, role.name) for role in replaced]
     for old, new in changes.added_and_edited:
-        if old and without_routine_fields(old.text) == without_routine_fields(new.text):
+        is_same = old and without_routine_fields(old.text) == without_routine_fields(new.text)
+        if is_same and new.kind != "RoleBinding":  # its namespace is what it gives access to
             continue
         # A renamed resource, or one in another namespace, gains only what its namesake lacked.
         earlier = [old] if old else _predecessors(new, changes.removed)
@@ -102,17 +110,22 @@ def _binding_privileges(
     earlier: Sequence[Manifest],
     binding: Manifest,
     all_resources: Callable[[], Iterable[Manifest]],
-    added_roles: set[tuple[str, str]],
+    added_roles: Mapping[_RoleRef, Sequence[_RoleRef]],
 ) -> list[Privilege]:
+    """added_roles: each added role, with the removed ones that it replaces."""
     role = _bound_role(binding)
-    known = {name for old in earlier if _bound_role(old) == role for name in _subjects(old)}
+    replaced_roles = added_roles.get(role, ())
+    known: set[str] = set()
+    for old in earlier:
+        if _bound_role(old) in (role, *replaced_roles) and not _has_moved(old, binding):
+            known.update(_subjects(old))
     subjects = ", ".join(name for name in _subjects(binding) if name not in known)
     role_kind, role_name = role
     if not subjects:
         return []
     if role_kind == "ClusterRole" and role_name in profiles.names("privileges", "admin_role"):
         return [Privilege("a binding to an admin role", f"{role_name} for {subjects}")]
-    if role in added_roles:
+    if role in added_roles and not replaced_roles:
         return []  # the role has its own finding
     # A RoleBinding confines a ClusterRole to one namespace.
     scope = "ClusterRole" if binding.kind == "ClusterRoleBinding" else "Role"
@@ -125,7 +138,15 @@ def _binding_privileges(
     return privileges
 
 
-def _bound_role(binding: Manifest) -> tuple[str, str]:
+def _has_moved(old: Manifest, new: Manifest) -> bool:
+    """Return whether a RoleBinding is in another namespace. An omitted one may be any."""
+    old_namespace = value_at_path(old.data, "metadata.namespace")
+    new_namespace = value_at_path(new.data, "metadata.namespace")
+    are_known = new.kind == "RoleBinding" and old_namespace and new_namespace
+    return bool(are_known and old_namespace != new_namespace)
+
+
+def _bound_role(binding: Manifest) -> _RoleRef:
     kind = value_at_path(binding.data, "roleRef.kind")
     return str(kind), str(value_at_path(binding.data, "roleRef.name"))
 
@@ -139,7 +160,8 @@ def _subjects(binding: Manifest) -> Iterator[str]:
 def _field_privileges(resource: Manifest) -> Iterator[Privilege]:
     for row in profiles.rows("privileges", "field"):
         for path, value in resource.values_matching_rule(row):
-            is_listed = "values" not in row or value in row["values"]
+            # Container runtimes accept a capability in any case.
+            is_listed = "values" not in row or str(value).upper() in row["values"]
             if not value or not is_listed or isinstance(value, dict | list):
                 continue
             keys = [segment for segment in path if isinstance(segment, str)]
@@ -155,12 +177,15 @@ def _template_privileges(
     before: Iterable[Manifest], after: Iterable[Manifest]
 ) -> Iterator[MergeWarning]:
     """Search the new lines of templates for words, because they cannot be parsed."""
-    old_lines = {(document.file, line) for document in before for line in _template_lines(document)}
+    # Lines are counted, since a second `privileged: true` is new too.
+    old_lines: dict[str, Counter[str]] = defaultdict(Counter)
+    for document in before:
+        old_lines[document.file].update(_template_lines(document))
     words_by_file: dict[str, Counter[str]] = defaultdict(Counter)
     for document in after:
-        new_lines = [
-            line for line in _template_lines(document) if (document.file, line) not in old_lines
-        ]
+        lines = Counter(_template_lines(document))
+        new_lines = lines - old_lines[document.file]
+        old_lines[document.file] -= lines
         if new_lines and not document.data:
             for word in profiles.names("privileges", "template_word"):
                 words_by_file[document.file][word] += any(word in line for line in new_lines)
