@@ -123,17 +123,28 @@ class RemoteBranch:
         if _changes(base, self.commit) != _changes(self._start, "HEAD"):
             return False
         # If that base has commits of its own, the branch brings more than these changes.
-        if _git("rev-parse", "--is-shallow-repository") == "true":
-            _ask_origin("fetch", *_FETCH_FLAGS, "--unshallow", "origin", self._ref)
+        self._fetch_history()
         return not _git("rev-list", "-1", base, f"^{self._start}")
 
     @property
     def has_reviewer_commit(self) -> bool:
-        """Whether someone else committed last to it, and it is not merged."""
-        if not self.commit or _committer(self.commit) == _committer("HEAD"):
+        """Whether someone else committed to it, and it is not merged."""
+        if not self.commit:
             return False
         # After a squash merge, only the locks show that the branch was merged.
-        return not self._changed_kptfiles("HEAD").isdisjoint(self._changed_kptfiles(self.commit))
+        if self._changed_kptfiles("HEAD").isdisjoint(self._changed_kptfiles(self.commit)):
+            return False
+        # The last commit may be a job's, such as a formatter's on top of a reviewer's.
+        self._fetch_history()
+        own = _committer("HEAD")
+        by_job = ("--fixed-strings", f"--committer=<{own}>")
+        last_update = _git("rev-list", "-1", *by_job, self.commit, "--", f"*{KPTFILE}")
+        later = (self.commit, "--not", self._start, last_update or self._start)
+        return bool(set(_git("log", "--format=%ce", *later, "--").splitlines()) - {own})
+
+    def _fetch_history(self) -> None:
+        if _git("rev-parse", "--is-shallow-repository") == "true":
+            _ask_origin("fetch", *_FETCH_FLAGS, "--unshallow", "origin", self._ref)
 
     def _changed_kptfiles(self, tip: str) -> set[str]:
         return set(_git("diff", "--name-only", self._start, tip, "--", f"*{KPTFILE}").splitlines())

@@ -15,7 +15,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.engine import reportable_error
 from pkgupdate.planning.release_age import UNKNOWN_AGE
 from pkgupdate.pull_requests.host import Description
-from pkgupdate.pull_requests.publish import BranchHistory, Proposal, describe, publish
+from pkgupdate.pull_requests.publish import BranchHistory, Proposal, describe, hand_over, publish
 from pkgupdate.report.markdown import render_markdown, render_verdict
 from pkgupdate.report.report import Report, with_unchecked
 from pkgupdate.report.verdict import Verdict, combine_verdicts, decide_verdict
@@ -120,6 +120,8 @@ class Job:
         is_unchanged = remote.has_same_files or (may_stay and remote.has_same_changes)
         is_finished = history.has_finished_at(remote.commit)
         if not is_unchanged and not is_finished and remote.has_reviewer_commit:
+            if self._host:
+                hand_over(self._host, history)
             for outcome in outcomes:
                 outcome.state = State.IN_REVIEW
                 outcome.reason = f"{branch} has a reviewer's commit and is left alone"

@@ -87,6 +87,7 @@ class Selection:
         if status.error:
             if self._minimum_age:  # an update must not slip past the check
                 raise status.error
+            outcome.held_back = f"newer versions may exist: {status.error.what}"
             return
         limit = f"the ref {explicit}" if explicit else f"the range {allowed}"
         self._check_target(outcome, status, repositories, limit)

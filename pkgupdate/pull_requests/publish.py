@@ -8,13 +8,14 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Callable, Collection, Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.commit import commit_title
 from pkgupdate.pull_requests.host import LABELS, Description, Host, PullRequest
 from pkgupdate.report.report import Report, with_unchecked
-from pkgupdate.report.verdict import CLEAN, Verdict
+from pkgupdate.report.verdict import CLEAN, REVIEW, Verdict
 
 if TYPE_CHECKING:
     from pkgupdate.settings.config import Config
@@ -139,6 +140,20 @@ def publish(
             problem = f"{error.what}: {error.why}"
     is_merged = merges and host.enable_auto_merge(request, proposal.commit, merge_method)
     return Published(request.url, merges, is_merged, problem)
+
+
+def hand_over(host: Host, history: BranchHistory) -> None:
+    """Stop merging a pull request that a person has added to. Raises PkgUpdateError.
+
+    The label records that this was done, so an auto-merge that they enable afterwards stays.
+    """
+    request = history.open_request
+    if request is None or LABELS[REVIEW] in request.labels:
+        return
+    if request.may_auto_merge:
+        host.disable_auto_merge(request)
+    with suppress(PkgUpdateError):  # a token may be allowed to open, but not to label
+        host.set_label(request, LABELS[REVIEW])
 
 
 def _has_description(request: PullRequest, wanted: Description) -> bool:

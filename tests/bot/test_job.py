@@ -1,8 +1,11 @@
 """The CI job: what it proposes, merges, leaves alone and reports."""
 
+from dataclasses import replace
+
 import pytest
 
-from pkgupdate.bot import job
+from pkgupdate.bot import job, selection
+from pkgupdate.errors import PkgUpdateError
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
 from tests.support.memory_host import MemoryHost
@@ -97,6 +100,37 @@ def test_a_reviewers_commit_is_kept_until_the_pull_request_is_closed(runner, hos
     assert runner.pushed() == theirs and "squash" not in host.calls
     host.change(0, state="closed", commit=theirs)
     assert "1 merging" in runner.job(AUTO)
+
+
+@pytest.mark.parametrize("is_last", [True, False])
+def test_a_reviewers_commit_withdraws_auto_merge_once(runner, host, monkeypatch, is_last):
+    runner.publish("v1.1.0")
+    runner.job(AUTO)
+    with monkeypatch.context() as reviewer:
+        reviewer.setenv("GIT_COMMITTER_EMAIL", "reviewer@example.org")
+        runner.edit({"b.yaml": config_map("mine", a=1)})
+    if not is_last:
+        runner.edit({"b.yaml": config_map("mine", a="formatted")})
+    git(runner.local, "push", "-q", "origin", "up-p")
+    theirs = runner.pushed()
+    assert "has a reviewer's commit" in runner.job(AUTO)
+    assert (host.requests[0].may_auto_merge, runner.pushed()) == (False, theirs)
+    assert host.requests[0].labels == ("pkgupdate:review",)
+
+    host.change(0, may_auto_merge=True)
+    runner.job(AUTO)
+    assert host.requests[0].may_auto_merge
+
+
+def test_a_package_whose_versions_cannot_be_listed_is_not_up_to_date(runner, monkeypatch):
+    package_statuses = selection.package_statuses
+
+    def without_listing(*words, **options):
+        error = PkgUpdateError("git-failed", "the listing timed out")
+        return [replace(s, error=error, newest=None) for s in package_statuses(*words, **options)]
+
+    monkeypatch.setattr(selection, "package_statuses", without_listing)
+    assert "| held back | newer versions may exist: the listing timed out" in runner.job()
 
 
 def test_a_second_step_targets_the_branch_of_the_job(runner, host):
