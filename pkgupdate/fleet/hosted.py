@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial
 from typing import Final
@@ -16,7 +17,7 @@ from pkgupdate.pull_requests.gitea import Gitea
 from pkgupdate.pull_requests.github import GitHub
 from pkgupdate.pull_requests.gitlab import GitLab
 from pkgupdate.pull_requests.host import Host, host_error
-from pkgupdate.pull_requests.publish import BranchHistory, Proposal, describe, publish
+from pkgupdate.pull_requests.publish import BranchHistory, Proposal, describe, hand_over, publish
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
@@ -86,6 +87,13 @@ class HostedRepository:
                 why=why,
                 hint="run again if someone else pushed; else check the branch protection rules",
             )
+
+
+def hand_over_branches(batch: Batch, settings: HandIn, branches: Iterable[str]) -> None:
+    """Withdraw auto-merge from branches that people have pushed to. Raises PkgUpdateError."""
+    host = _open_host(batch, settings)
+    for branch in branches:
+        hand_over(host, BranchHistory(host.find(branch)))
 
 
 def _open_host(batch: Batch, settings: HandIn) -> Host:

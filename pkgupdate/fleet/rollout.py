@@ -38,7 +38,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.listing import abbreviate_names
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.printable import printable
+from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import count
 from pkgupdate.report.fitting import WIDTH
 from pkgupdate.settings.config import load_config
@@ -175,6 +175,24 @@ class Rollout:
                 first = self._first_with_details.get(outcome.details, number)
                 self._first_with_details[outcome.details] = min(first, number)
                 yield replace(outcome, details=sys.intern(outcome.details))  # most are equal
+        if not dry_run:
+            self._hand_over_manual_branches()
+
+    def _hand_over_manual_branches(self) -> None:
+        """No verdict covers a person's commit, so the host must not merge it automatically."""
+        for number, outcome in self.outcomes.items():
+            package = self.packages[number]
+            if not (outcome.taken_over and package.group and package.group.hand_in.merge_method):
+                continue
+            from pkgupdate.fleet.hosted import hand_over_branches
+
+            batch = self._new_batch(uuid.uuid4().hex, package.survey, [], {}, dry_run=False)
+            try:
+                hand_over_branches(batch, package.group.hand_in, outcome.taken_over)
+            except PkgUpdateError as error:  # the outcome is already reported, and exits 1
+                name = package.survey.member.name
+                problem = f"{name} may merge a manual commit: {error.what}: {error.why}"
+                self.notes[f"auto-merge of {name}"] = printable(redact(problem))
 
     def package_pages(self, engine: Engine) -> dict[str, PackagePage]:
         """After a run, return the documents of the first package with each distinct report."""
@@ -227,25 +245,12 @@ class Rollout:
         needs = self._required_upstream_reads()
         name = uuid.uuid4().hex
         batches = []
-        for member, members in groups.items():
+        for members in groups.values():
             survey = self.packages[members[0]].survey
             orders = [self._orders[number] for number in members]
             followed = {o.fork.follows.repo for o in orders if o.fork.follows}
-            batches.append(
-                Batch(
-                    name,
-                    member,
-                    survey.branch,
-                    survey.tip,
-                    orders,
-                    {repo: needs[repo] for repo in sorted(followed)},
-                    self.flags,
-                    *self.identity,
-                    dry_run,
-                    self.detail,
-                    self.width,
-                )
-            )
+            own_needs = {repo: needs[repo] for repo in sorted(followed)}
+            batches.append(self._new_batch(name, survey, orders, own_needs, dry_run=dry_run))
         for batch, result in engine.map_unordered(update_repository, batches, only_reads=dry_run):
             for position, order in enumerate(batch.orders):
                 package = self.packages[order.number]
@@ -260,6 +265,23 @@ class Rollout:
                         (*_requests_with_manual_commits(package), *outcome.taken_over)
                     )
                     yield order.number, _with_branch_details(outcome, package, tuple(taken))
+
+    def _new_batch(
+        self, run: str, survey: Survey, orders: Sequence[Order], needs: Needs, *, dry_run: bool
+    ) -> Batch:
+        return Batch(
+            run,
+            survey.member,
+            survey.branch,
+            survey.tip,
+            orders,
+            needs,
+            self.flags,
+            *self.identity,
+            dry_run,
+            self.detail,
+            self.width,
+        )
 
     def _make_update_task(self, number: int) -> Order:
         package = self.packages[number]

@@ -1,5 +1,6 @@
 """Verdicts, builds, release ages and hosts in a fleet."""
 
+from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -53,6 +54,20 @@ def test_a_host_merges_clean_updates_and_remembers_declined_ones(fleet, run, mon
     fleet.add_to_inventory(f"{GROUP}  handIn: {{host: gitlab, autoMerge: true}}\n")
     assert [p["state"] for p in packages(run)] == ["merging", "declined", "handed in"]
     assert not fleet.branches("team-1")
+
+
+def test_a_manual_commit_withdraws_auto_merge(fleet, run, monkeypatch):
+    hosts = defaultdict(MemoryHost)
+    monkeypatch.setattr(hosted, "_open_host", lambda batch, _: hosts[batch.member.name])
+    monkeypatch.setattr(engine, "_start_local_pool", lambda *_: (ThreadPoolExecutor(1), lambda: 1))
+    fleet.add_to_inventory(f"{GROUP}  handIn: {{host: gitlab, autoMerge: true}}\n")
+    run("update")
+    (host,) = (host for name, host in hosts.items() if "team-0" in name)
+    fleet.commit("team-0", host.branches[0], "notes.txt", "mine")
+    run("plan")
+    assert host.requests[0].may_auto_merge
+    assert packages(run)[0]["state"] == "taken over"
+    assert not host.requests[0].may_auto_merge
 
 
 @pytest.mark.parametrize(
