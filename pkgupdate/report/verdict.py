@@ -107,6 +107,9 @@ def decide_verdict(report: Report) -> Verdict:
             reasons.append(Reason(NOT_CHECKED, f"build {build.report_line}"))
     for line in filter(_changes_major_version, report.packages):
         reasons.append(Reason(MAJOR_VERSION, f"{line.from_ref} → {line.to_ref}", line.directory))
+    for line in filter(_may_change_major_version, report.packages):
+        message = f"{line.to_ref} may be a major version, since the package was at a commit"
+        reasons.append(Reason(MAJOR_VERSION, message, line.directory))
     return Verdict(tuple(reason for reason in reasons if reason.name not in report.waived))
 
 
@@ -179,6 +182,14 @@ def _warning_reasons(report: Report) -> Iterator[Reason]:
 def _owning_package(file: str, packages: Sequence[PackageLine]) -> str:
     around = [line.directory for line in packages if file.startswith(f"{line.directory}/")]
     return max(around, key=len, default="")
+
+
+def _may_change_major_version(package: PackageLine) -> bool:
+    """Return whether it moves from a commit, whose version is unknown, to a later release."""
+    if package.from_commit == package.to_commit or is_commit_id(package.to_ref):
+        return False
+    new = parse_version(package.to_ref)
+    return is_commit_id(package.from_ref) and new is not None and not new.is_date
 
 
 def _changes_major_version(package: PackageLine) -> bool:

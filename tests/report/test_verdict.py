@@ -98,6 +98,12 @@ def test_only_the_first_number_of_a_version_is_major(fork, old, new, is_major):
     assert names(fork) == (["major-version"] if is_major else [])
 
 
+def test_a_step_from_a_commit_to_a_version_may_be_major(fork):
+    fork.get(fork.release({"a.yaml": config_map(a=1)}, "v1.0.0"))
+    fork.release({"a.yaml": config_map(a=2)}, "v2.0.0")
+    assert names(fork) == ["major-version"]
+
+
 READER = role(rule("get", "secrets"), name="reader") + "---\n"
 RENAMED = READER.replace("reader", "viewer")
 IN_WEB = binding("admin", "a", kind="RoleBinding").replace("name: b", "name: b\n  namespace: web")
