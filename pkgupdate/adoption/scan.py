@@ -23,7 +23,7 @@ from pkgupdate.adoption.mentions import (
 )
 from pkgupdate.adoption.scripts import Command, read_commands
 from pkgupdate.adoption.vendir import vendir_sources
-from pkgupdate.lines import is_blank_or_comment
+from pkgupdate.lines import is_blank_or_comment, plain_lines
 from pkgupdate.package.checks.context import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below
 from pkgupdate.references.fields import field_values
@@ -263,7 +263,7 @@ class Scan:
 
     def _from_headers(self, left: Set[str]) -> Iterator[Proposal]:
         for path in sorted(left):
-            lines = self._read(path).splitlines()
+            lines = plain_lines(self._read(path))
             header = takewhile(lambda line: is_blank_or_comment(line.removeprefix("---")), lines)
             for command in read_commands("\n".join(header)):
                 sources = sources_in(command, self._chart_repositories)

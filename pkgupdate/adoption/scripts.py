@@ -8,6 +8,8 @@ from collections.abc import Iterator, Mapping
 from itertools import groupby
 from typing import Final, NamedTuple
 
+from pkgupdate.lines import plain_lines
+
 _ASSIGNMENT: Final = re.compile(
     r"\s*(?:(?:export|local|readonly)\s+|-e\s+)?([A-Za-z_]\w*)\s*(?:::|[:?])?=\s*(.*)"
 )
@@ -75,7 +77,7 @@ def _without_computed_versions(text: str) -> str:
 
 def _joined_lines(text: str) -> Iterator[Command]:
     first, pending = 1, ""
-    for number, line in enumerate(text.splitlines(), 1):
+    for number, line in enumerate(plain_lines(text), 1):
         if not pending:
             first = number
         pending += line

@@ -11,6 +11,7 @@ from pkgupdate.bot.runner import branch_of_job
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.lines import plain_lines
 from pkgupdate.pull_requests.commands import last_lines, run_command
 
 _FETCH_FLAGS: Final = ("--quiet", "--no-tags", "--no-recurse-submodules")
@@ -140,14 +141,16 @@ class RemoteBranch:
         by_job = ("--fixed-strings", f"--committer=<{own}>")
         last_update = _git("rev-list", "-1", *by_job, self.commit, "--", f"*{KPTFILE}")
         later = (self.commit, "--not", self._start, last_update or self._start)
-        return bool(set(_git("log", "--format=%ce", *later, "--").splitlines()) - {own})
+        committers = plain_lines(_git("log", "--format=%ce", *later, "--"))
+        return bool(set(committers) - {own})
 
     def _fetch_history(self) -> None:
         if _git("rev-parse", "--is-shallow-repository") == "true":
             _ask_origin("fetch", *_FETCH_FLAGS, "--unshallow", "origin", self._ref)
 
     def _changed_kptfiles(self, tip: str) -> set[str]:
-        return set(_git("diff", "--name-only", self._start, tip, "--", f"*{KPTFILE}").splitlines())
+        names = _git("diff", "--name-only", self._start, tip, "--", f"*{KPTFILE}")
+        return set(plain_lines(names))
 
     def push(self) -> None:
         """Replace it with HEAD, unless someone has pushed since it was fetched."""

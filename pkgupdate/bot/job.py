@@ -18,7 +18,7 @@ from pkgupdate.pull_requests.host import Description
 from pkgupdate.pull_requests.publish import BranchHistory, Proposal, describe, hand_over, publish
 from pkgupdate.report.markdown import render_markdown, render_verdict
 from pkgupdate.report.report import Report, with_unchecked
-from pkgupdate.report.verdict import Verdict, combine_verdicts, decide_verdict
+from pkgupdate.report.verdict import UpdateVerdict, combine_verdicts, decide_verdict
 
 _MARKER_ROOM: Final = 100
 _KEY_ROOM: Final = 13
@@ -144,7 +144,9 @@ class Job:
             outcome.state = State.MERGED if published.is_merged else state
             outcome.url, outcome.reason = published.url, published.problem
 
-    def _describe(self, branch: str, reports: Sequence[Report], verdict: Verdict) -> Description:
+    def _describe(
+        self, branch: str, reports: Sequence[Report], verdict: UpdateVerdict
+    ) -> Description:
         text = "\n".join(map(render_markdown, reports))
         if len(reports) > 1:
             text = f"{render_verdict(verdict)}\n\n{text}"

@@ -13,6 +13,7 @@ from pkgupdate.bot.job import Job, JobOptions
 from pkgupdate.bot.runner import write_results
 from pkgupdate.bot.summary import State, render_summary
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.lines import plain_lines
 from pkgupdate.planning.release_age import duration_seconds
 from pkgupdate.printable import printable, sanitize_lines
 from pkgupdate.pull_requests.host import merge_method
@@ -77,6 +78,6 @@ def _parse_options(arguments: Sequence[str] | None) -> JobOptions:
         parser.error(f"minimum-release-age must be {error}")
     if method and (not given.branch or given.requests == "none"):
         parser.error("auto-merge needs a branch and pull requests")
-    lines = [line.strip() for text in given.packages for line in text.splitlines()]
+    lines = [line.strip() for text in given.packages for line in plain_lines(text)]
     packages = [line for line in lines if line]
     return JobOptions(packages, given.range, given.branch, given.requests, method, minimum_age)

@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.builds.usage import Reader
 from pkgupdate.file_names import YAML_SUFFIXES
+from pkgupdate.lines import plain_lines
 from pkgupdate.package.model.sources import is_below
 
 _APIS: Final = (
@@ -49,7 +50,7 @@ def with_gitops_users(
 
     def remote_urls() -> list[str]:
         settings = os.fsdecode(run_git("config", "--get-regexp", r"^remote\..*\.url$"))
-        return [line.partition(" ")[2] for line in settings.splitlines()]
+        return [line.partition(" ")[2] for line in plain_lines(settings)]
 
     return with_gitops_files(users, package, paths, matches, remote_urls)
 

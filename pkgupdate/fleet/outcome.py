@@ -17,7 +17,7 @@ from pkgupdate.report.report import NAMES
 if TYPE_CHECKING:
     from pkgupdate.fleet.inventory import Member
     from pkgupdate.fleet.survey import Fork
-    from pkgupdate.report.verdict import Verdict
+    from pkgupdate.report.verdict import UpdateVerdict
     from pkgupdate.review.page import PackagePage
     from pkgupdate.upstream.refs import ResolvedRef
 
@@ -80,7 +80,7 @@ class PackageOutcome:
     answer: str = ""
     taken_over: tuple[str, ...] = ()
     error: PkgUpdateError | None = None
-    verdict: Verdict | None = None
+    verdict: UpdateVerdict | None = None
     note: str = ""
 
 

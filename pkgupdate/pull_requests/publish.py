@@ -15,7 +15,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.commit import commit_title
 from pkgupdate.pull_requests.host import LABELS, Description, Host, PullRequest
 from pkgupdate.report.report import Report, with_unchecked
-from pkgupdate.report.verdict import CLEAN, REVIEW, Verdict
+from pkgupdate.report.verdict import CLEAN, REVIEW, UpdateVerdict
 
 if TYPE_CHECKING:
     from pkgupdate.settings.config import Config
@@ -31,7 +31,7 @@ class Proposal(NamedTuple):
     branch: str
     commit: str
     description: Description
-    verdict: Verdict
+    verdict: UpdateVerdict
 
 
 class Published(NamedTuple):

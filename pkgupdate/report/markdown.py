@@ -45,7 +45,7 @@ from pkgupdate.report.report import (
     package_line,
     step_text,
 )
-from pkgupdate.report.verdict import Verdict, decide_verdict, shows_verdict
+from pkgupdate.report.verdict import UpdateVerdict, decide_verdict, shows_verdict
 from pkgupdate.report.warnings import group_warnings
 from pkgupdate.upstream.remote import Remote, parse_remote
 
@@ -85,7 +85,7 @@ def render_markdown(report: Report) -> str:
     return "\n\n".join(filter(None, blocks)) + "\n"
 
 
-def render_verdict(verdict: Verdict) -> str:
+def render_verdict(verdict: UpdateVerdict) -> str:
     """Render the verdict with its reasons."""
     if not verdict.reasons:
         return "**Verdict: clean.**"

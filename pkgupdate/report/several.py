@@ -39,7 +39,7 @@ from pkgupdate.report.report import (
 )
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import BY_VERBOSE, render_text_details
-from pkgupdate.report.verdict import Verdict, review_lines, shows_verdict, verdict_of_run
+from pkgupdate.report.verdict import UpdateVerdict, review_lines, shows_verdict, verdict_of_run
 
 KIND: Final = "ReportList"
 _NONE: Final = "-"
@@ -86,7 +86,7 @@ def render_text(
         "\n".join([*filter(None, [page.title(head)]), *rows]),
         "\n".join(f"build {b.report_line}" for p in packages if p.report for b in p.report.builds),
         "\n".join(f"note: {note}" for note in _package_notes(packages)),
-        "\n".join(review_lines(verdict_of_run(packages) or Verdict())),
+        "\n".join(review_lines(verdict_of_run(packages) or UpdateVerdict())),
         page.title(summary_line(packages)),
         "\n".join(f"next: {step}" for step in next_steps),
     ]
@@ -221,7 +221,7 @@ def render_json(packages: Sequence[PackageReport]) -> str:
 def report_list_json(
     packages: Sequence[tuple[str, dict[str, Any] | None, PkgUpdateError | None]],
     *,
-    verdict: Verdict | None = None,
+    verdict: UpdateVerdict | None = None,
 ) -> str:
     """Combine the JSON reports or errors of several packages into one document."""
     data: dict[str, Any] = {
@@ -243,7 +243,7 @@ def summary_line(packages: Sequence[PackageReport]) -> str:
     return f"{counts_line(packages)} {verdict.sentence}" if verdict else counts_line(packages)
 
 
-def _shown_verdict(packages: Sequence[PackageReport]) -> Verdict | None:
+def _shown_verdict(packages: Sequence[PackageReport]) -> UpdateVerdict | None:
     has_updates = any(shows_verdict(package.report) for package in packages if package.report)
     return verdict_of_run(packages) if has_updates else None
 

@@ -52,7 +52,7 @@ class Reason(NamedTuple):
         return printable(": ".join(filter(None, (self.package, where, self.message))))
 
 
-class Verdict(NamedTuple):
+class UpdateVerdict(NamedTuple):
     """An update is clean if there is no reason to review it."""
 
     reasons: tuple[Reason, ...] = ()
@@ -77,9 +77,11 @@ class Verdict(NamedTuple):
         """The end of a summary line."""
         return f"Verdict: {self.text}."
 
-    def of_package(self, directory: str) -> Verdict:
+    def of_package(self, directory: str) -> UpdateVerdict:
         """Return the verdict of one package, without its subpackages."""
-        return Verdict(tuple(reason for reason in self.reasons if reason.package == directory))
+        return UpdateVerdict(
+            tuple(reason for reason in self.reasons if reason.package == directory)
+        )
 
     def to_json(self) -> dict[str, Any]:
         """Return the verdict as plain data."""
@@ -91,7 +93,7 @@ def has_verdict(report: Report) -> bool:
     return report.command in _UPDATE_COMMANDS and bool(report.packages)
 
 
-def decide_verdict(report: Report) -> Verdict:
+def decide_verdict(report: Report) -> UpdateVerdict:
     """Return the verdict of an update. It depends on nothing but the report."""
     reasons = [*_collision_reasons(report), *_warning_reasons(report)]
     for finding in report.review_reasons:
@@ -110,18 +112,18 @@ def decide_verdict(report: Report) -> Verdict:
     for line in filter(_may_change_major_version, report.packages):
         message = f"{line.to_ref} may be a major version, since the package was at a commit"
         reasons.append(Reason(MAJOR_VERSION, message, line.directory))
-    return Verdict(tuple(reason for reason in reasons if reason.name not in report.waived))
+    return UpdateVerdict(tuple(reason for reason in reasons if reason.name not in report.waived))
 
 
-def verdict_of_outcome(report: Report | None, error: PkgUpdateError | None) -> Verdict:
+def verdict_of_outcome(report: Report | None, error: PkgUpdateError | None) -> UpdateVerdict:
     """Return the verdict of an update that may have failed. A failure is never clean."""
     reasons = decide_verdict(report).reasons if report else ()
     if error:
         reasons += (Reason(ERROR, f"error[{error.code}]"),)
-    return Verdict(reasons)
+    return UpdateVerdict(reasons)
 
 
-def verdict_of_run(packages: Sequence[PackageReport]) -> Verdict | None:
+def verdict_of_run(packages: Sequence[PackageReport]) -> UpdateVerdict | None:
     """Return the verdict of several updates; None if the reports are about something else."""
     if not all(has_verdict(package.report) for package in packages if package.report):
         return None
@@ -130,14 +132,14 @@ def verdict_of_run(packages: Sequence[PackageReport]) -> Verdict | None:
     )
 
 
-def combine_verdicts(verdicts: Iterable[tuple[str, Verdict]]) -> Verdict:
+def combine_verdicts(verdicts: Iterable[tuple[str, UpdateVerdict]]) -> UpdateVerdict:
     """Combine the verdicts of packages, each given with its folder."""
     reasons = []
     for folder, verdict in verdicts:
         for reason in verdict.reasons:
             package = f"{folder}/{reason.package}" if reason.package else folder
             reasons.append(reason._replace(package=package))
-    return Verdict(tuple(reasons))
+    return UpdateVerdict(tuple(reasons))
 
 
 def summary_line(report: Report) -> str:
@@ -152,7 +154,7 @@ def shows_verdict(report: Report) -> bool:
     return has_verdict(report) and not has_nothing_to_do(report)
 
 
-def review_lines(verdict: Verdict) -> Iterator[str]:
+def review_lines(verdict: UpdateVerdict) -> Iterator[str]:
     """Yield the new privileges. A text report shows every other reason elsewhere."""
     for reason in verdict.reasons:
         if reason.name == NEW_PRIVILEGES:

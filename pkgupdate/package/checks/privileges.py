@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
+from pkgupdate.lines import plain_lines
 from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.warnings import NEW_PRIVILEGES, MergeWarning
 from pkgupdate.package.checks.excerpts import without_routine_fields
@@ -197,4 +198,4 @@ def _template_privileges(
 def _template_lines(document: Manifest) -> list[str]:
     if "{{" not in document.text or "kind:" not in document.text:
         return []
-    return [line.strip() for line in document.text.splitlines()]
+    return [line.strip() for line in plain_lines(document.text)]
