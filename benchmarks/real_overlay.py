@@ -1,9 +1,10 @@
 """Time the update of a real package that one local overlay uses, beside kpt and without builds.
 
-    python benchmarks/real_overlay.py REPOSITORY DIRECTORY OLD NEW BASE [--runs 3]
+    python benchmarks/real_overlay.py REPOSITORY DIRECTORY OLD NEW BASE [--mirror URL CLONE]
 
 The package is made as in real_packages.py, but has no local edit. BASE is the kustomization in it
 that the overlay starts from. Memory is that of the largest process, which may be kustomize.
+Nothing uses the network, so `--mirror` must name a clone for the upstream of a subpackage.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ import tempfile
 from pathlib import Path
 
 from real_packages import make
-from synthetic import git
+from synthetic import GIT_ENVIRONMENT, git
 from timing import interleaved
 
 
@@ -27,6 +28,14 @@ def add_overlay(use: Path, base: str) -> None:
     git(use, "commit", "-qm", "overlay")
 
 
+def read_from_clone(url: str, clone: Path) -> None:
+    """Make all later Git commands fetch an address from a clone."""
+    number = int(GIT_ENVIRONMENT["GIT_CONFIG_COUNT"])
+    GIT_ENVIRONMENT[f"GIT_CONFIG_KEY_{number}"] = f"url.file://{clone.resolve()}.insteadOf"
+    GIT_ENVIRONMENT[f"GIT_CONFIG_VALUE_{number}"] = url
+    GIT_ENVIRONMENT["GIT_CONFIG_COUNT"] = str(number + 1)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("repository", type=Path)
@@ -34,7 +43,10 @@ def main() -> None:
     parser.add_argument("versions", nargs=2, metavar="VERSION")
     parser.add_argument("base")
     parser.add_argument("--runs", type=int, default=3)
+    parser.add_argument("--mirror", nargs=2, action="append", default=[], metavar=("URL", "CLONE"))
     options = parser.parse_args()
+    for url, clone in options.mirror:
+        read_from_clone(url, Path(clone))
     update = [sys.executable, "-m", "pkgupdate", "update", "pkg@v2"]
     commands = {
         "kpt": ["kpt", "pkg", "update", "pkg@v2"],
