@@ -55,7 +55,8 @@ def test_fleet_uses_the_range_of_a_repository(released):
     released.get("v1.0.0", {"../pkgupdate.yaml": f"{POLICY}range: patch\n"})
     released.ok("fleet", "discover", f"file://{released.local}")
     out = released.ok("fleet", "plan")
-    assert "v1.0.1" in out and "v2.0.0" not in out
+    assert "data.version v1.0.0 → v1.0.1" in out
+    assert "local:p: v2.0.0 is outside the range patch" in out
 
 
 @pytest.mark.parametrize("text", ["minr", "v1.0.0", "'^1,'"])
