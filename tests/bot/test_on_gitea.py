@@ -13,6 +13,7 @@ def test_clean_releases_merge_and_the_others_wait(runner, tmp_path, monkeypatch)
     with running_gitea(tmp_path / "gitea") as gitea:
         git(runner.local, "remote", "set-url", "origin", gitea.address("config"))
         git(runner.local, "push", "-q", "origin", "main")
+        gitea.wait_for_first_push("config")
         gitea.require_check("config")
         monkeypatch.setenv("GITEA_ACTIONS", "true")
         monkeypatch.setenv("GITHUB_SERVER_URL", f"http://127.0.0.1:{gitea.port}")

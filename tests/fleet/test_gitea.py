@@ -24,6 +24,7 @@ def gitea(fleet: Fleet, tmp_path: Path) -> Iterator[Gitea]:
         for repository in ("catalog", "team-0", "team-1", "team-2"):
             fleet.git(repository, "push", "--quiet", f"{address}/{repository}.git", "--all")
             fleet.git(repository, "push", "--quiet", f"{address}/{repository}.git", "--tags")
+            server.wait_for_first_push(repository)
         config = Path(os.environ["GIT_CONFIG_GLOBAL"])
         config.write_text(
             f'[url "{address}/"]\n\tinsteadOf = {BASE}/\n'

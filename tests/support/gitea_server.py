@@ -61,6 +61,11 @@ class Gitea(NamedTuple):
         """Return a repository's URL, with credentials."""
         return f"http://{USER}@127.0.0.1:{self.port}/bob/{repository}.git"
 
+    def wait_for_first_push(self, repository: str) -> None:
+        """Gitea handles a push in the background, and until then has no pull requests page."""
+        while self.ask(repository)["empty"]:
+            time.sleep(0.05)
+
     def new_token(self) -> str:
         """Return a token with the scopes that docs/unattended.md names."""
         request = urllib.request.Request(
@@ -117,5 +122,5 @@ def running_gitea(folder: Path) -> Iterator[Gitea]:
             time.sleep(0.05)
         yield Gitea(port)
     finally:
-        server.terminate()
+        server.kill()  # a graceful shutdown can hang right after the start
         server.wait()
