@@ -89,6 +89,16 @@ class Gitea(NamedTuple):
         commit = self.ask(f"{repository}/pulls/{number}")["head"]["sha"]
         self.ask(f"{repository}/statuses/{commit}", state="success", context="ci")
 
+    def decline(self, repository: str, number: int) -> None:
+        """Delete a pull request's branch, and wait until Gitea has closed it.
+
+        That happens in the background, and would also close a new one from the same branch.
+        """
+        request = f"{repository}/pulls/{number}"
+        self.ask(f"{repository}/branches/{self.ask(request)['head']['label']}", "DELETE")
+        while self.ask(request)["state"] != "closed":
+            time.sleep(0.05)
+
     def is_merged_within(self, seconds: float, repository: str, number: int) -> bool:
         """Wait for a scheduled merge."""
         end = time.monotonic() + seconds
