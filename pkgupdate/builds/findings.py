@@ -12,7 +12,7 @@ from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.targets import Target
 from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.warnings import NOT_CHECKED, MergeWarning, apply_warning_rules, is_waived
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, is_waived, not_checked
 from pkgupdate.paths import Path
 from pkgupdate.printable import printable
 from pkgupdate.references.files import relative_path
@@ -105,7 +105,7 @@ class Findings:
         """Record that no build ran, although the update affects some."""
         message = f"builds were skipped: {why}"
         self.add_note(message)
-        self._review_reasons.append(MergeWarning(NOT_CHECKED, "", "", (), message))
+        self._review_reasons.append(not_checked(message))
 
     def note_unused(self, targets: Sequence[Target]) -> None:
         """Say which kustomizations were left out on purpose."""

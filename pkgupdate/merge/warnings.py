@@ -94,6 +94,11 @@ def apply_warning_rules(warnings: Iterable[MergeWarning], policy: Policy) -> lis
     return kept
 
 
+def not_checked(message: str) -> MergeWarning:
+    """Return the reason that some part of an update could not be checked."""
+    return MergeWarning(NOT_CHECKED, "", "", (), message)
+
+
 def is_waived(reason: str, policy: Policy, resource: str = "", file: str = "") -> bool:
     """Return whether the policy waives a reason for a review. `check: "*"` does not."""
     for rule in policy.warning_rules:

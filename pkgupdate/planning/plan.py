@@ -15,7 +15,7 @@ from pkgupdate.journal.state import (
     require_no_unfinished_change,
 )
 from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
+from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error, not_checked
 from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
@@ -249,7 +249,6 @@ def plan_tree(
 
 def _check_policy(plan: Plan, local: Tree, options: UpdateOptions) -> None:
     from pkgupdate.planning.policy_notes import ineffective_policy_notes
-    from pkgupdate.planning.review_reasons import not_checked
 
     inputs = local, plan.changes, plan.decisions, options
     notes = list(ineffective_policy_notes(*inputs))
@@ -264,7 +263,7 @@ def _add_review_reasons(plan: Plan, workspace: Workspace, options: UpdateOptions
 
     reasons = review_reasons.privileges_of_changes(plan.changes, lambda: workspace.tree(""))
     for function in plan.skipped_functions:
-        reasons.append(review_reasons.not_checked(f"the function {function} did not run"))
+        reasons.append(not_checked(f"the function {function} did not run"))
     reasons += plan.review_reasons
     plan.review_reasons = review_reasons.without_waived(reasons, options.policy)
     plan.waived = review_reasons.waived_everywhere(options.policy)

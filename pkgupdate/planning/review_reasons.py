@@ -10,7 +10,6 @@ from pkgupdate import profiles
 from pkgupdate.document.encoding import decode
 from pkgupdate.merge.warnings import (
     NEW_PRIVILEGES,
-    NOT_CHECKED,
     REVIEW_REASONS,
     MergeWarning,
     is_waived,
@@ -21,11 +20,6 @@ if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import FileState, Tree
     from pkgupdate.references.index import Manifest
-
-
-def not_checked(message: str) -> MergeWarning:
-    """Return the reason that some part of an update could not be checked."""
-    return MergeWarning(NOT_CHECKED, "", "", (), message)
 
 
 def without_waived(reasons: Iterable[MergeWarning], policy: Policy) -> list[MergeWarning]:

@@ -20,7 +20,7 @@ from pkgupdate.package.package_merge import check_result, merge_trees
 from pkgupdate.package.tree import Tree, read_file_state
 from pkgupdate.planning.customized import mirror_notes, stale_namespace_warnings
 from pkgupdate.planning.package_rules import PackageRules
-from pkgupdate.planning.trees import changed_tree
+from pkgupdate.planning.trees import changed_paths, changed_tree
 from pkgupdate.settings.customization import Customization
 
 
@@ -109,9 +109,8 @@ def _namespace_moves(
 
 
 def _differences(before: Tree, after: Tree) -> Iterator[FileChange]:
-    for path in sorted(before.entries.keys() | after.entries.keys()):
-        if before.entries.get(path) != after.entries.get(path):
-            yield FileChange(path, read_file_state(before, path), read_file_state(after, path))
+    for path in changed_paths(before, after):
+        yield FileChange(path, read_file_state(before, path), read_file_state(after, path))
 
 
 def _partly_followed_rules(

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import NOT_CHECKED, MergeWarning
+from pkgupdate.merge.warnings import MergeWarning, not_checked
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import WHOLE, count, one_line
 from pkgupdate.report.message import DOCUMENT, decision_message, is_breaking_crd_change, winner_name
@@ -512,8 +512,7 @@ def report_plan(
 
 def with_unchecked(report: Report, message: str) -> Report:
     """Return the report with one more thing that could not be checked."""
-    reason = MergeWarning(NOT_CHECKED, "", "", (), message)
-    return report._replace(review_reasons=(*report.review_reasons, reason))
+    return report._replace(review_reasons=(*report.review_reasons, not_checked(message)))
 
 
 def _describe_up_to_date(plan: Plan) -> str:

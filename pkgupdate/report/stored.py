@@ -13,7 +13,7 @@ from pkgupdate.merge.decisions import Kind, MatchedBy, Place, Rule, Ruling, Subj
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import REVIEW_REASONS, MergeWarning
+from pkgupdate.merge.warnings import REVIEW_REASONS, MergeWarning, not_checked
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.paths import Path, Wildcard, parse_pattern
 from pkgupdate.report.as_json import SIDES
@@ -64,7 +64,7 @@ def _with_stored_verdict(report: Report, verdict: Mapping[str, Any]) -> Report:
 
 def _migrated(report: Report) -> Report:
     """Find the reasons of a plan without a verdict, which has only a note for skipped builds."""
-    from pkgupdate.planning.review_reasons import not_checked, privileges_of_changes
+    from pkgupdate.planning.review_reasons import privileges_of_changes
     from pkgupdate.planning.trees import changed_tree
 
     reasons = privileges_of_changes(
