@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from pkgupdate.api import plan as plan
     from pkgupdate.api import update as update
     from pkgupdate.errors import PkgUpdateError as PkgUpdateError
+    from pkgupdate.field_paths import parse_pattern as parse_path
     from pkgupdate.merge.decisions import Decision as Decision
     from pkgupdate.merge.decisions import Kind as Kind
     from pkgupdate.merge.policy import OnConflict as OnConflict
@@ -24,7 +25,6 @@ if TYPE_CHECKING:
     from pkgupdate.merge.warnings import MergeWarning as MergeWarning
     from pkgupdate.package.changes import FileChange as FileChange
     from pkgupdate.package.changes import PackageMerge as PackageMerge
-    from pkgupdate.paths import parse_pattern as parse_path
     from pkgupdate.schema.entries import SchemaEntry as SchemaEntry
     from pkgupdate.schema.schema import ListRule as ListRule
 
@@ -46,7 +46,7 @@ _HOMES = {
     "adopt": "api",
     "merge_package": "api",
     "merge_yaml": "api",
-    "parse_path": "paths",
+    "parse_path": "field_paths",
     "plan": "api",
     "update": "api",
 }

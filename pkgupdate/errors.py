@@ -16,7 +16,7 @@ class Location(NamedTuple):
     file: path as the user knows it (relative to the package or the working directory).
     line: 1-based line in that file.
     resource: `group/Kind/namespace/name` as in reports.
-    path: field path in the grammar of `pkgupdate.paths`.
+    path: field path in the grammar of `pkgupdate.field_paths`.
     """
 
     file: str = ""

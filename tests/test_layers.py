@@ -10,26 +10,16 @@ import pytest
 
 PROGRAM = Path(__file__).parents[1] / "pkgupdate"
 LAYERS = (
-    (
-        "errors",
-        "file_names",
-        "lines",
-        "listing",
-        "locks",
-        "preload",
-        "regex",
-        "repository",
-        "scratch",
-    ),
-    ("paths",),
+    ("errors",),
+    ("util",),
+    ("field_paths",),
     ("profiles",),
-    ("credentials",),
-    ("limits", "printable", "user_folders"),
+    # Every layer redacts plain text. Finding a Secret's values needs the YAML parser.
+    ("secrets.credentials",),
+    ("secrets.printable",),
     ("upstream", "schema"),
     ("document",),
-    ("secret_lines",),
     ("secrets",),
-    ("secret_words",),
     ("matching", "references"),
     ("merge",),
     ("kptfile", "settings"),
@@ -42,11 +32,11 @@ LAYERS = (
     ("inspect",),
     ("git",),
     ("history",),
-    ("review", "pull_requests"),
-    ("fleet",),
+    ("review",),
     ("krm",),
     ("operations",),
     ("bot",),
+    ("fleet",),
     ("api", "cli"),
 )
 # Modules that are not listed form the data model, which every stage may import.
@@ -70,8 +60,13 @@ def imported_parts(file: Path) -> set[str]:
             else [alias.name for alias in node.names]
         )
     }
-    parts = [name.split(".") for name in names]
-    return {part[1] for part in parts if part[0] == "pkgupdate" and len(part) > 1} & RANK.keys()
+    return {part_of(name) for name in names if name.startswith("pkgupdate.")}
+
+
+def part_of(module: str) -> str:
+    """Return the entry of `LAYERS` that a module belongs to."""
+    names = module.split(".")[1:]
+    return ".".join(names[:2]) if ".".join(names[:2]) in RANK else names[0]
 
 
 def modules() -> dict[str, Path]:
@@ -82,6 +77,9 @@ def modules() -> dict[str, Path]:
         ): file
         for file in PROGRAM.rglob("*.py")
     }
+
+
+MODULES = modules()
 
 
 def imported_modules(file: Path, known: Mapping[str, Path]) -> set[str]:
@@ -111,7 +109,9 @@ def test_there_are_no_import_cycles() -> None:
 
 @pytest.mark.parametrize("part", RANK)
 def test_layer_imports_only_from_lower_layers(part: str) -> None:
-    for file in (PROGRAM / part).rglob("*.py") if part in FOLDERS else [PROGRAM / f"{part}.py"]:
+    own_modules = [name for name in MODULES if name != "pkgupdate" and part_of(name) == part]
+    assert own_modules
+    for file in map(MODULES.get, own_modules):
         for other in imported_parts(file) - {part}:
             assert RANK[other] < RANK[part], f"{file.relative_to(PROGRAM)} imports {other}"
 
@@ -158,18 +158,14 @@ def test_architecture_page_maps_commands_to_folders() -> None:
 
 def test_every_module_belongs_to_a_layer() -> None:
     modules = {path.stem for path in PROGRAM.glob("[!_]*.py")}
-    assert FOLDERS | modules == set(RANK)
+    assert FOLDERS | modules == {part.partition(".")[0] for part in RANK}
 
 
-def test_the_page_names_every_folder_and_only_files_that_exist() -> None:
+def test_the_page_names_every_entry_once_and_only_files_that_exist() -> None:
     page = (PROGRAM.parent / "docs" / "architecture.md").read_text()
-    headings = {
-        word.strip("`")
-        for line in page.splitlines()
-        if line.startswith("### ")
-        for word in line[4:].split(", ")
-    }
-    assert headings == FOLDERS
+    table = page.partition("## The folders")[2].partition("\n### ")[0]
+    listed = re.findall(r"(?m)^\|[^|]*\| `([\w.]+)/?` \|", table)
+    assert sorted(listed) == sorted([*FOLDERS, *(file.name for file in PROGRAM.glob("*.py"))])
     for section in page.split("\n### ")[1:]:
         folder = section.partition("`")[2].partition("`")[0]
         for file in re.findall(r"`([\w/]+\.py)`", section.partition("\n## ")[0]):

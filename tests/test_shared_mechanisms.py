@@ -5,10 +5,10 @@ import pytest
 from pkgupdate.adoption.features import kind_and_name, split_documents
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.match.two_way import match_plain_positions
 from pkgupdate.merge.versions import compare_versions
 from pkgupdate.patch.ignore_options import without_paths
-from pkgupdate.paths import parse_pattern
 from pkgupdate.references.fields import field_values
 from pkgupdate.schema import schema_of_data
 from pkgupdate.upstream.versions import higher_version

@@ -25,7 +25,7 @@ from pkgupdate.adoption.revisions import (
 )
 from pkgupdate.adoption.search import BaseSearch, Ranked, Ranking
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import Address
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.repository import Upstream

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.adoption.scripts import Command
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.printable import redact
+from pkgupdate.secrets.printable import redact
 from pkgupdate.sources.addresses import parse_source
 from pkgupdate.upstream.address import Address, from_web_url, parse_address
 

@@ -23,11 +23,11 @@ from pkgupdate.adoption.mentions import (
 )
 from pkgupdate.adoption.scripts import Command, read_commands
 from pkgupdate.adoption.vendir import vendir_sources
-from pkgupdate.lines import is_blank_or_comment, plain_lines
-from pkgupdate.package.checks.context import split_manifests
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.files import join_path
+from pkgupdate.util.lines import is_blank_or_comment, plain_lines
 
 _SCRIPT: Final = re.compile(r"(?i)(?:gnu)?makefile.*|.*\.(?:mk|sh|bash)|justfile|taskfile\.ya?ml")
 _README: Final = re.compile(r"(?i)readme.*|.*\.md")

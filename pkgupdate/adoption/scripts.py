@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from itertools import groupby
 from typing import Final, NamedTuple
 
-from pkgupdate.lines import plain_lines
+from pkgupdate.util.lines import plain_lines
 
 _ASSIGNMENT: Final = re.compile(
     r"\s*(?:(?:export|local|readonly)\s+|-e\s+)?([A-Za-z_]\w*)\s*(?:::|[:?])?=\s*(.*)"

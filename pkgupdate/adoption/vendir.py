@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from typing import Any
 
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION, Source, source_of_url
-from pkgupdate.package.checks.context import split_manifests
-from pkgupdate.printable import redact
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
+from pkgupdate.secrets.printable import redact
 
 
 def vendir_sources(folder: str, text: str) -> Iterator[tuple[str, Source]]:

@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from hashlib import sha256
 from typing import Final
 
+from pkgupdate.bot.hosts.commands import last_lines, run_command
 from pkgupdate.bot.runner import branch_of_job
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.lines import plain_lines
-from pkgupdate.pull_requests.commands import last_lines, run_command
+from pkgupdate.util.lines import plain_lines
 
 _FETCH_FLAGS: Final = ("--quiet", "--no-tags", "--no-recurse-submodules")
 _AUTHOR: Final = {"user.name": "pkgupdate", "user.email": "pkgupdate@users.noreply.github.com"}

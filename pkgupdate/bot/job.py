@@ -7,15 +7,15 @@ from typing import Final, NamedTuple
 
 from pkgupdate.bot import branches
 from pkgupdate.bot.branches import JobCheckout, RemoteBranch
+from pkgupdate.bot.faults import error_without_message
+from pkgupdate.bot.hosts.host import Description
+from pkgupdate.bot.hosts.publish import BranchHistory, Proposal, describe, hand_over, publish
 from pkgupdate.bot.runner import BODY_LIMIT, host_of_job, shorten
 from pkgupdate.bot.selection import Selection
 from pkgupdate.bot.summary import Outcome, State
 from pkgupdate.bot.updating import update_package
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.engine import reportable_error
-from pkgupdate.planning.release_age import UNKNOWN_AGE
-from pkgupdate.pull_requests.host import Description
-from pkgupdate.pull_requests.publish import BranchHistory, Proposal, describe, hand_over, publish
+from pkgupdate.planning.versions.release_age import UNKNOWN_AGE
 from pkgupdate.report.markdown import render_markdown, render_verdict
 from pkgupdate.report.report import Report, with_unchecked
 from pkgupdate.report.verdict import UpdateVerdict, combine_verdicts, decide_verdict
@@ -87,7 +87,7 @@ class Job:
                 outcome.folder, outcome.ref or "", commit=commit, for_review=bool(self._host)
             )
         except Exception as unexpected:  # a bug in one package must not stop the others
-            report, error = None, reportable_error(unexpected)
+            report, error = None, error_without_message(unexpected)
         if report and report.changes:
             outcome.report = self._with_job_reasons(
                 outcome.folder, history.with_revert_noted(report)

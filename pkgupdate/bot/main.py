@@ -9,15 +9,15 @@ import argparse
 import secrets
 from collections.abc import Sequence
 
+from pkgupdate.bot.hosts.host import merge_method
 from pkgupdate.bot.job import Job, JobOptions
 from pkgupdate.bot.runner import write_results
 from pkgupdate.bot.summary import State, render_summary
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.lines import plain_lines
-from pkgupdate.planning.release_age import duration_seconds
-from pkgupdate.printable import printable, sanitize_lines
-from pkgupdate.pull_requests.host import merge_method
+from pkgupdate.planning.versions.release_age import duration_seconds
 from pkgupdate.report.markdown import render_markdown
+from pkgupdate.secrets.printable import printable, sanitize_lines
+from pkgupdate.util.lines import plain_lines
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -7,11 +7,11 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Final
 
+from pkgupdate.bot.hosts.gitea import Gitea
+from pkgupdate.bot.hosts.github import GitHub
+from pkgupdate.bot.hosts.gitlab import GitLab
+from pkgupdate.bot.hosts.host import Host
 from pkgupdate.errors import UsageError
-from pkgupdate.pull_requests.gitea import Gitea
-from pkgupdate.pull_requests.github import GitHub
-from pkgupdate.pull_requests.gitlab import GitLab
-from pkgupdate.pull_requests.host import Host
 
 BODY_LIMIT: Final = 65_536
 """The characters of a pull request's body on GitHub."""

@@ -11,10 +11,10 @@ from pkgupdate.inspect.status import PackageStatus, package_statuses
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.operations.target import search_folders, split_at_ref_separator
 from pkgupdate.planning.packages import find_packages
-from pkgupdate.planning.release_age import old_enough_target
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.version_range import KPTFILE_REF, range_to_constraint
+from pkgupdate.planning.versions.release_age import old_enough_target
+from pkgupdate.planning.versions.version_range import KPTFILE_REF, range_to_constraint
 from pkgupdate.report.report import FORM_UNKNOWN
 from pkgupdate.settings.config import load_config
 from pkgupdate.sources.base_file import parse_base

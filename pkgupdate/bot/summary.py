@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.printable import sanitize_lines
 from pkgupdate.report.display import count
 from pkgupdate.report.markdown import escape, escape_prose, inline_code, table_lines
 from pkgupdate.report.report import Report, short_ref
 from pkgupdate.report.verdict import decide_verdict
+from pkgupdate.secrets.printable import sanitize_lines
 
 
 class State(StrEnum):

@@ -6,12 +6,12 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pkgupdate.bot.hosts.publish import flags_for_review
 from pkgupdate.git.commit import read_changelog
 from pkgupdate.operations.keyword_frontend import KeywordFrontend
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.operations.update import PackageUpdates
-from pkgupdate.planning.version_range import KPTFILE_REF
-from pkgupdate.pull_requests.publish import flags_for_review
+from pkgupdate.planning.versions.version_range import KPTFILE_REF
 
 if TYPE_CHECKING:
     from pkgupdate.planning.plan import Plan

@@ -22,13 +22,13 @@ from pkgupdate.builds.resources import (
 from pkgupdate.builds.targets import RepositoryUpdate, Target, Targets
 from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.privileges import new_privileges
 from pkgupdate.package.checks.unlisted import NOT_LISTED, new_files_not_listed
 from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.references.index import Manifest
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 __all__ = ["MAX_BUILDS", "BuildReport", "RepositoryUpdate", "check_builds"]
 

@@ -11,13 +11,13 @@ from typing import Any, Final, NamedTuple
 from pkgupdate.builds.fields import FieldVersions, overridden_fields
 from pkgupdate.builds.resources import Layers, match_previous_resources
 from pkgupdate.document.kubernetes_values import kubernetes_data
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
-from pkgupdate.package.checks.excerpts import without_block_schemas
+from pkgupdate.package.model.excerpts import without_block_schemas
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import FileEntry, FileKind, Tree, blob_id
-from pkgupdate.paths import Path
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest
 from pkgupdate.schema import schema_of_data

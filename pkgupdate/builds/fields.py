@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
+from pkgupdate.field_paths import Keyed, Path, Segment
 from pkgupdate.merge.match.two_way import match_plain_positions
-from pkgupdate.paths import Keyed, Path, Segment
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.schema import Schema
 

@@ -10,12 +10,12 @@ from typing import Final, NamedTuple
 from pkgupdate.builds.comparison import HIDDEN_CHANGE
 from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.targets import Target
-from pkgupdate.listing import abbreviate_names
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, is_waived, not_checked
-from pkgupdate.paths import Path
-from pkgupdate.printable import printable
 from pkgupdate.references.files import relative_path
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
 
 _MAX_NAMED: Final = 3
 """How many builds or fields a note names."""

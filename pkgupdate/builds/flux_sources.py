@@ -13,7 +13,7 @@ from typing import Any, Final, NamedTuple
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _WHOLE_FOLDER: Final = regex(r"@(?P<alias>[^/]+)/(?P<folder>(?:[^*?\[{]+/)?)\*\*")
 

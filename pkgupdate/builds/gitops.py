@@ -19,14 +19,14 @@ from pkgupdate.builds.flux_sources import FluxSources
 from pkgupdate.builds.resources import deployable_resources
 from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
-from pkgupdate.package.checks.context import split_manifests
 from pkgupdate.package.model.kustomization import Kustomization, kustomization_paths
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.references.index import Manifest
-from pkgupdate.regex import regex
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
+from pkgupdate.util.regex import regex
 
 _FLUX_FIELDS: Final = ("namePrefix", "nameSuffix", "patches", "images", "components")
 _ARGO_FIELDS: Final = (

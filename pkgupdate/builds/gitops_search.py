@@ -7,9 +7,9 @@ from collections.abc import Callable, Iterable
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.usage import Reader
-from pkgupdate.file_names import YAML_SUFFIXES
-from pkgupdate.lines import plain_lines
 from pkgupdate.package.model.sources import is_below
+from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.lines import plain_lines
 
 _APIS: Final = (
     "kustomize.toolkit.fluxcd.io/v",

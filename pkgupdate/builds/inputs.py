@@ -11,18 +11,18 @@ from typing import Any, Final
 
 from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.package.checks.context import split_manifests
 from pkgupdate.package.model.kustomization import (
     Kustomization,
     PathReference,
     kustomization_paths,
     path_references,
 )
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _BINARY_TAG: Final = regex(r"!(?:\w*!|<tag:yaml\.org,2002:)binary\b")
 _MAX_LINKS: Final = 40

@@ -18,9 +18,9 @@ from typing import Final, NamedTuple
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.document.stream import Stream
-from pkgupdate.printable import sanitize_program_output
-from pkgupdate.regex import regex
-from pkgupdate.scratch import scratch_folder
+from pkgupdate.secrets.printable import sanitize_program_output
+from pkgupdate.util.regex import regex
+from pkgupdate.util.scratch import scratch_folder
 
 SECONDS_PER_BUILD: Final = 60
 SECONDS_IN_TOTAL: Final = 300
@@ -165,7 +165,7 @@ def origin_path(annotated: str) -> str:
 
 def _error_message(error: str, inputs: BuildInputs) -> str:
     """Return the innermost cause on one line. Kustomize quotes its input, so secrets are masked."""
-    from pkgupdate.secret_words import secret_words
+    from pkgupdate.secrets.words import secret_words
 
     contents = {path: file.content for path, file in inputs.files.items()}
     secrets = secret_words(contents.values(), [contents[path] for path in inputs.secrets])

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from itertools import chain
 from typing import Final, NamedTuple
 
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 
 _WORDS: Final = {
     "changed": "builds",

@@ -13,11 +13,11 @@ from pkgupdate.builds.kustomize import BuildOutput, origin_path
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Part
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
-from pkgupdate.package.checks.context import split_manifests
-from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.references.index import Manifest
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 GENERATED: Final = ""
 """The `file` of a resource that a generator made."""

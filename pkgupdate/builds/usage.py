@@ -17,7 +17,7 @@ from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.references.files import join_path
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _LINK: Final = regex(r"\x00. 120000 \w+ \d\t([^\x00]+)")
 _KUSTOMIZATION: Final = regex(r"ustomization(?:\.ya?ml)?\x00")

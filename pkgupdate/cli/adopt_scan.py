@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 from pkgupdate.cli import console
-from pkgupdate.listing import abbreviate_names
 from pkgupdate.operations.adopt_scan import ScanReport
-from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
 
 _MAX_EVIDENCE: Final = 3
 _MAX_UNKNOWN: Final = 20

@@ -21,7 +21,6 @@ from typing import Final, NamedTuple, Protocol, TypeVar
 from pkgupdate.cli import console
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.lines import lines_of, plain_lines
 from pkgupdate.merge.decisions import (
     Choice,
     Choices,
@@ -33,7 +32,6 @@ from pkgupdate.merge.decisions import (
 )
 from pkgupdate.merge.policy import Target
 from pkgupdate.package.assemble.manual_values import value_source_text
-from pkgupdate.printable import printable
 from pkgupdate.report.brief import Names, short_field_name
 from pkgupdate.report.collided import ALIKE, differs_only_in_hidden_values, has_values
 from pkgupdate.report.display import as_yaml, count
@@ -53,7 +51,9 @@ from pkgupdate.review.answers import (
     protection_target,
     read_value,
 )
-from pkgupdate.secrets import HIDDEN
+from pkgupdate.secrets.documents import HIDDEN
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.lines import lines_of, plain_lines
 
 _SIDES: dict[str, Choice] = {
     "u": "upstream",

@@ -172,7 +172,7 @@ def print_result(text: str, *, paged: bool = False) -> None:
     """
     if _quiet > 1:
         return
-    from pkgupdate.printable import escape_controls
+    from pkgupdate.secrets.printable import escape_controls
 
     text = escape_controls(text)
     clear_progress()
@@ -190,7 +190,7 @@ def print_message(text: str, *, is_needed: bool = False) -> None:
     """Write a message to stderr. `-qq` suppresses it unless `is_needed`."""
     if _quiet > 1 and not is_needed:
         return
-    from pkgupdate.printable import escape_controls
+    from pkgupdate.secrets.printable import escape_controls
 
     clear_progress()
     print(wrap_for_terminal(escape_controls(text), sys.stderr), file=sys.stderr)
@@ -205,7 +205,7 @@ def print_note(text: str) -> None:
 def log_git_trace(text: str) -> None:
     """Write a Git trace line to stderr if `-vv` was given."""
     if is_verbose(2):
-        from pkgupdate.printable import printable
+        from pkgupdate.secrets.printable import printable
 
         print_message(printable(text))
 
@@ -254,7 +254,7 @@ def _schedule_redraw() -> None:
 
 def _draw_progress(*_signal: object) -> None:
     global _is_drawn
-    from pkgupdate.printable import printable
+    from pkgupdate.secrets.printable import printable
 
     if text := _detail or _task:
         columns = (os.get_terminal_size(sys.stderr.fileno()).columns or 80) - 1

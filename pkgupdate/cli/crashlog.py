@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from pkgupdate import __version__
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _OPTION = regex(r"(--?[\w-]+)=?.*")
 

@@ -77,7 +77,7 @@ def _report_other_exception(e: Exception) -> int:
     if isinstance(e, FileNotFoundError) and _cwd_is_deleted():
         return _report_error(_CWD_DELETED)
     if isinstance(e, RuntimeError) and _has_no_home():
-        from pkgupdate.user_folders import no_home_error
+        from pkgupdate.util.user_folders import no_home_error
 
         return _report_error(no_home_error())
     import typer
@@ -155,7 +155,7 @@ def _report_error(error: PkgUpdateError) -> int:
 def render_error(error: PkgUpdateError) -> str:
     """Format an error for stderr. All but usage errors point to `explain`."""
     from pkgupdate.cli.console import colorize
-    from pkgupdate.printable import sanitize_lines
+    from pkgupdate.secrets.printable import sanitize_lines
 
     lines = sanitize_lines(str(error)).split("\n")
     if not isinstance(error, UsageError):

@@ -10,16 +10,16 @@ from pkgupdate.cli import console
 from pkgupdate.cli.exit_codes import render_error
 from pkgupdate.cli.options import Format
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.printable import printable
 from pkgupdate.report.report import Changelog, PackageLine, PackageReport, Report, package_line
 from pkgupdate.report.verdict import summary_line
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
 
 if TYPE_CHECKING:
     from pkgupdate.planning.planner import PackagePlan

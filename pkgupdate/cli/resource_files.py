@@ -7,13 +7,13 @@ from pathlib import Path
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import DocumentError, Location, UsageError
-from pkgupdate.limits import read_limited
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.kubernetes_data import parse_resources
 from pkgupdate.settings.config import load_config
+from pkgupdate.util.limits import read_limited
 
 
 def read_text(name: str) -> str:

@@ -35,8 +35,8 @@ from pkgupdate.package.model.identity import document_identity
 from pkgupdate.patch.kubernetes_data import is_local_config
 from pkgupdate.references.image_fields import image_keys
 from pkgupdate.references.image_ref import ImageRef, full_name
-from pkgupdate.regex import regex
 from pkgupdate.settings.customization import Customization
+from pkgupdate.util.regex import regex
 
 _CRD: Final = "CustomResourceDefinition"
 _TOP_LEVEL_KEY: Final = regex(r"\n(?=[A-Za-z]\w*:)")

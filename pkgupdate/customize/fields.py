@@ -21,8 +21,8 @@ from pkgupdate.references.image_ref import (
     parse_image,
     split_prefixed_image,
 )
-from pkgupdate.regex import regex
 from pkgupdate.settings.customization import ANY_REGISTRY, REGISTRY_PLACEHOLDER
+from pkgupdate.util.regex import regex
 
 Rename: TypeAlias = Callable[[ImageRef], str]
 """Returns the new name of an image, without its tag and digest."""

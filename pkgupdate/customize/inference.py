@@ -11,7 +11,7 @@ from pkgupdate.customize.fields import mirrored_name
 from pkgupdate.customize.trees import all_images, moved_identity
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
-from pkgupdate.package.checks.excerpts import abridge_manifest, list_items
+from pkgupdate.package.model.excerpts import abridge_manifest, list_items
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.model.krmignore import Ignore

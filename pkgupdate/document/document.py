@@ -22,7 +22,7 @@ from pkgupdate.document.parse import ParseTree, parse_tree
 from pkgupdate.document.style import Style, detect_style
 from pkgupdate.document.values import NULL, Typed, Value
 from pkgupdate.errors import DocumentError, Location
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 BOM = "\ufeff"
 _ODD_BREAK = regex("\r(?!\n|\\Z)|[\x85\u2028\u2029]")

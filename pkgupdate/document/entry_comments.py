@@ -10,7 +10,7 @@ from typing import Literal, NamedTuple, TypeAlias
 from pkgupdate.document.geometry import Geometry, SpliceError
 from pkgupdate.document.nodes import Collection, Mapping, Node
 from pkgupdate.document.nodes import Sequence as List
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _BEFORE_COMMENT = frozenset(" \t\r\n,[]{}\"'")
 _REST_OF_LINE = regex(r"[ \t]*(?:(,)[ \t]*)?(#[^\r\n]*)?(?=\r?\n)")

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 
 from pkgupdate.document.nodes import Collection, Mapping, Node, Scalar, Sequence, is_block
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _BLANK = " \t\r\n"
 _REST_OF_LINE = regex(r"[ \t]*(?:[ \t]#[^\n]*|(?<=[\s:-])#[^\n]*)?\r?$", re.MULTILINE)

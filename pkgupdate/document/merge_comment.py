@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 MERGE_MARK: Final = "kpt-merge:"
 """The prefix of a merge comment."""

@@ -21,7 +21,7 @@ from pkgupdate.document.nodes import (
 )
 from pkgupdate.document.values import Typed, Value, parse_plain_scalar
 from pkgupdate.errors import DocumentError, Location
-from pkgupdate.limits import LIMITS
+from pkgupdate.util.limits import LIMITS
 
 MAX_DEPTH: Final = 128
 """Nested collections in one document; recursion over trees stays far below Python's own limit."""

@@ -16,8 +16,8 @@ from itertools import accumulate, pairwise
 from pkgupdate.document.document import BOM, Document, close_block_scalar, last_block_scalar
 from pkgupdate.document.parse import MAX_DEPTH, parse_tree
 from pkgupdate.errors import DocumentError
-from pkgupdate.limits import LIMITS
-from pkgupdate.regex import regex
+from pkgupdate.util.limits import LIMITS
+from pkgupdate.util.regex import regex
 
 # A pattern is found several times faster by a first character than by `^`, in large texts.
 _MARKER = regex(r"\n(---|\.\.\.)(?=[ \t\r\n]|\Z)")

@@ -17,8 +17,8 @@ from pkgupdate.document.nodes import Mapping, Node, Scalar, key_data, walk_nodes
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.template_tags import TAG, count_closed_and_open_blocks, is_statement
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import indent_width, is_blank_or_comment, lines_of
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import indent_width, is_blank_or_comment, lines_of
+from pkgupdate.util.regex import regex
 
 _BLANK: Final = "\ue000"
 """Replaces each character of a tag while the parser locates the scalars."""

@@ -6,7 +6,7 @@ from collections import Counter
 from typing import Final
 
 from pkgupdate.document.values import MaybeValue
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 JINJA_SUFFIXES: Final = (".j2", ".jinja", ".jinja2")
 _SUFFIXES: Final = (*JINJA_SUFFIXES, ".tmpl", ".template", ".tpl", ".gotmpl")

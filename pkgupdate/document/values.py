@@ -11,7 +11,7 @@ from __future__ import annotations
 from math import isinf
 from typing import Any, Final, NamedTuple, TypeAlias
 
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 
 class Typed(NamedTuple):

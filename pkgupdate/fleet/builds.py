@@ -9,11 +9,11 @@ from pkgupdate.builds.gitops_search import Users, may_have_gitops_resources, wit
 from pkgupdate.builds.usage import (
     RepositoryFile,
 )
-from pkgupdate.file_names import YAML_SUFFIXES
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileKind
 from pkgupdate.planning.deployment import PlannedFiles, RepositoryFiles, check_in_repository
+from pkgupdate.util.file_names import YAML_SUFFIXES
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport

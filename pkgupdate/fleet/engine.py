@@ -8,7 +8,6 @@ import os
 import signal
 import sys
 import threading
-import traceback
 from collections import deque
 from collections.abc import Callable, Generator, Iterable, Iterator
 from concurrent.futures import (
@@ -21,9 +20,9 @@ from concurrent.futures import (
     wait,
 )
 from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
-from pathlib import Path
 from typing import TYPE_CHECKING, Final, TypeAlias, TypeVar
 
+from pkgupdate.bot.faults import error_without_message
 from pkgupdate.errors import PkgUpdateError, UsageError, install_hint
 
 if TYPE_CHECKING:
@@ -149,21 +148,12 @@ def _finished_results(
 
 
 def reportable_error(error: Exception) -> PkgUpdateError:
-    """Convert an exception to a reportable error, omitting a message that might hold secrets."""
-    if isinstance(error, PkgUpdateError):
-        return error
+    """Convert an exception of a worker or of its scheduler to a reportable error."""
     if type(error).__name__ == "KilledWorker":
         return _worker_lost_error()
     if isinstance(error, CancelledError):  # only a lost scheduler cancels running work
         return _scheduler_lost_error()
-    frame = traceback.extract_tb(error.__traceback__)[-1:]
-    places = ", ".join(f"{Path(place.filename).name}:{place.lineno}" for place in frame)
-    return PkgUpdateError(
-        "worker-fault",
-        f"internal error: unexpected {type(error).__name__}",
-        why=f"in {places}",
-        hint="run `pkgupdate update` in a clone to get a crash log",
-    )
+    return error_without_message(error)
 
 
 def _worker_lost_error() -> PkgUpdateError:

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.fleet.overview import outcome_table_rows, package_label, summary_line
 from pkgupdate.fleet.status import status_rows
-from pkgupdate.listing import abbreviate_names
 from pkgupdate.report.markdown import escape, escape_html, table_lines
+from pkgupdate.util.listing import abbreviate_names
 
 if TYPE_CHECKING:
     from pkgupdate.errors import PkgUpdateError

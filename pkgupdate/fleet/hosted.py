@@ -8,16 +8,16 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
+from pkgupdate.bot.hosts.gitea import Gitea
+from pkgupdate.bot.hosts.github import GitHub
+from pkgupdate.bot.hosts.gitlab import GitLab
+from pkgupdate.bot.hosts.host import Host, host_error
+from pkgupdate.bot.hosts.publish import BranchHistory, Proposal, describe, hand_over, publish
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import HandIn
 from pkgupdate.fleet.orders import Batch, Prepared
 from pkgupdate.fleet.outcome import PackageOutcome, UpdateState
 from pkgupdate.fleet.request_command import RequestCommand
-from pkgupdate.pull_requests.gitea import Gitea
-from pkgupdate.pull_requests.github import GitHub
-from pkgupdate.pull_requests.gitlab import GitLab
-from pkgupdate.pull_requests.host import Host, host_error
-from pkgupdate.pull_requests.publish import BranchHistory, Proposal, describe, hand_over, publish
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict

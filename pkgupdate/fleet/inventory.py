@@ -9,13 +9,13 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from pkgupdate.bot.hosts.host import HOSTS, merge_method
 from pkgupdate.errors import Location, PolicyError
-from pkgupdate.limits import read_limited
-from pkgupdate.planning.release_age import duration_seconds
-from pkgupdate.pull_requests.host import HOSTS, merge_method
+from pkgupdate.planning.versions.release_age import duration_seconds
 from pkgupdate.settings.field_reader import FieldReader, settings_text
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.remote import parse_remote
+from pkgupdate.util.limits import read_limited
 
 if TYPE_CHECKING:
     from pkgupdate.document import nodes

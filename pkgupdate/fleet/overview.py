@@ -8,14 +8,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Final, TypeAlias
 
 from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, count_states
-from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.printable import printable
-from pkgupdate.regex import regex
 from pkgupdate.report.display import align_columns, count, fit_table
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.report import NAMES, short_ref
 from pkgupdate.report.text import render_text_details
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.report.report import Report

@@ -13,13 +13,13 @@ from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
+from pkgupdate.bot.hosts.commands import last_lines, run_command
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import HandIn
-from pkgupdate.locks import locked_file
-from pkgupdate.printable import environment_secrets, sanitize_lines
-from pkgupdate.pull_requests.commands import last_lines, run_command
-from pkgupdate.regex import regex
-from pkgupdate.user_folders import user_folder
+from pkgupdate.secrets.printable import environment_secrets, sanitize_lines
+from pkgupdate.util.locks import locked_file
+from pkgupdate.util.regex import regex
+from pkgupdate.util.user_folders import user_folder
 
 _FIRST_WAIT: Final = 60
 """Seconds before the first retry. GitHub asks for at least a minute, then exponential backoff."""

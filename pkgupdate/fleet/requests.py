@@ -21,8 +21,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.sources import ancestors, path_in
-from pkgupdate.regex import regex
 from pkgupdate.upstream.address import normalize_directory
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.upstream.downstream import Downstream

@@ -35,16 +35,16 @@ from pkgupdate.fleet.survey import open_member_repository
 from pkgupdate.fleet.targets import packages_updated_by_parent
 from pkgupdate.fleet.updating import update_repository
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.listing import abbreviate_names
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import count
 from pkgupdate.report.fitting import WIDTH
+from pkgupdate.secrets.printable import printable, redact
 from pkgupdate.settings.config import load_config
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.downstream import STALE, RefChange
 from pkgupdate.upstream.remote import same_repo
+from pkgupdate.util.listing import abbreviate_names
 
 if TYPE_CHECKING:
     from pkgupdate.fleet.engine import Engine

@@ -9,16 +9,16 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.overview import format_location, render_name_table, short_names, version_text
 from pkgupdate.fleet.targets import fetch_histories
 from pkgupdate.kptfile.kptfile import format_upstream, normalized_source
-from pkgupdate.listing import abbreviate_names
 from pkgupdate.report.as_json import API_VERSION, error_json
 from pkgupdate.report.display import count
 from pkgupdate.upstream.address import normalize_directory
+from pkgupdate.util.listing import abbreviate_names
 
 if TYPE_CHECKING:
     from pkgupdate.fleet.survey import Survey
     from pkgupdate.fleet.targets import Package
     from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.selected_files import commits_to_files
+from pkgupdate.planning.tracking.selected_files import commits_to_files
 
 KIND: Final = "FleetStatus"
 _MAX_UNTRACKED: Final = 10

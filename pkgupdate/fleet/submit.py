@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
+from pkgupdate.bot.hosts.commands import TIMEOUT
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.hosted import HostedRepository, pull_request_body
 from pkgupdate.fleet.orders import Batch, Order, Prepared
@@ -19,7 +20,6 @@ from pkgupdate.fleet.request_command import (
 )
 from pkgupdate.fleet.requests import BRANCHES, PENDING, message_with_checksum, read_requests
 from pkgupdate.git.commit import commit_title
-from pkgupdate.pull_requests.commands import TIMEOUT
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.upstream.downstream import (
     IN_THE_WAY,

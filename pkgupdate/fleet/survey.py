@@ -25,15 +25,15 @@ from pkgupdate.fleet.requests import (
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, LockSection, UpstreamSection, read_kptfile
 from pkgupdate.package.model.sources import ancestors, path_in
-from pkgupdate.planning.pending_files import pending_files
-from pkgupdate.planning.selected_files import SelectedFile, selected_files
+from pkgupdate.planning.tracking.pending_files import pending_files
+from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_files
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.printable import printable
-from pkgupdate.regex import regex
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import is_policy_file
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.downstream import Downstream
+from pkgupdate.util.regex import regex
 
 _REVIEW: Final = regex(r"refs/(?:pull/(\d+)/head|changes/\d+/(\d+)/(\d+))")
 

@@ -14,10 +14,10 @@ from pkgupdate.fleet.survey import Fork, Survey, parent_directories
 from pkgupdate.kptfile.kptfile import normalized_source
 from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.planner import is_downgrade
-from pkgupdate.planning.release_age import AgedTarget, old_enough_target
-from pkgupdate.planning.selected_files import is_earlier_commit
+from pkgupdate.planning.tracking.selected_files import is_earlier_commit
 from pkgupdate.planning.trees import CommitTree
-from pkgupdate.planning.version_range import newer_in_range, range_to_constraint
+from pkgupdate.planning.versions.release_age import AgedTarget, old_enough_target
+from pkgupdate.planning.versions.version_range import newer_in_range, range_to_constraint
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import SettingsFile, parse_policy
 from pkgupdate.sources.versions import VersionList

@@ -14,6 +14,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.bot.hosts.publish import flags_for_review
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.builds import check_builds_at_commit
 from pkgupdate.fleet.engine import report_task, reportable_error
@@ -36,12 +37,11 @@ from pkgupdate.package.tree import FileKind
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.plan import Plan, plan_and_build
 from pkgupdate.planning.refusals import collisions_error
-from pkgupdate.planning.release_age import UNKNOWN_AGE
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update import UpdateResult
 from pkgupdate.planning.update_options import SourceInput, UpdateOptions
-from pkgupdate.pull_requests.publish import flags_for_review
+from pkgupdate.planning.versions.release_age import UNKNOWN_AGE
 from pkgupdate.report.report import Changelog, PackageReport, Report, report_plan, with_unchecked
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.settings.config import load_config

@@ -19,7 +19,7 @@ from pkgupdate.errors import Location, PackageError, UsageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
 from pkgupdate.references.image_ref import image_name
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.functions.kpt_render import RenderSettings

@@ -13,10 +13,10 @@ from pkgupdate.errors import PackageError
 from pkgupdate.functions.external import Renderer
 from pkgupdate.functions.rendering import Rendering, render
 from pkgupdate.package.tree import DiskTree, Tree, write_tree
-from pkgupdate.printable import sanitize_program_output
-from pkgupdate.regex import regex
-from pkgupdate.scratch import scratch_folder
+from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.settings.config import Config
+from pkgupdate.util.regex import regex
+from pkgupdate.util.scratch import scratch_folder
 
 _SECONDS: Final = 600
 _RAN: Final = regex(r"^ *Exit code: (?!125$)\d+$", re.MULTILINE)
@@ -56,7 +56,7 @@ def run_pipelines(tree: Tree, settings: RenderSettings, pipelines: Tree | None =
 
 def _failure_message(output: str, tree: Tree) -> str:
     """Sanitize kpt's output, in which a function may quote the resources that it received."""
-    from pkgupdate.secret_words import secret_words
+    from pkgupdate.secrets.words import secret_words
 
     files = (tree.read(path) for path, entry in tree.entries.items() if entry.kind.is_file)
     return sanitize_program_output(output, secret_words(files))

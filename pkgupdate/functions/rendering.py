@@ -19,7 +19,7 @@ from pkgupdate.functions.selection import evaluate_when_condition, is_selected, 
 from pkgupdate.functions.steps import PipelineStep, mutator_steps_in_order
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, Tree, read_file_state
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _CANNOT_RUN: Final = ("function-unknown", "render-failed")
 """Error codes for functions that never started."""

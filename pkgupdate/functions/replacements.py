@@ -29,7 +29,7 @@ from pkgupdate.functions.selection import (
     scalar_text,
 )
 from pkgupdate.patch.json_values import Map
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _Step: TypeAlias = "str | int | tuple[str, str]"
 """A map key, a list index, or the key and value of a list item."""

@@ -13,7 +13,7 @@ from pkgupdate.document.values import from_plain, key_text
 from pkgupdate.errors import install_hint
 from pkgupdate.functions.failures import Unsupported
 from pkgupdate.patch.json_values import Map
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _REQUIREMENT: Final = regex(
     r"!\s*(?P<absent>[\w./-]+)|(?P<key>[\w./-]+)"

@@ -22,9 +22,7 @@ from pkgupdate.git.process import PATHS_FROM_STDIN, Git, work_tree_root
 from pkgupdate.journal.journal import last_update_contents, undo, undo_changes
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
-from pkgupdate.planning.policies import creates_policy_file
-from pkgupdate.printable import escape_ci_commands, printable
-from pkgupdate.regex import regex
+from pkgupdate.planning.policy.policies import creates_policy_file
 from pkgupdate.report.report import (
     Changelog,
     PackageLine,
@@ -32,7 +30,9 @@ from pkgupdate.report.report import (
     counts_line,
     package_line,
 )
+from pkgupdate.secrets.printable import escape_ci_commands, printable
 from pkgupdate.settings.policy_file import policy_schema_path
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange

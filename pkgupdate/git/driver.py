@@ -19,13 +19,13 @@ from typing import TYPE_CHECKING, cast
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.process import Git
-from pkgupdate.limits import LIMITS
-from pkgupdate.locks import atomic_replacement
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import read_policy_file
+from pkgupdate.util.limits import LIMITS
+from pkgupdate.util.locks import atomic_replacement
 
 if TYPE_CHECKING:
     from pkgupdate.git.branch_merge import TwoWays
@@ -422,6 +422,6 @@ def _describe_failure(error: Exception) -> str:
 
 
 def _print_message(text: str) -> None:
-    from pkgupdate.printable import escape_controls, sanitize_lines
+    from pkgupdate.secrets.printable import escape_controls, sanitize_lines
 
     print(escape_controls(f"pkgupdate: {sanitize_lines(text)}"), file=sys.stderr)

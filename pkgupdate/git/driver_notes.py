@@ -11,7 +11,7 @@ from pkgupdate.git.process import Git
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import MemoryTree, Tree
-from pkgupdate.planning.policy_notes import misnamed_policies_on_disk
+from pkgupdate.planning.policy.policy_notes import misnamed_policies_on_disk
 
 _MAX_FILES: Final = 100
 
@@ -20,7 +20,7 @@ def policy_notes_for_file(path: str, contents: Sides[bytes], policy: Policy) -> 
     """Name the policies that are not read, and the protections that just miss this file."""
     notes = list(misnamed_policies_on_disk(Path(path).parents))
     if policy.protected:
-        from pkgupdate.planning.unused_protections import file_protection_notes
+        from pkgupdate.planning.policy.unused_protections import file_protection_notes
 
         versions = [MemoryTree({path: content}) for content in (contents.local, contents.upstream)]
         with suppress(PkgUpdateError):  # an unreadable neighbour must not undo the merge

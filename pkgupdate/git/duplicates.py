@@ -13,11 +13,11 @@ from collections.abc import Iterator, Mapping, Sequence, Set
 from pkgupdate import profiles
 from pkgupdate.document.stream import Part
 from pkgupdate.git.findings import Code, PackageProblem
-from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.package.match.paths import are_environment_variants
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
 from pkgupdate.package.model.kustomization import Kustomization, kustomization_paths
+from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.references.fields import evaluate_condition
 from pkgupdate.references.index import Manifest

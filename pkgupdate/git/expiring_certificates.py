@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from typing import Final
 
 from pkgupdate.document.encoding import decode
-from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.package.checks.context import split_manifests
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import Tree
 from pkgupdate.references.fields import find_fields
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 _BEGINNINGS: Final = ("-----BEGIN CERTIFICATE", "LS0tLS1CRUdJTiBDRVJUSUZJQ0FU")
 """Plain, and in base64."""

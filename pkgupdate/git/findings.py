@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate import __version__
 from pkgupdate.merge.warnings import HINTS, MergeWarning
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 
 
 class Code(StrEnum):

@@ -18,8 +18,8 @@ from pathlib import Path
 
 from pkgupdate.errors import ApplyError, Location
 from pkgupdate.git.merge_state import NEW_MARKERS, TRACES
-from pkgupdate.locks import atomic_replacement
-from pkgupdate.regex import regex
+from pkgupdate.util.locks import atomic_replacement
+from pkgupdate.util.regex import regex
 
 HOOKS = ("pre-merge-commit", "pre-commit", "prepare-commit-msg", "pre-applypatch")
 """Run for a clean merge, resolved conflicts, `git rebase --continue` and `git am`, respectively."""

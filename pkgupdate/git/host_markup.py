@@ -6,7 +6,7 @@ altered just enough to stop that. Values are never altered: an unsafe one is omi
 
 from __future__ import annotations
 
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _MENTION = regex(r"(?<![\w\]])@(?=\w)")
 _ISSUE = regex(r"#(?=\d+\b)|\bGH-(?=\d)")

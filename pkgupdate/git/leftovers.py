@@ -20,9 +20,9 @@ from pkgupdate.package.model.subpackages import find_kptfile, package_dirs
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, MemoryTree, Tree, read_file_state
 from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.tracking.views import customized_view, upstream_view
 from pkgupdate.planning.trees import changed_tree, fetched_trees
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.views import customized_view, upstream_view
 from pkgupdate.settings.config import load_config
 
 

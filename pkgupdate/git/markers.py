@@ -11,10 +11,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from pkgupdate.document.alignment import Pairs, align
-from pkgupdate.lines import lines_of
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import MarkerStyle
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import lines_of
+from pkgupdate.util.regex import regex
 
 GIT_SIDES = Sides("base", "theirs", "ours")
 """Git's names for the versions, with the current branch as local."""

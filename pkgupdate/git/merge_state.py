@@ -13,7 +13,7 @@ from pkgupdate.git.process import Git
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import FileEntry, FileKind
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 TRACES = ("MERGE_MSG", "SQUASH_MSG", "REBASE_HEAD", "AUTO_MERGE")
 """The state files and refs that any kind of merge leaves until the next commit."""

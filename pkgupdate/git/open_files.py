@@ -20,6 +20,7 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue, key_text
 from pkgupdate.document.write.joined_check import check_joined_segments
 from pkgupdate.errors import DocumentError
+from pkgupdate.field_paths import Keyed, Segment
 from pkgupdate.git.markers import (
     GIT_SIDES,
     MARK,
@@ -32,8 +33,6 @@ from pkgupdate.git.markers import (
 )
 from pkgupdate.git.merge_state import describe_sides, git_side_names, read_merge_state
 from pkgupdate.git.process import Git, work_tree_root
-from pkgupdate.lines import lines_of, plain_lines
-from pkgupdate.locks import open_file
 from pkgupdate.merge.decisions import (
     Choice,
     Decision,
@@ -51,8 +50,9 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import forced_collision
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import document_identity
-from pkgupdate.paths import Keyed, Segment
-from pkgupdate.secrets import Mask
+from pkgupdate.secrets.documents import Mask
+from pkgupdate.util.lines import lines_of, plain_lines
+from pkgupdate.util.locks import open_file
 
 _STAGES = {"base": 1, "ours": 2, "theirs": 3}
 _NO_BASE = "(not in the markers)"

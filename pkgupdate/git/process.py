@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Final
 
 from pkgupdate.errors import PackageError
-from pkgupdate.limits import LOCAL_SECONDS
-from pkgupdate.repository import find_repository
+from pkgupdate.util.limits import LOCAL_SECONDS
+from pkgupdate.util.repository import find_repository
 
 _REPOSITORY_VARIABLES = (
     "GIT_ALTERNATE_OBJECT_DIRECTORIES",
@@ -49,7 +49,9 @@ class Result:
     @property
     def error_output(self) -> str:
         """Git's error output, with credentials redacted."""
-        from pkgupdate.printable import sanitize_program_output  # late: the driver rarely needs it
+        from pkgupdate.secrets.printable import (
+            sanitize_program_output,  # late: the driver rarely needs it
+        )
 
         return sanitize_program_output(self.stderr, shows_object_ids=True)
 

@@ -15,7 +15,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_TYPES, Kptfile, LockSection
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
 from pkgupdate.upstream.refs import is_floating_tag, is_object_id
 from pkgupdate.upstream.versions import parse_version

@@ -13,7 +13,6 @@ from pkgupdate.git.driver import merge_contents
 from pkgupdate.git.markers import MarkerForm, write_conflict_markers
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.locks import atomic_replacement
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -21,6 +20,7 @@ from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
+from pkgupdate.util.locks import atomic_replacement
 
 _Files = Mapping[str, FileState]
 

@@ -28,11 +28,11 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.policy_guard import keep_local_policy
-from pkgupdate.planning.views import local_view
-from pkgupdate.printable import printable
-from pkgupdate.repository import find_repository
+from pkgupdate.planning.policy.policy_guard import keep_local_policy
+from pkgupdate.planning.tracking.views import local_view
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
+from pkgupdate.util.repository import find_repository
 
 
 def repair_command(package: str) -> str:

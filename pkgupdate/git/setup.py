@@ -24,10 +24,10 @@ from pkgupdate.errors import ApplyError, Location, PackageError
 from pkgupdate.git import hooks
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.kptfile import BASE_FILE, GENERATED_BASE
-from pkgupdate.lines import detect_newline
-from pkgupdate.locks import open_file
-from pkgupdate.regex import regex
-from pkgupdate.user_folders import user_folder
+from pkgupdate.util.lines import detect_newline
+from pkgupdate.util.locks import open_file
+from pkgupdate.util.regex import regex
+from pkgupdate.util.user_folders import user_folder
 
 Scope: TypeAlias = Literal["local", "global"]
 

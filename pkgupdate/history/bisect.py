@@ -19,7 +19,7 @@ from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.package.tree import DiskTree, write_tree
 from pkgupdate.planning.plan import plan_update
 from pkgupdate.planning.trees import changed_tree
-from pkgupdate.scratch import scratch_folder
+from pkgupdate.util.scratch import scratch_folder
 
 if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories

@@ -38,7 +38,7 @@ from pkgupdate.package.tree import Tree
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
 from pkgupdate.planning.trees import Workspace, changed_tree
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import is_policy_file
 
 if TYPE_CHECKING:

@@ -35,8 +35,8 @@ from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package, require_clean_work_tree
 from pkgupdate.planning.trees import Workspace
-from pkgupdate.printable import printable
-from pkgupdate.repository import path_in_repository
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.repository import path_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision

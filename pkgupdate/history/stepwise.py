@@ -33,7 +33,6 @@ from pkgupdate.journal.journal import begin_walk, undo, undo_changes
 from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk, save_walk_progress
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile, read_package_kptfile
-from pkgupdate.lines import plain_lines
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -45,7 +44,6 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan, plan_in_checkout, plan_tree, plan_update
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update import UpdateResult, write_update
-from pkgupdate.printable import printable
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import (
     Item,
@@ -55,7 +53,9 @@ from pkgupdate.report.report import (
     net_effect_of_steps,
     report_plan,
 )
-from pkgupdate.repository import path_in_repository
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.repository import path_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories

@@ -11,6 +11,7 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import PackageError
+from pkgupdate.field_paths import covers_path, format_path
 from pkgupdate.inspect.blame_files import (
     Committed,
     format_commit_lines,
@@ -19,17 +20,16 @@ from pkgupdate.inspect.blame_files import (
 )
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import Target
-from pkgupdate.paths import covers_path, format_path
 from pkgupdate.planning.origins import PackageOrigins, open_origins
 from pkgupdate.planning.packages import LocalPackage, convert_read_errors, open_package
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.printable import printable
 from pkgupdate.provenance.lookup import Line
 from pkgupdate.report.as_json import API_VERSION, commit_json
 from pkgupdate.report.display import Style, one_line, unstyled
 from pkgupdate.report.markdown import escape, inline_code, table_lines
 from pkgupdate.report.message import VALUE_WIDTH, join_location, path_text, source_text
-from pkgupdate.secrets import hide_secrets, secret_locations_of_kind
+from pkgupdate.secrets.documents import hide_secrets, secret_locations_of_kind
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.table import did_you_mean
 
 KIND: Final = "PackageBlame"

@@ -12,11 +12,11 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.origins import locked_trees
 from pkgupdate.planning.packages import LocalPackage, convert_read_errors, open_package
 from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.views import tracked_files
-from pkgupdate.printable import printable
 from pkgupdate.provenance.changed_files import ChangedFiles, find_changed_files
 from pkgupdate.report.display import Style, count, unstyled
+from pkgupdate.secrets.printable import printable
 
 ID_LENGTH: Final = 7
 """The length of an abbreviated commit ID."""

@@ -13,9 +13,7 @@ from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.linked_files import with_linked_files
-from pkgupdate.planning.next_version import next_version
-from pkgupdate.planning.package_rules import has_rule_steps
+from pkgupdate.planning.customizing.package_rules import has_rule_steps
 from pkgupdate.planning.packages import (
     LocalPackage,
     convert_read_errors,
@@ -24,10 +22,12 @@ from pkgupdate.planning.packages import (
     own_files,
 )
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.selected_files import locked_tree
+from pkgupdate.planning.tracking.linked_files import with_linked_files
+from pkgupdate.planning.tracking.selected_files import locked_tree
+from pkgupdate.planning.tracking.views import local_view
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.views import local_view
+from pkgupdate.planning.versions.next_version import next_version
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef
 

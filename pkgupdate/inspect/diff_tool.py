@@ -12,7 +12,7 @@ from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.inspect.compared_versions import ComparedVersions, DiffType, Side
 from pkgupdate.inspect.text_trees import trees_for_text_diff
 from pkgupdate.package.tree import write_tree
-from pkgupdate.scratch import scratch_folder
+from pkgupdate.util.scratch import scratch_folder
 
 TOOL_VARIABLE = "KPT_EXTERNAL_DIFF"
 OPTIONS_VARIABLE = "KPT_EXTERNAL_DIFF_OPTS"

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.document.values import MaybeValue, Missing, to_plain
+from pkgupdate.field_paths import Foreign
 from pkgupdate.merge.decisions import WHOLES, Decision, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.policy_rules import KEEP_LOCAL
@@ -19,10 +20,8 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree
-from pkgupdate.paths import Foreign
+from pkgupdate.planning.customizing.package_rules import applied_rules
 from pkgupdate.planning.origins import attach_origin, provenance_if_available
-from pkgupdate.planning.package_rules import applied_rules
-from pkgupdate.printable import printable, redact
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.brief import CHANGED, as_multiline_texts, text_changes
 from pkgupdate.report.collided import ComparedValues, value_lines
@@ -44,6 +43,7 @@ from pkgupdate.report.message import (
     path_text,
 )
 from pkgupdate.report.report import redact_decision
+from pkgupdate.secrets.printable import printable, redact
 
 if TYPE_CHECKING:
     from pkgupdate.inspect.compared_versions import ComparedVersions, DiffType, Side

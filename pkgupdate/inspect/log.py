@@ -11,18 +11,18 @@ from typing import Final
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile
 from pkgupdate.planning.packages import LocalPackage, open_package
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.selected_files import (
+from pkgupdate.planning.tracking.selected_files import (
     SelectedFile,
     has_per_file_merge_bases,
     pending_commits,
     selected_files,
 )
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.printable import printable, redact, sanitize_lines
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.display import Style, count, unstyled
 from pkgupdate.report.markdown import escape
-from pkgupdate.secrets import hide_secrets
+from pkgupdate.secrets.documents import hide_secrets
+from pkgupdate.secrets.printable import printable, redact, sanitize_lines
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.commits import Commit
 from pkgupdate.upstream.moves import AmbiguousMove

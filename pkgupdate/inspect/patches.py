@@ -26,9 +26,9 @@ from pkgupdate.patch.directives import DELETE, PATCH, REPLACE
 from pkgupdate.patch.json_patch import pointer_path
 from pkgupdate.patch.kubernetes_data import resource_data
 from pkgupdate.patch.local import identity_fields, local_patches, to_yaml
-from pkgupdate.printable import printable
 from pkgupdate.schema import SchemaSet
-from pkgupdate.secrets import Places, hide_secrets, secret_locations
+from pkgupdate.secrets.documents import Places, hide_secrets, secret_locations
+from pkgupdate.secrets.printable import printable
 
 _LABELS = {
     "strategic": "strategic merge patch",

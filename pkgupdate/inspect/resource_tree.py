@@ -17,9 +17,9 @@ from pkgupdate.package.model.identity import Identity, document_identity, parse_
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree, FileKind
 from pkgupdate.planning.packages import convert_read_errors
-from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.display import Style, unstyled
+from pkgupdate.secrets.printable import printable
 
 KIND: Final = "ResourceTree"
 

@@ -26,7 +26,6 @@ from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.tree import EMPTY_TREE
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.linked_files import with_linked_files
 from pkgupdate.planning.packages import (
     LocalPackage,
     convert_read_errors,
@@ -34,18 +33,23 @@ from pkgupdate.planning.packages import (
     open_package,
     own_files,
 )
-from pkgupdate.planning.pending_files import pending_files
 from pkgupdate.planning.refusals import require_clean_work_tree
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.selected_files import has_per_file_merge_bases, locked_tree, pending_commits
+from pkgupdate.planning.tracking.linked_files import with_linked_files
+from pkgupdate.planning.tracking.pending_files import pending_files
+from pkgupdate.planning.tracking.selected_files import (
+    has_per_file_merge_bases,
+    locked_tree,
+    pending_commits,
+)
+from pkgupdate.planning.tracking.views import local_view
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.version_range import newer_in_range
-from pkgupdate.planning.views import local_view
-from pkgupdate.printable import printable, redact, sanitize_lines
+from pkgupdate.planning.versions.version_range import newer_in_range
 from pkgupdate.report.as_json import API_VERSION, error_json
 from pkgupdate.report.display import Style, count, fit_table, unstyled
 from pkgupdate.report.markdown import escape, inline_code, table_lines
 from pkgupdate.report.report import FORM_UNKNOWN, short_ref
+from pkgupdate.secrets.printable import printable, redact, sanitize_lines
 from pkgupdate.settings.config import load_config
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.gateway import run_concurrently

@@ -22,11 +22,11 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.rewrite import copy_fields
-from pkgupdate.lines import lines_of, match_line_endings
 from pkgupdate.package.load.normalize import FETCH_ANNOTATIONS, has_fetch_metadata
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
+from pkgupdate.util.lines import lines_of, match_line_endings
 
 if TYPE_CHECKING:
     from pkgupdate.inspect.compared_versions import Side

@@ -49,10 +49,10 @@ from pkgupdate.journal.state import (
     require_no_unfinished_change,
     state_error,
 )
-from pkgupdate.listing import abbreviate_names
-from pkgupdate.locks import open_file
 from pkgupdate.package.write_check import check_write
 from pkgupdate.settings.policy_file import POLICY_FILES
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.locks import open_file
 
 if TYPE_CHECKING:
     from pkgupdate.merge.policy import Target

@@ -16,9 +16,9 @@ from shlex import quote
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import ApplyError, PkgUpdateError
-from pkgupdate.locks import locked_file, open_file
-from pkgupdate.repository import find_repository
-from pkgupdate.user_folders import user_folder
+from pkgupdate.util.locks import locked_file, open_file
+from pkgupdate.util.repository import find_repository
+from pkgupdate.util.user_folders import user_folder
 
 STATE_DIR_VARIABLE: Final = "PKGUPDATE_STATE_DIR"
 PENDING: Final = "pending"

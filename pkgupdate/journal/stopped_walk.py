@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate.errors import ApplyError, newer_format_error
 from pkgupdate.journal.state import lock_package, state_directory, state_error
-from pkgupdate.locks import atomic_replacement, open_file
+from pkgupdate.util.locks import atomic_replacement, open_file
 
 _NAME: Final = "stopped-walk"
 _FORMAT: Final = 2

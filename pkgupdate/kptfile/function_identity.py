@@ -8,13 +8,13 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.document.values import MaybeValue, Value
+from pkgupdate.field_paths import Keyed
 from pkgupdate.kptfile.functions import SECTIONS, is_package_variant_function, pipeline_functions
 from pkgupdate.matching.thresholds import SIMILAR_ITEM
 from pkgupdate.merge.match.item_names import KeyOf, key_by_name, keys_of_all_items
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import to_hashable
-from pkgupdate.paths import Keyed
 from pkgupdate.references.image_ref import image_name
 
 _CONFIG_LOCATION: Final = ("configPath", "configRef")

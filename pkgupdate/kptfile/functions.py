@@ -6,8 +6,8 @@ from collections.abc import Container, Mapping
 from typing import Final
 
 from pkgupdate.document.values import MaybeValue, Value, key_text
+from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.paths import Path
 
 SECTIONS: Final = ("mutators", "validators")
 FUNCTION_LISTS: Final[tuple[Path, ...]] = tuple(("pipeline", section) for section in SECTIONS)

@@ -30,11 +30,11 @@ from pkgupdate.document.nodes import Sequence as ListNode
 from pkgupdate.document.parse import find_invalid_whitespace, too_large_error
 from pkgupdate.document.values import MaybeValue, Typed, Value
 from pkgupdate.errors import DocumentError, Location, PackageError
+from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.limits import LIMITS, read_limited
-from pkgupdate.locks import open_file
-from pkgupdate.paths import Path
-from pkgupdate.regex import regex
+from pkgupdate.util.limits import LIMITS, read_limited
+from pkgupdate.util.locks import open_file
+from pkgupdate.util.regex import regex
 
 SECTIONS: Final = ("upstream", "upstreamLock")
 """The sections for the upstream and the last fetched version."""
@@ -366,7 +366,7 @@ def normalized_source(section: UpstreamSection | LockSection) -> tuple[tuple[str
 
 def format_upstream(section: UpstreamSection | LockSection) -> str:
     """Format repository, directory and ref as on the command line, without credentials."""
-    from pkgupdate.printable import printable, redact
+    from pkgupdate.secrets.printable import printable, redact
     from pkgupdate.upstream.remote import is_non_git_source
 
     if is_non_git_source(section.repo):

@@ -9,6 +9,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.kptfile.function_identity import choose_function_merge_key
 from pkgupdate.kptfile.functions import CONFIG_FIELDS, FUNCTION_LISTS, SECTIONS
 from pkgupdate.kptfile.kptfile import FOLLOWED, OWN_FIELDS, STATUS, git_section_fields
@@ -20,7 +21,6 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide_three_way
 from pkgupdate.merge.walk import DocumentMerge
-from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.schema import Children
 

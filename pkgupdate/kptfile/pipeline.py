@@ -13,6 +13,7 @@ from itertools import permutations, product
 from typing import Final
 
 from pkgupdate.document.values import MISSING, Value
+from pkgupdate.field_paths import Foreign, Path, Segment
 from pkgupdate.kptfile.function_identity import (
     config_and_selector_key,
     function_short_name,
@@ -43,7 +44,6 @@ from pkgupdate.merge.rules.unions import FUNCTION
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import SlotSides
 from pkgupdate.merge.walk import DocumentMerge
-from pkgupdate.paths import Foreign, Path, Segment
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.schema import Children
 

@@ -8,6 +8,7 @@ from typing import Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
 from pkgupdate.document.write.edits import FromData
+from pkgupdate.field_paths import Foreign, Path, Segment
 from pkgupdate.kptfile.function_identity import function_short_name, unversioned_function_key
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.judge import Verdict
@@ -18,7 +19,6 @@ from pkgupdate.merge.rules.values import winning_content
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import SlotSides, edits_to_set_value, slot_value, to_hashable
 from pkgupdate.merge.three_way import decide_three_way
-from pkgupdate.paths import Foreign, Path, Segment
 
 _LOST: Final = "this local function is lost; --pipeline-fallback align merges the lists instead"
 _RESTORED: Final = "upstream's list restores this locally deleted function"

@@ -10,6 +10,7 @@ from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Alias, Node, Scalar
 from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.document.values import Value
+from pkgupdate.field_paths import Path
 from pkgupdate.kptfile.kptfile import (
     TRACKING_KEYS,
     TRACKING_PREFIX,
@@ -19,7 +20,6 @@ from pkgupdate.kptfile.kptfile import (
     complete_porch_directory,
     git_section_fields,
 )
-from pkgupdate.paths import Path
 
 if TYPE_CHECKING:
     from pkgupdate.document.write.edits import Edit

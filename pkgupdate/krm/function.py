@@ -203,7 +203,7 @@ class _FunctionRun:
 
     def _record_skipped_files(self, changes: list[FileChange]) -> list[FileChange]:
         """Record the skipped files in each Kptfile, so that `pkgupdate update` merges them."""
-        from pkgupdate.planning.pending_files import pending_annotation
+        from pkgupdate.planning.tracking.pending_files import pending_annotation
         from pkgupdate.planning.trees import Workspace
 
         workspace = Workspace(self._local)
@@ -219,8 +219,8 @@ class _FunctionRun:
 
     def _merge_supplied_versions(self, settings: Config, dry_run: bool) -> _Merged:
         from pkgupdate.package.package_merge import merge_trees
-        from pkgupdate.planning.policy_guard import keep_local_policy
-        from pkgupdate.planning.policy_notes import merge_policy_notes
+        from pkgupdate.planning.policy.policy_guard import keep_local_policy
+        from pkgupdate.planning.policy.policy_notes import merge_policy_notes
 
         original, upstream = (
             ItemPackage(self._items, self._sets[side], is_required=False)

@@ -9,12 +9,12 @@ from typing import Any, Final
 
 from pkgupdate.document.values import Value, to_plain
 from pkgupdate.errors import Location, PkgUpdateError, UsageError
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.krm.annotations import SET
 from pkgupdate.merge.policy import Target
-from pkgupdate.paths import parse_pattern
-from pkgupdate.regex import regex
 from pkgupdate.settings.policy_file import API_VERSION, parse_target
 from pkgupdate.settings.table import BY_KEY, did_you_mean, validate_setting
+from pkgupdate.util.regex import regex
 
 UPDATE: Final = "PackageUpdate"
 MERGE: Final = "PackageMerge"

@@ -14,14 +14,14 @@ from pkgupdate.git.process import Git
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.krm.item_package import ItemPackage
-from pkgupdate.limits import read_limited
-from pkgupdate.locks import open_file
-from pkgupdate.repository import find_repository
 from pkgupdate.settings.policy_file import (
     UNDEPLOYED_POLICY,
     declares_policy,
     find_policy_file,
 )
+from pkgupdate.util.limits import read_limited
+from pkgupdate.util.locks import open_file
+from pkgupdate.util.repository import find_repository
 
 _MAX_DEPTH: Final = 3
 

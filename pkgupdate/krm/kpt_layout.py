@@ -15,8 +15,8 @@ from pkgupdate.document.merge_comment import read_merge_comment
 from pkgupdate.document.stream import Part, has_directives, strip_start_marker
 from pkgupdate.errors import DocumentError
 from pkgupdate.krm.annotations import scalar_annotations
-from pkgupdate.lines import plain_lines
 from pkgupdate.package.load.normalize import is_unchanged
+from pkgupdate.util.lines import plain_lines
 
 
 class RestoredItem(Protocol):

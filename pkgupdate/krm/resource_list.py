@@ -16,8 +16,8 @@ from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import Typed, Value
 from pkgupdate.document.write.render import block_lines, dedented, flow_text, indented
 from pkgupdate.errors import DocumentError, Location
-from pkgupdate.regex import regex
 from pkgupdate.settings.field_reader import refuse_duplicate_keys
+from pkgupdate.util.regex import regex
 
 API_VERSION: Final = "config.kubernetes.io/v1"
 KIND: Final = "ResourceList"

@@ -21,10 +21,10 @@ from pkgupdate.krm.function_config import NAME as CONFIG_NAME
 from pkgupdate.krm.resource_list import NAME
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.package.model.identity import Identity
-from pkgupdate.printable import redact
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import Item, Report, package_line
 from pkgupdate.report.verdict import summary_line
+from pkgupdate.secrets.printable import redact
 
 Result: TypeAlias = "dict[str, Any]"
 Locate: TypeAlias = Callable[[str, str], "tuple[dict[str, str], int] | None"]

@@ -12,8 +12,8 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
 
 from pkgupdate.document.values import MISSING, MaybeValue
+from pkgupdate.field_paths import Keyed, Path, format_path
 from pkgupdate.merge.origin import Origin
-from pkgupdate.paths import Keyed, Path, format_path
 
 if TYPE_CHECKING:
     from pkgupdate.document.write.edits import Edit

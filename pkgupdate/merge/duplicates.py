@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from pkgupdate.document.values import MISSING
+from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Decision, Rule
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.sides import Sides
-from pkgupdate.paths import format_path
 
 UNNAMED = "both sides added nearly the same thing to this value"
 """The message for a secret value."""

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.document.template_tags import has_local_template_tag
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
+from pkgupdate.field_paths import Path, format_path
 from pkgupdate.merge.decisions import (
     WHOLES,
     Choice,
@@ -34,7 +35,6 @@ from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.policy_rules import Asked
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, Winner
-from pkgupdate.paths import Path, format_path
 
 if TYPE_CHECKING:
     from pkgupdate.document.write.edits import Edit

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pkgupdate.profiles import rows
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _VERSION = regex(r"^v\d+(?:(?:alpha|beta)\d+)?(?:\.|$)")
 

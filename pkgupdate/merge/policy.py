@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeAlias
 
 from pkgupdate.errors import PolicyError
-from pkgupdate.paths import (
+from pkgupdate.field_paths import (
     Keyed,
     Path,
     Pattern,
@@ -46,7 +46,7 @@ class Target(NamedTuple):
 
     resource: a glob on ``group/Kind/namespace/name``, ``Kind/name`` or the file path; or
         kubectl's ``deploy/web``, without wildcards, because ``deploy/*`` means a folder.
-    path: a pattern of `pkgupdate.paths`; empty selects the entire resource.
+    path: a pattern of `pkgupdate.field_paths`; empty selects the entire resource.
     directory: limits the target to this directory, to which file paths are then relative.
     """
 

@@ -6,10 +6,10 @@ from collections.abc import Callable
 from typing import Final, NamedTuple
 
 from pkgupdate.document.values import MaybeValue
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Place, Ruling, Then
 from pkgupdate.merge.origin import Origin
 from pkgupdate.merge.sides import Sides
-from pkgupdate.paths import Path
 
 
 class Asked(NamedTuple):

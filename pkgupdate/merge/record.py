@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final, TypeAlias
 from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.values import MISSING, MaybeValue, Value
 from pkgupdate.document.write.edits import Edit
+from pkgupdate.field_paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
 from pkgupdate.merge.decisions import Choice, Decision, Kind, MatchedBy, Place, Rule, Subject, Then
 from pkgupdate.merge.duplicates import duplicate_warning
 from pkgupdate.merge.judge import (
@@ -29,12 +30,11 @@ from pkgupdate.merge.match.item_names import item_keys, item_names
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, decide_three_way
-from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document
-    from pkgupdate.secrets import Places
+    from pkgupdate.secrets.documents import Places
 
 _WORD: Final = regex(r"[A-Za-z][a-z]*(?:[A-Z_-][a-z]+)*")
 """A key made of ordinary words, which is unlikely to be secret."""
@@ -209,14 +209,14 @@ class Record:
         """Return whether the path leads to a Secret value, including one in a nested resource."""
         if not self._secret_locations:
             return False
-        from pkgupdate.secrets import is_secret_value
+        from pkgupdate.secrets.documents import is_secret_value
 
         return is_secret_value(path, self._secret_locations, values)
 
     @cached_property
     def _secret_locations(self) -> Places:
         """The locations of Secrets in the documents."""
-        from pkgupdate.secrets import may_have_secret_fields, secret_locations
+        from pkgupdate.secrets.documents import may_have_secret_fields, secret_locations
 
         documents = {id(document): document for document in self.present}.values()
         if not any(len(d.text) > _LONG_TEXT or may_have_secret_fields(d.text) for d in documents):

@@ -12,11 +12,11 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.document.values import MaybeValue, key_text
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Decision, Kind, Rule
-from pkgupdate.paths import Path
 from pkgupdate.profiles.prereleases import PRERELEASE_WORDS
 from pkgupdate.references.image_ref import full_name, image_name, parse_image, split_prefixed_image
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _NUMBER: Final = regex(r"(?<![\w.])(v?\d{1,9}(?:\.\d{1,14})*)(?!\w|\.\d)((?:[-+][\w.+-]*)?)")
 _UNMISTAKABLE: Final = regex(r"v\d+(?:\.\d+)+|(?!\d\d?\.\d\d?\.20\d\d$)\d+\.\d+\.\d+")

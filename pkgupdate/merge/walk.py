@@ -21,6 +21,7 @@ from pkgupdate.document.values import (
     key_text,
 )
 from pkgupdate.document.write.edits import Reorder, SetValue
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.comments.attachment import entries_with_changed_comments
 from pkgupdate.merge.comments.by_node import (
     merge_comments,
@@ -61,7 +62,6 @@ from pkgupdate.merge.slots import (
     value_with_aliases,
 )
 from pkgupdate.merge.three_way import decide_three_way
-from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema, SchemaSet
 from pkgupdate.schema.stated import IN_COMMENT
 

@@ -7,9 +7,9 @@ from posixpath import normpath
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.field_paths import Path, format_path
 from pkgupdate.merge.policy import Policy, WarningRule
-from pkgupdate.paths import Path, format_path
-from pkgupdate.printable import printable, redact
+from pkgupdate.secrets.printable import printable, redact
 
 HINTS: Final = {
     "build-failed": "Adapt the kustomization or its patches to the new version.",

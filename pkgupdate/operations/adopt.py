@@ -29,8 +29,8 @@ from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.printable import printable
 from pkgupdate.report.brief import kind_and_name
+from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_source
 from pkgupdate.upstream.remote import same_repo
 

@@ -26,15 +26,14 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.linked_files import with_linked_files
-from pkgupdate.planning.package_rules import applied_rules, record_rules
+from pkgupdate.planning.customizing.package_rules import applied_rules, record_rules
+from pkgupdate.planning.customizing.remembering import store_rules
 from pkgupdate.planning.packages import fetched_files, own_files
 from pkgupdate.planning.refusals import check_package
-from pkgupdate.planning.remembering import store_rules
+from pkgupdate.planning.tracking.linked_files import with_linked_files
+from pkgupdate.planning.tracking.views import local_view
 from pkgupdate.planning.trees import Workspace
-from pkgupdate.planning.views import local_view
-from pkgupdate.printable import printable
-from pkgupdate.repository import find_repository
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization, inherited_rules
 from pkgupdate.settings.policy_file import (
     POLICY_FILES,
@@ -43,6 +42,7 @@ from pkgupdate.settings.policy_file import (
     read_policy_files,
 )
 from pkgupdate.upstream.versions import parse_version
+from pkgupdate.util.repository import find_repository
 
 MIN_EXPLAINED: Final = 0.85
 """Heuristic: below this share of the copy's lines, the user has to name the base."""

@@ -22,17 +22,17 @@ from pkgupdate.kptfile.kptfile import (
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.operations.adopt_copy import MIN_EXPLAINED, Adoption, LocalCopy, require_good_match
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.selected_files import (
+from pkgupdate.planning.strategies import DEFAULT_STRATEGY
+from pkgupdate.planning.tracking.selected_files import (
     SelectedFile,
     format_paths,
     locked_tree,
     selected_files,
     tracked_upstream_files,
 )
-from pkgupdate.planning.strategies import DEFAULT_STRATEGY
+from pkgupdate.planning.tracking.views import record_git_upstream
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.views import record_git_upstream
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import (
     Address,
     check_ref,

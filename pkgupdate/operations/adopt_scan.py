@@ -18,8 +18,8 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import DiskTree
-from pkgupdate.planning.views import tracked_files
-from pkgupdate.repository import find_repository
+from pkgupdate.planning.tracking.views import tracked_files
+from pkgupdate.util.repository import find_repository
 
 
 class Suggestion(NamedTuple):

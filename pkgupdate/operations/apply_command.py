@@ -12,19 +12,19 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.document.encoding import decode
-from pkgupdate.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
-from pkgupdate.package.checks.context import split_manifests
-from pkgupdate.package.checks.excerpts import abridge_manifest
 from pkgupdate.package.checks.refusals import oversized_in_file
-from pkgupdate.package.checks.resources import is_deployed
+from pkgupdate.package.model.excerpts import abridge_manifest
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.package.tree import FileState
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.index import Manifest, find_references
 from pkgupdate.references.mentions import scalar_tokens
 from pkgupdate.sources.helm_hooks import hook_events, is_kept_on_removal, runs_to_completion
+from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 
 _CRD: Final = "CustomResourceDefinition"
 _SERVER_SIDE: Final = ("--server-side", "--force-conflicts")

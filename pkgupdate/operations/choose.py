@@ -6,14 +6,14 @@ from collections.abc import Sequence
 from pathlib import Path
 from shlex import quote
 
+from pkgupdate.field_paths import format_path
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.policy import Target
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.changes import FileChange
-from pkgupdate.paths import format_path
 from pkgupdate.planning.last_update import LastUpdate
-from pkgupdate.planning.policies import add_protection_changes
+from pkgupdate.planning.policy.policies import add_protection_changes
 from pkgupdate.planning.write_file import store_schema
 from pkgupdate.report.report import Report, make_report
 from pkgupdate.review.answers import protection_target

@@ -15,9 +15,9 @@ from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import require_clean_work_tree
-from pkgupdate.printable import printable, redact
 from pkgupdate.report.report import Report, make_report
-from pkgupdate.repository import path_in_repository
+from pkgupdate.secrets.printable import printable, redact
+from pkgupdate.util.repository import path_in_repository
 
 
 def evaluate_function(

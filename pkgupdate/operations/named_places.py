@@ -9,16 +9,16 @@ from difflib import get_close_matches
 from pathlib import Path
 
 from pkgupdate.errors import UsageError
+from pkgupdate.field_paths import Path as FieldPath
+from pkgupdate.field_paths import Wildcard, format_path, parse_pattern, positional_segments
 from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.policy import Target
-from pkgupdate.paths import Path as FieldPath
-from pkgupdate.paths import Wildcard, format_path, parse_pattern, positional_segments
-from pkgupdate.planning.package_places import NEAR, NamedEntry, PackagePlaces
-from pkgupdate.printable import printable
+from pkgupdate.planning.policy.package_places import NEAR, NamedEntry, PackagePlaces
 from pkgupdate.report.brief import kind_and_name, resource_location, short_field_name, short_name
 from pkgupdate.report.message import pipeline_location
 from pkgupdate.review.answers import protection_target
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import parse_target
 
 

@@ -15,11 +15,11 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan
-from pkgupdate.planning.policies import creates_policy_file
+from pkgupdate.planning.policy.policies import creates_policy_file
 from pkgupdate.report.report import PackageReport, short_ref
-from pkgupdate.repository import find_repository
 from pkgupdate.settings.policy_file import policy_schema_path
 from pkgupdate.upstream.remote import is_non_git_source
+from pkgupdate.util.repository import find_repository
 
 FEW = 4
 """Maximum number of packages that a suggested command lists individually."""

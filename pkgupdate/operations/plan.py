@@ -18,7 +18,7 @@ from pkgupdate.operations.target import PackageTarget, Targets, apply_plan_comma
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.plan import Plan, is_single_resource_merge, normalized_plan, plan_update
-from pkgupdate.planning.policies import creates_policy_file
+from pkgupdate.planning.policy.policies import creates_policy_file
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import Merge, run_update
 from pkgupdate.planning.update_options import UpdateOptions

@@ -19,7 +19,6 @@ from pkgupdate.document.encoding import decode_lenient, decode_utf8
 from pkgupdate.errors import DocumentError, Location, PackageError, UsageError, newer_format_error
 from pkgupdate.journal.state import make_state_directory
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.lines import plain_lines
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -30,8 +29,9 @@ from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.write_file import write_file
 from pkgupdate.report.as_json import API_VERSION, report_json
 from pkgupdate.report.stored import non_json_values, read_report
-from pkgupdate.repository import path_in_repository
 from pkgupdate.settings.policy_file import folder_and_parents, policy_path, read_policy_files
+from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.repository import path_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.report.report import Report

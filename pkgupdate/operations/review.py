@@ -35,13 +35,12 @@ from pkgupdate.planning.plan import (
     normalized_plan,
     plan_update,
 )
-from pkgupdate.planning.policies import add_protection_changes, planned_protections
+from pkgupdate.planning.policy.policies import add_protection_changes, planned_protections
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_with_options
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update import Merge, run_update
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.printable import printable
 from pkgupdate.report.display import count
 from pkgupdate.report.report import Report, package_line, package_lines, report_plan
 from pkgupdate.report.verdict import summary_line
@@ -50,6 +49,7 @@ from pkgupdate.review.deciding import FirstFiles, Review
 from pkgupdate.review.git_conflicts import GitConflicts
 from pkgupdate.review.package_texts import upstream_versions
 from pkgupdate.review.serving import Rest
+from pkgupdate.secrets.printable import printable
 
 Serve = Callable[..., str]
 """Shows a review until it ends, and returns the message of the action taken, if any."""

@@ -124,7 +124,7 @@ def split_at_ref_separator(text: str) -> tuple[str, str | None]:
 
 def _repository_root() -> Path:
     """Return the relative path of the repository root."""
-    from pkgupdate.repository import find_repository
+    from pkgupdate.util.repository import find_repository
 
     found = find_repository(Path())
     return Path(os.path.relpath(found[0])) if found else Path()

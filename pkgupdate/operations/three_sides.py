@@ -9,7 +9,6 @@ from pathlib import Path
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import ApplyError, Location, PackageError, UsageError
-from pkgupdate.limits import read_limited
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.tree import (
@@ -22,6 +21,7 @@ from pkgupdate.package.tree import (
     read_file_state,
 )
 from pkgupdate.planning.write_file import write_file
+from pkgupdate.util.limits import read_limited
 
 STDOUT = "-"
 _PIPED = "stdin.yaml"

@@ -21,8 +21,8 @@ from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, run_update
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.report.report import Item, PackageReport, Report, report_plan
-from pkgupdate.repository import find_repository
 from pkgupdate.settings.config import Config
+from pkgupdate.util.repository import find_repository
 
 if TYPE_CHECKING:
     from pkgupdate.operations.frontend import Frontend

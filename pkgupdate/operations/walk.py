@@ -35,9 +35,9 @@ from pkgupdate.planning.plan import Plan, lock_and_recover, ref_in_range
 from pkgupdate.planning.refusals import check_package, collisions_error, require_clean_work_tree
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, plan_and_ask
-from pkgupdate.printable import printable
 from pkgupdate.report.display import count
 from pkgupdate.report.report import PackageReport
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import Config
 from pkgupdate.upstream.refs import ResolvedRef
 

@@ -8,12 +8,12 @@ from collections.abc import Iterator, Set
 from typing import Final
 
 from pkgupdate.document.values import MaybeValue
-from pkgupdate.lines import lines_of
 from pkgupdate.matching.scores import Feature, Features, similarity
 from pkgupdate.matching.thresholds import MAX_CANDIDATES as MAX_CANDIDATES  # documented here
 from pkgupdate.matching.thresholds import MAX_WORK as MAX_WORK
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.references.image_ref import image_name
+from pkgupdate.util.lines import lines_of
 
 FILE: Final = ("", "file")
 """The pseudo-path of the feature that holds the file name."""

@@ -16,8 +16,8 @@ from functools import cache
 from pathlib import Path
 from typing import Final, NamedTuple, Protocol
 
-from pkgupdate.limits import check_size_limit, read_limited
-from pkgupdate.locks import open_file
+from pkgupdate.util.limits import check_size_limit, read_limited
+from pkgupdate.util.locks import open_file
 
 
 class FileKind(StrEnum):

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.patch import directives
 from pkgupdate.patch.element_order import item_type
 from pkgupdate.patch.field_rules import Field, list_field_strategy, map_field_strategy
 from pkgupdate.patch.json_values import Data, Map, json_equal, key_string
-from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
 
 _SKIPPED = (directives.PATCH, directives.RETAIN_KEYS)

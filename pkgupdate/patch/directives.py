@@ -11,8 +11,8 @@ from __future__ import annotations
 from typing import Final
 
 from pkgupdate.document.values import MISSING
+from pkgupdate.field_paths import Path
 from pkgupdate.patch.json_values import Data, patch_error
-from pkgupdate.paths import Path
 
 PATCH: Final = "$patch"
 DELETE: Final = "delete"

@@ -14,7 +14,7 @@ from pkgupdate.patch.ignore_options import Option, ignore_claim_templates, ignor
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.kubernetes_data import ByIdentity, resource_identity
 from pkgupdate.patch.maker import PatchMaker
-from pkgupdate.secrets import Places, secret_locations
+from pkgupdate.secrets.documents import Places, secret_locations
 
 SERVER_OPTIONS: tuple[Option, ...] = (
     ignore_status(),

@@ -10,9 +10,9 @@ from bisect import bisect_right
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, TypeAlias
 
+from pkgupdate.field_paths import Path
 from pkgupdate.patch.directives import DELETE, PATCH
 from pkgupdate.patch.json_values import Data, json_type, key_string, patch_error, typed_key
-from pkgupdate.paths import Path
 
 Token: TypeAlias = "tuple[type, Any]"
 KeyOf: TypeAlias = Callable[[Data], Token]

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from pkgupdate.document.values import MISSING
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.patch.json_values import Data, json_equal, key_string
 from pkgupdate.patch.server import NEVER_FILLED
-from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
 
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from pkgupdate.field_paths import Path
 from pkgupdate.patch.directives import MERGE, REPLACE
 from pkgupdate.patch.json_values import patch_error
-from pkgupdate.paths import Path
 from pkgupdate.schema import Schema
 
 

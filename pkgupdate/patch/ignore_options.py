@@ -10,8 +10,8 @@ from dataclasses import dataclass, replace
 from typing import TypeAlias
 
 from pkgupdate.document.values import MISSING
+from pkgupdate.field_paths import ANY, ANY_DEPTH, Pattern, parse_pattern
 from pkgupdate.patch.json_values import Data, Map
-from pkgupdate.paths import ANY, ANY_DEPTH, Pattern, parse_pattern
 from pkgupdate.references.fields import segment_selects
 from pkgupdate.schema import Schema
 

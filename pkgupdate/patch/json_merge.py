@@ -7,9 +7,9 @@ in lists.) A patch cannot set a field to null.
 from __future__ import annotations
 
 from pkgupdate.errors import PatchConflict
+from pkgupdate.field_paths import format_path
 from pkgupdate.patch.conflicts import find_merge_patch_conflict
 from pkgupdate.patch.json_values import Data, Map, json_equal
-from pkgupdate.paths import format_path
 
 
 def apply(original: Data, patch: Data) -> Data:

@@ -8,7 +8,7 @@ from pkgupdate.document.values import from_plain
 from pkgupdate.document.write.json_style import to_json_value
 from pkgupdate.document.write.render import multiline_flow_lines
 from pkgupdate.errors import Location, PatchError
-from pkgupdate.paths import Path, format_path
+from pkgupdate.field_paths import Path, format_path
 
 Data: TypeAlias = Any
 """dict (with `str` keys), list, str, int, float, bool or None, nested to any depth."""

@@ -15,8 +15,8 @@ from collections.abc import Iterable
 from typing import Final
 
 from pkgupdate.errors import Location, PatchError
+from pkgupdate.field_paths import format_path
 from pkgupdate.patch.json_values import Data, Map
-from pkgupdate.paths import format_path
 
 DEFAULT_KEY: Final = "pkgupdate.dev/last-applied"
 KUBECTL_KEY: Final = "kubectl.kubernetes.io/last-applied-configuration"

@@ -89,7 +89,7 @@ def to_yaml(documents: Iterable[Data]) -> str:
     character.
     """
     from pkgupdate.document.write.render import block_lines, flow_text
-    from pkgupdate.printable import escape_controls
+    from pkgupdate.secrets.printable import escape_controls
 
     texts = []
     for document in documents:

@@ -15,7 +15,7 @@ from pkgupdate.patch.last_applied import Annotator
 from pkgupdate.patch.preconditions import Precondition, check_preconditions
 from pkgupdate.patch.server import UNSET_PORTS
 from pkgupdate.schema import Schema, SchemaSet
-from pkgupdate.secrets import hide_secrets, secret_locations
+from pkgupdate.secrets.documents import hide_secrets, secret_locations
 
 
 @dataclass(frozen=True, slots=True, repr=False)

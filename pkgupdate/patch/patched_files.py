@@ -22,7 +22,7 @@ from pkgupdate.patch.kubernetes_data import ByIdentity, resource_data, resource_
 from pkgupdate.patch.local import to_yaml
 from pkgupdate.patch.writeback import update_document_text
 from pkgupdate.schema import SchemaSet
-from pkgupdate.secrets import HIDDEN
+from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.settings.policy_file import KIND, POLICY_FILE, find_policy_file
 
 PatchType: TypeAlias = Literal["strategic", "merge", "json"]

@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from pkgupdate.errors import PatchConflict, PatchError
+from pkgupdate.field_paths import Keyed, format_path
 from pkgupdate.patch.conflicts import find_strategic_patch_conflict
 from pkgupdate.patch.field_changes import missing_from_live
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.preconditions import Precondition, check_preconditions
 from pkgupdate.patch.strategic_diff import Scope, diff_maps
 from pkgupdate.patch.strategic_merge import merge_map
-from pkgupdate.paths import Keyed, format_path
 from pkgupdate.schema import Schema
 
 

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from pkgupdate.errors import PatchError
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.patch import directives
 from pkgupdate.patch.element_order import (
     first_index_by_key,
@@ -15,7 +16,6 @@ from pkgupdate.patch.element_order import (
 )
 from pkgupdate.patch.field_rules import Field, list_field_strategy, map_field_strategy
 from pkgupdate.patch.json_values import Data, Map, json_equal, key_string
-from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
 
 

@@ -10,6 +10,7 @@ from typing import Final
 
 from pkgupdate.document.values import MISSING
 from pkgupdate.errors import PatchError
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.patch import directives
 from pkgupdate.patch.element_order import (
     KeyOf,
@@ -23,7 +24,6 @@ from pkgupdate.patch.element_order import (
 )
 from pkgupdate.patch.field_rules import Field, list_field_strategy, map_field_strategy
 from pkgupdate.patch.json_values import Data, Map, json_equal, key_string, patch_error
-from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
 
 _LIST_DIRECTIVES: Final = (directives.DELETE, directives.REPLACE)

@@ -36,8 +36,8 @@ from pkgupdate.package.tree import (
     read_file_state,
 )
 from pkgupdate.package.write_check import check_write
-from pkgupdate.regex import regex
-from pkgupdate.repository import find_repository
+from pkgupdate.util.regex import regex
+from pkgupdate.util.repository import find_repository
 
 if TYPE_CHECKING:
     from pkgupdate.upstream.gateway import Gateway
@@ -424,7 +424,7 @@ class Checkout:
             yield Gateway(git_directory, work_tree=top, new_objects=Path(folder))
 
     def _run_git(self, *arguments: str, stdin: bytes = b"", git: Gateway | None = None) -> bytes:
-        from pkgupdate.printable import sanitize_program_output
+        from pkgupdate.secrets.printable import sanitize_program_output
         from pkgupdate.upstream.gateway import GitFailure
 
         try:

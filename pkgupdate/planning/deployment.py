@@ -22,7 +22,7 @@ from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.trees import Workspace, changed_tree
-from pkgupdate.repository import find_repository, path_in_repository
+from pkgupdate.util.repository import find_repository, path_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport

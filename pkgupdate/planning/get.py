@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import ApplyError, DocumentError, PackageError, PolicyError, UpstreamError
-from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.journal import system_calls
 from pkgupdate.journal.folder import Folder, Found, open_directory
 from pkgupdate.journal.state import lock_package
@@ -27,21 +26,22 @@ from pkgupdate.package.load.links import keep_links_inside
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.linked_files import with_linked_files
-from pkgupdate.planning.package_rules import record_rules
+from pkgupdate.planning.customizing.package_rules import record_rules
 from pkgupdate.planning.package_walk import NestedPackages
 from pkgupdate.planning.plan import Plan, lfs_notes
 from pkgupdate.planning.planner import PackagePlan, Planner, ref_to_record
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, find_strategy
+from pkgupdate.planning.tracking.linked_files import with_linked_files
+from pkgupdate.planning.tracking.views import record_git_upstream, upstream_view
 from pkgupdate.planning.trees import CommitTree, Workspace
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.views import record_git_upstream, upstream_view
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization, inherited_rules
 from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY, is_policy_file, read_policy_files
 from pkgupdate.upstream.address import Address, move_path_prefix_into_ref
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -144,7 +144,7 @@ def _drop_upstream_rules(workspace: Workspace, plan: Plan) -> None:
 
 def _check_filter(workspace: Workspace, where: str) -> None:
     if where:
-        from pkgupdate.planning.resource_filter import require_filter_match
+        from pkgupdate.planning.tracking.resource_filter import require_filter_match
 
         require_filter_match(workspace.tree(""), where)
 
@@ -291,7 +291,7 @@ def _plan_new_package(
     planner.notes += rule_notes
     fetched.warnings += rule_warnings
     if where:
-        from pkgupdate.planning.resource_filter import unfiltered_notes
+        from pkgupdate.planning.tracking.resource_filter import unfiltered_notes
 
         planner.notes += unfiltered_notes(sides.upstream, sides.upstream.entries.keys())
     if repo != address.repo:
@@ -315,7 +315,7 @@ def _copy_with_rules(
     """Merge upstream into an empty package. Returns notes and warnings about the rules too."""
     if not rules:
         return resource_merge(sides, settings), [], []
-    from pkgupdate.planning.customized import customize_sides
+    from pkgupdate.planning.customizing.customized import customize_sides
 
     customized = customize_sides(sides, rules, lazily=False)
     merged = resource_merge(sides._replace(upstream=customized.upstream), settings)

@@ -19,7 +19,6 @@ from pkgupdate.errors import DocumentError, PackageError
 from pkgupdate.journal.journal import last_update_contents
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
-from pkgupdate.lines import lines_of
 from pkgupdate.merge.decisions import FreeValue, Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
@@ -32,15 +31,16 @@ from pkgupdate.package.model.sources import PackageVersion, path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree
-from pkgupdate.planning.next_version import followed_renames
 from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.plan import Plan, plan_tree
 from pkgupdate.planning.resource_merge import merge_with_options
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.update_record import find_last_update
+from pkgupdate.planning.versions.next_version import followed_renames
 from pkgupdate.provenance.lookup import trace_package
 from pkgupdate.provenance.marks import origins_at_path
+from pkgupdate.util.lines import lines_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PackageError, UpstreamError
+from pkgupdate.field_paths import Path as FieldPath
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, LockSection
 from pkgupdate.merge.decisions import Decision, Place, Subject
@@ -24,14 +25,13 @@ from pkgupdate.package.tree import (
     Tree,
     read_file_state,
 )
-from pkgupdate.paths import Path as FieldPath
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.linked_files import with_linked_files
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.selected_files import locked_tree
+from pkgupdate.planning.tracking.linked_files import with_linked_files
+from pkgupdate.planning.tracking.selected_files import locked_tree
+from pkgupdate.planning.tracking.views import customized_view, upstream_view
 from pkgupdate.planning.trees import fetched_trees
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.views import customized_view, upstream_view
 from pkgupdate.provenance.lookup import Line, Provenance, trace_package
 from pkgupdate.provenance.steps import package_history
 from pkgupdate.provenance.trace import Tracer

@@ -30,7 +30,7 @@ from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.model.subpackages import kptfile_dirs, package_dirs
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.planner import PackagePlan, Planner
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.remote import parse_remote, same_repo
 

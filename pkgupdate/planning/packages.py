@@ -21,7 +21,7 @@ from pkgupdate.package.model.subpackages import package_dirs, without_directorie
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package
-from pkgupdate.planning.views import customized_view, tracked_files, upstream_view
+from pkgupdate.planning.tracking.views import customized_view, tracked_files, upstream_view
 from pkgupdate.settings.policy_file import folders_containing
 
 

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import Location, PackageError
+from pkgupdate.field_paths import positional_segments
 from pkgupdate.journal.state import (
     has_unfinished_change,
     lock_package,
@@ -19,14 +20,13 @@ from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error, not_chec
 from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
-from pkgupdate.paths import positional_segments
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package, require_clean_work_tree
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.preload import preload
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import is_policy_file
+from pkgupdate.util.preload import preload
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
@@ -207,7 +207,7 @@ def plan_tree(
     """
     from pkgupdate.planning.package_walk import NestedPackages
     from pkgupdate.planning.planner import Planner
-    from pkgupdate.planning.policies import add_subpackage_protections
+    from pkgupdate.planning.policy.policies import add_subpackage_protections
     from pkgupdate.planning.repositories import Repositories
 
     options = options._replace(policy=add_subpackage_protections(options.policy, tree))
@@ -239,7 +239,7 @@ def plan_tree(
 
             plan.packages[0].warnings += render_warnings(workspace, tree, plan.warnings, options)
         if any(positional_segments(target.path) for target in options.policy.protected):
-            from pkgupdate.planning.protected_positions import displaced_protection_notes
+            from pkgupdate.planning.policy.protected_positions import displaced_protection_notes
 
             plan.notes += displaced_protection_notes(options.policy.protected, plan.changes)
         if plan.changes:
@@ -248,7 +248,7 @@ def plan_tree(
 
 
 def _check_policy(plan: Plan, local: Tree, options: UpdateOptions) -> None:
-    from pkgupdate.planning.policy_notes import ineffective_policy_notes
+    from pkgupdate.planning.policy.policy_notes import ineffective_policy_notes
 
     inputs = local, plan.changes, plan.decisions, options
     notes = list(ineffective_policy_notes(*inputs))
@@ -330,7 +330,7 @@ def ref_in_range(kptfile: Kptfile, options: UpdateOptions, opened: Repositories)
     """Return the version that the `range` setting selects; None for the ref in the Kptfile."""
     if not options.range or options.original is not None or options.accept_upstream:
         return None  # these options repair a merge base, so the lock is not reliable
-    from pkgupdate.planning.version_range import newer_in_range
+    from pkgupdate.planning.versions.version_range import newer_in_range
 
     sections = kptfile.upstream, kptfile.lock
     return newer_in_range(options.range, *sections, opened, prereleases=options.prereleases)
@@ -347,7 +347,7 @@ def _withhold_policy_changes(plan: Plan, local: Tree, *, has_policy: bool) -> No
     """Withhold the changes of all merges and functions that would weaken a policy."""
     if not any(is_policy_file(c.path) or c.path.endswith(f"/{KPTFILE}") for c in plan.changes):
         return
-    from pkgupdate.planning.policy_guard import withheld_policy_changes
+    from pkgupdate.planning.policy.policy_guard import withheld_policy_changes
 
     withheld = withheld_policy_changes(plan.changes, local, has_policy=has_policy)
     if paths := {decision.file for decision in withheld}:
@@ -363,7 +363,7 @@ def _store_remembered_rules(plan: Plan, local: Tree) -> None:
     """Add inferred rules to the policy files, after the guard that would withhold them."""
     if not any(package.remembered for package in plan.packages):
         return
-    from pkgupdate.planning.remembering import store_rules
+    from pkgupdate.planning.customizing.remembering import store_rules
 
     workspace = Workspace(local)
     workspace.add_changes("", plan.changes)

@@ -27,22 +27,21 @@ from pkgupdate.package.load.links import external_links, keep_links_inside
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.model.subpackages import without_directories
 from pkgupdate.package.tree import EMPTY_TREE, Tree
-from pkgupdate.planning.next_version import NextVersion, next_version
-from pkgupdate.planning.package_rules import (
+from pkgupdate.planning.customizing.package_rules import (
     PackageRules,
     has_rule_steps,
     package_rules,
     record_rules,
 )
-from pkgupdate.planning.policies import policy_for_subdirectory
+from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.repositories import Repositories, public_repo
 from pkgupdate.planning.resource_merge import MergeSettings, parent_setter_values
-from pkgupdate.planning.selected_files import has_per_file_merge_bases, locked_tree
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, find_strategy
+from pkgupdate.planning.tracking.selected_files import has_per_file_merge_bases, locked_tree
 from pkgupdate.planning.trees import CommitTree, Workspace, changed_paths, prefetch_changed_files
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.preload import preload
-from pkgupdate.printable import printable
+from pkgupdate.planning.versions.next_version import NextVersion, next_version
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import (
@@ -56,13 +55,14 @@ from pkgupdate.upstream.refs import (
 )
 from pkgupdate.upstream.remote import is_non_git_source, same_repo
 from pkgupdate.upstream.versions import LATEST
+from pkgupdate.util.preload import preload
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
     from pkgupdate.merge.policy import Policy
     from pkgupdate.merge.rules.setters import Setters
     from pkgupdate.package.changes import PackageMerge
-    from pkgupdate.planning.customized import CustomizedSides
+    from pkgupdate.planning.customizing.customized import CustomizedSides
     from pkgupdate.upstream.refs import ResolvedRef
     from pkgupdate.upstream.repository import Upstream
 
@@ -351,7 +351,7 @@ class Planner:
         self, plan: PackagePlan, sides: Sides[Tree], excluded: list[str]
     ) -> Sides[Tree]:
         """Return the files that belong to this package, and not to a subpackage or a neighbour."""
-        from pkgupdate.planning.views import tracked_sides
+        from pkgupdate.planning.tracking.views import tracked_sides
 
         own: Sides[Tree] = sides.map(lambda tree: without_directories(tree, excluded))
         return tracked_sides(own, self.kptfile(plan.directory))
@@ -381,7 +381,7 @@ class Planner:
         self, plan: PackagePlan, sides: Sides[Tree], rules: PackageRules, policy: Policy
     ) -> None:
         """Make the existing resources follow the new rules, before upstream's changes arrive."""
-        from pkgupdate.planning.rule_changes import apply_rule_change
+        from pkgupdate.planning.customizing.rule_changes import apply_rule_change
 
         change = apply_rule_change(sides, rules, policy, partial(self._narrow, plan.directory))
         self.workspace.add_changes(plan.directory, change.changes)
@@ -397,7 +397,7 @@ class Planner:
         """Apply the rules to the original and to upstream."""
         kptfile, customized = self.kptfile(plan.directory), None
         if rules:
-            from pkgupdate.planning.customized import customize_sides
+            from pkgupdate.planning.customizing.customized import customize_sides
 
             # Other strategies, and rules that revert edits, compare every file with the original.
             is_lazy = plan.strategy == DEFAULT_STRATEGY and not self._options.policy.takes_back
@@ -455,12 +455,12 @@ class Planner:
         """Report on the files and resources that a package with a selection does not follow."""
         tracking = self.kptfile(plan.directory).tracking
         if "files" in tracking:
-            from pkgupdate.planning.untracked_files import duplicate_resource_warnings
+            from pkgupdate.planning.tracking.untracked_files import duplicate_resource_warnings
 
             duplicates = duplicate_resource_warnings(folder, sides.local, merged.changes)
             plan.warnings += apply_warning_rules(list(duplicates), policy)
         if "where" in tracking:
-            from pkgupdate.planning.resource_filter import unfiltered_notes
+            from pkgupdate.planning.tracking.resource_filter import unfiltered_notes
 
             self.notes += unfiltered_notes(sides.upstream, {c.path for c in merged.changes})
 
@@ -545,7 +545,7 @@ class Planner:
             holder, lock = self._fetch_base(lock, request)
             original = locked_tree(holder, lock, kptfile)
             if PENDING in kptfile.tracking and not self._has_explicit_original(directory):
-                from pkgupdate.planning.pending_files import apply_pending_bases
+                from pkgupdate.planning.tracking.pending_files import apply_pending_bases
 
                 original = apply_pending_bases(original, holder, lock, kptfile)
         chosen = self._options.moved
@@ -553,11 +553,11 @@ class Planner:
         sides = Sides(original, version.tree, local)
         commits = [tree for tree in (original, version.tree) if isinstance(tree, CommitTree)]
         if any(map(external_links, commits)):
-            from pkgupdate.planning.linked_files import with_linked_files
+            from pkgupdate.planning.tracking.linked_files import with_linked_files
 
             sides = Sides(*with_linked_files(original, version.tree, local, self._options), local)
         if lock and isinstance(original, CommitTree) and isinstance(version.tree, CommitTree):
-            from pkgupdate.planning.left_behind import use_older_merge_bases
+            from pkgupdate.planning.tracking.left_behind import use_older_merge_bases
 
             prefetch_changed_files(original, version.tree)
             sides = use_older_merge_bases(sides, holder, lock)

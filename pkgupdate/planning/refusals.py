@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.planning.checkout import IGNORED, Checkout
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import POLICY_FILES, SCHEMA
 
 if TYPE_CHECKING:
@@ -103,7 +103,7 @@ def require_clean_work_tree(checkout: Checkout, *, allow_dirty: bool) -> None:
     dirty = sorted(states.keys() - {*POLICY_FILES, SCHEMA})
     if dirty and not allow_dirty:
         from pkgupdate.package.model.subpackages import find_kptfile
-        from pkgupdate.planning.views import tracked_files
+        from pkgupdate.planning.tracking.views import tracked_files
 
         if (kptfile := find_kptfile(checkout.files)) and (tracked := tracked_files(kptfile)):
             dirty = [path for path in dirty if path in tracked]
@@ -119,7 +119,7 @@ def require_clean_work_tree(checkout: Checkout, *, allow_dirty: bool) -> None:
 
 def format_path_list(paths: list[str]) -> str:
     """List the first few paths, one per line, and count the rest."""
-    from pkgupdate.printable import printable
+    from pkgupdate.secrets.printable import printable
 
     more = len(paths) - MAX_LISTED
     lines = [printable(path) for path in paths[:MAX_LISTED]]

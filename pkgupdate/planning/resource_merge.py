@@ -48,7 +48,7 @@ def parent_setter_values(root: Path | None) -> Mapping[str, str]:
 def merge_with_options(sides: Sides[Tree], options: UpdateOptions) -> PackageMerge:
     """Merge trees as an update with these options does."""
     from pkgupdate.merge.rules.setters import Setters
-    from pkgupdate.planning.policy_guard import keep_local_policy
+    from pkgupdate.planning.policy.policy_guard import keep_local_policy
 
     above = parent_setter_values(options.root)
     settings = MergeSettings(

@@ -63,8 +63,8 @@ def _may_grant(state: FileState | None) -> bool:
 def _read_manifests(
     paths: Iterable[str], read: Callable[[str], bytes], containing: bytes = b""
 ) -> Sequence[Manifest]:
-    from pkgupdate.package.checks.context import split_manifests
-    from pkgupdate.package.checks.excerpts import abridge_manifest
+    from pkgupdate.package.model.excerpts import abridge_manifest
+    from pkgupdate.package.model.manifests import split_manifests
     from pkgupdate.references.index import ReferenceIndex
 
     def read_text(path: str) -> str:

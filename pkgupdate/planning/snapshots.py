@@ -11,21 +11,21 @@ from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
-from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, blob_id, read_file_state
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import fetch_source
+from pkgupdate.planning.tracking.views import upstream_view
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import SourceInput, UpdateOptions
-from pkgupdate.planning.views import upstream_view
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import VERSION, SourceAddress
 from pkgupdate.sources.base_file import Base, read_base
 from pkgupdate.sources.masking import Masker, find_placeholders
 from pkgupdate.sources.source import Download, Files, bad_content_error
 from pkgupdate.upstream.address import check_ref
 from pkgupdate.upstream.versions import LATEST, higher_version
+from pkgupdate.util.listing import abbreviate_names
 
 UNVERSIONED: Final = "unversioned"
 _LISTED: Final = 8

@@ -8,14 +8,14 @@ from functools import partial
 from pathlib import Path
 
 from pkgupdate.errors import Location, PackageError, UpstreamError, UsageError
-from pkgupdate.limits import read_limited
 from pkgupdate.planning.update_options import SourceInput, UpdateOptions
-from pkgupdate.repository import find_repository
 from pkgupdate.sources.addresses import SourceAddress
 from pkgupdate.sources.source import Download, Source
 from pkgupdate.sources.versions import VersionList
 from pkgupdate.upstream.remote import redacted
 from pkgupdate.upstream.repository import Upstream
+from pkgupdate.util.limits import read_limited
+from pkgupdate.util.repository import find_repository
 
 OpenRepository = Callable[[str], Upstream]
 

@@ -16,7 +16,7 @@ from pkgupdate.merge.decisions import Choices, Decision
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.warnings import fatal_warning_error
 from pkgupdate.planning.plan import Plan, apply_plan, lock_and_recover
-from pkgupdate.planning.policies import add_protection_changes
+from pkgupdate.planning.policy.policies import add_protection_changes
 from pkgupdate.planning.refusals import collisions_error
 from pkgupdate.settings.config import Config
 

@@ -7,10 +7,10 @@ from contextlib import suppress
 from pathlib import Path
 
 from pkgupdate.errors import ApplyError, Location
-from pkgupdate.locks import atomic_replacement
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.write_check import check_write
 from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY, policy_path, policy_schema_path
+from pkgupdate.util.locks import atomic_replacement
 
 
 def write_file(path: Path, state: FileState | None, *, private: bool = False) -> None:

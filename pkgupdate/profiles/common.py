@@ -1,4 +1,4 @@
-"""Importing this module reads the profiles that most updates need. See `preload.py`."""
+"""Importing this module reads the profiles that most updates need. See `util/preload.py`."""
 
 from pkgupdate.profiles import load
 

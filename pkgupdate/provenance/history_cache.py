@@ -12,8 +12,8 @@ from typing import Any, Final
 
 from pkgupdate.errors import PackageError, PkgUpdateError
 from pkgupdate.journal.state import make_state_directory, state_directory
-from pkgupdate.locks import atomic_replacement, open_file
 from pkgupdate.provenance.steps import last_commit, open_history
+from pkgupdate.util.locks import atomic_replacement, open_file
 
 _FORMAT_VERSION: Final = 4
 """Increment when the shape or meaning of cached data changes."""

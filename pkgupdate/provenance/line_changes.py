@@ -13,11 +13,11 @@ from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.merge_comment import strip_merge_comment
 from pkgupdate.document.values import key_text, parse_plain_scalar
+from pkgupdate.field_paths import Keyed
 from pkgupdate.merge.match.item_names import item_path_segments
-from pkgupdate.paths import Keyed
 from pkgupdate.provenance.marks import Marks, child_origins
-from pkgupdate.regex import regex
 from pkgupdate.schema import Schema
+from pkgupdate.util.regex import regex
 
 _VALUE: Final = regex(
     r"(?P<before>[ \t]*(?:-[ ]+)*(?P<key>[\w./-]+):[ ]+)"

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.errors import DocumentError
+from pkgupdate.field_paths import Path as FieldPath
 from pkgupdate.functions.invocation import function_names
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.function_identity import choose_function_merge_key
@@ -15,7 +16,6 @@ from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.paths import Path as FieldPath
 from pkgupdate.provenance.marks import child_origins, leaf_origins, newest_origin, origins_at_path
 from pkgupdate.provenance.steps import (
     CommitStep,
@@ -26,7 +26,7 @@ from pkgupdate.provenance.steps import (
 from pkgupdate.provenance.trace import Tracer, document_schema
 from pkgupdate.provenance.trace_state import Trace, cache_trace, newest_trace
 from pkgupdate.provenance.updates import Fetched
-from pkgupdate.secrets import is_secret_value, may_have_secret_fields, secret_locations
+from pkgupdate.secrets.documents import is_secret_value, may_have_secret_fields, secret_locations
 from pkgupdate.upstream.objects import ObjectReader
 
 

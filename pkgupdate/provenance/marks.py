@@ -12,6 +12,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.document.nodes import key_data
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
+from pkgupdate.field_paths import Keyed, Path, format_path, parse_pattern
 from pkgupdate.kptfile.functions import FUNCTION_LISTS
 from pkgupdate.merge.match.item_names import KeyOf, item_path_segments, keys_of_all_items
 from pkgupdate.merge.match.lists import match_list_items
@@ -19,7 +20,6 @@ from pkgupdate.merge.policy import Refinements
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, child_slot, is_list, is_map, slot_collection, slot_value
 from pkgupdate.package.load.locate import selected_item_index
-from pkgupdate.paths import Keyed, Path, format_path, parse_pattern
 from pkgupdate.schema import Schema
 
 Marks: TypeAlias = "int | dict[str, Marks] | list[Marks]"

@@ -12,11 +12,11 @@ from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import blob_id
-from pkgupdate.printable import sanitize_program_output
-from pkgupdate.repository import find_repository
+from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.commits import FORMAT, Commit, parse_commit
 from pkgupdate.upstream.gateway import Gateway, GitFailure
+from pkgupdate.util.repository import find_repository
 
 _ABSENT_MODE: Final = "000000"
 """Git's mode for an absent file."""

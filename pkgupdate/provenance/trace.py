@@ -57,8 +57,8 @@ from pkgupdate.provenance.updates import (
     owning_package_directory,
     read_locks,
 )
-from pkgupdate.regex import regex
 from pkgupdate.schema import Schema, SchemaSet
+from pkgupdate.util.regex import regex
 
 _RENDERED: Final = regex(r"\bkpt fn (?:render|eval)\b|\bpkgupdate (?:fn|render)\b")
 """Heuristic: a commit whose message mentions these commands was written by functions."""

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from pkgupdate.document.values import from_plain, key_text
-from pkgupdate.paths import ANY_DEPTH, Keyed, Path, Pattern, Segment, Wildcard, parse_pattern
+from pkgupdate.field_paths import ANY_DEPTH, Keyed, Path, Pattern, Segment, Wildcard, parse_pattern
 from pkgupdate.profiles import Row
 
 

@@ -12,7 +12,7 @@ from pkgupdate.document import nodes
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import NULL, key_text
 from pkgupdate.errors import DocumentError
-from pkgupdate.paths import Keyed, Path, Segment
+from pkgupdate.field_paths import Keyed, Path, Segment
 
 
 class NamedFile(NamedTuple):

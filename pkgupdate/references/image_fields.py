@@ -20,7 +20,7 @@ from pkgupdate.references.image_ref import (
     parse_image,
     split_prefixed_image,
 )
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 REGISTRY: Final = "registry"
 REPOSITORY: Final = "repository"

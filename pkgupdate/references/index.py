@@ -17,7 +17,7 @@ from pkgupdate.document.stream import Part
 from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.document.values import NULL, Value, to_plain
 from pkgupdate.errors import DocumentError
-from pkgupdate.paths import Path, parse_pattern
+from pkgupdate.field_paths import Path, parse_pattern
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import (
     evaluate_condition,

@@ -8,8 +8,8 @@ from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.document.values import NULL, MaybeValue, Value, key_text
-from pkgupdate.paths import Keyed, Path
-from pkgupdate.regex import regex
+from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.util.regex import regex
 
 _WORD: Final = regex(r"[\w-]+")
 _EXPRESSION: Final = regex(r"(?<![\w.-])(\w+)(?:\.|\[['\"])([\w-]+)")

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from typing import Final, TypeVar
 
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 T = TypeVar("T")
 _TOKEN: Final = regex(r"""[^\s"',\[\]{}]+""")

@@ -7,11 +7,11 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from pkgupdate.document.values import MaybeValue
-from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.decisions import Decision, Subject
-from pkgupdate.printable import printable, redact
 from pkgupdate.report.brief import ADDED, CHANGED, DELETED, Change, resource_location
 from pkgupdate.report.display import count
+from pkgupdate.secrets.printable import printable, redact
+from pkgupdate.util.listing import abbreviate_names
 
 _KINDS: Final = {"alert": "alert", "record": "recording rule"}
 _RULE_DEPTH: Final = 5

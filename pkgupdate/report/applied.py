@@ -15,7 +15,6 @@ from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Decision, Kind, Subject
-from pkgupdate.printable import printable
 from pkgupdate.report.alerts import changes_prometheus_rules, rule_changes
 from pkgupdate.report.brief import (
     ADDED,
@@ -37,6 +36,7 @@ from pkgupdate.report.display import count, is_line_count
 from pkgupdate.report.grouping import Row, Section, group_repeats, group_title
 from pkgupdate.report.message import COMMENTS, DOCUMENT, is_breaking_crd_change
 from pkgupdate.report.report import Item, Report
+from pkgupdate.secrets.printable import printable
 
 MAX_LINES: Final = 200
 """The most changes listed for removals, versions or permissions."""

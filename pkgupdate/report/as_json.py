@@ -9,11 +9,11 @@ from pkgupdate.document.values import Missing, to_plain
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.origin import Origin
-from pkgupdate.printable import redact, sanitize_lines
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import Item, PackageLine, Report, StepLine, change_action
 from pkgupdate.report.verdict import decide_verdict, has_verdict
 from pkgupdate.report.warnings import warning_json
+from pkgupdate.secrets.printable import redact, sanitize_lines
 
 API_VERSION = "pkgupdate.dev/v1alpha1"
 KIND = "UpdateReport"

@@ -14,12 +14,9 @@ from typing import Final, NamedTuple
 from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.document.write.render import flow_text
+from pkgupdate.field_paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.lines import plain_lines
 from pkgupdate.merge.decisions import Decision, Kind, Subject
-from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
-from pkgupdate.printable import printable, redact
-from pkgupdate.regex import regex
 from pkgupdate.report.display import (
     WHOLE,
     changed_lines,
@@ -36,6 +33,9 @@ from pkgupdate.report.message import (
     replaces_own_comment,
 )
 from pkgupdate.report.report import Item, Report
+from pkgupdate.secrets.printable import printable, redact
+from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.regex import regex
 
 ADDED: Final = "+"
 DELETED: Final = "-"

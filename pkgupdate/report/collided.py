@@ -11,8 +11,6 @@ from pkgupdate.document.alignment import align
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, Rule
 from pkgupdate.merge.text.diff import differing_words
-from pkgupdate.printable import printable
-from pkgupdate.regex import regex
 from pkgupdate.report.brief import VERSIONED, as_multiline_texts, field_name
 from pkgupdate.report.display import (
     ABSENT,
@@ -30,7 +28,9 @@ from pkgupdate.report.display import (
 )
 from pkgupdate.report.message import COMMENTS, PLAIN, describe_outcome, format_value
 from pkgupdate.report.report import Item, Report
-from pkgupdate.secrets import HIDDEN
+from pkgupdate.secrets.documents import HIDDEN
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.regex import regex
 
 _CONTEXT_LINES: Final = 10
 """Lines shown of the original or winning text."""

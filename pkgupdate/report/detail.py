@@ -13,7 +13,6 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import MISSING
 from pkgupdate.errors import DocumentError
-from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -23,11 +22,12 @@ from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileState
-from pkgupdate.regex import regex
 from pkgupdate.report.display import count, format_line_counts
 from pkgupdate.report.grants import changed_grants, edits_by_rbac_rule, format_rbac_rule
 from pkgupdate.report.message import DOCUMENT, FIELDS_NARROWED, FIELDS_REMOVED, LAYOUT
 from pkgupdate.report.schema_fields import Limits, narrowed_fields, new_fields, schema_fields
+from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -355,7 +355,7 @@ def rbac_permission_changes(
     decisions: Sequence[Decision], changes: Iterable[FileChange]
 ) -> Iterator[tuple[DecisionKey, str]]:
     """Yield the redacted permission that each edit inside an RBAC rule adds or removes."""
-    from pkgupdate.secrets import hide_secrets
+    from pkgupdate.secrets.documents import hide_secrets
 
     before = {change.path: change.before for change in changes}
     resource_texts, parse = cache(_resource_texts), cache(Document)

@@ -21,11 +21,11 @@ from pkgupdate.document.values import (
     to_plain,
 )
 from pkgupdate.document.write.render import block_lines, flow_text, inline_lines, reads_as_json
-from pkgupdate.lines import plain_lines
 from pkgupdate.merge.text.diff import WORD, match_rewritten_lines
-from pkgupdate.printable import printable
-from pkgupdate.regex import regex
 from pkgupdate.report.styled import cell_len
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.regex import regex
 
 Style = Callable[[str, str], str]
 """Colours a text according to its role (`title`, `winner`, `warning`, `added`, …)."""
@@ -323,7 +323,7 @@ def without_common_lines(values: Sequence[MaybeValue]) -> list[MaybeValue]:
     if not any(len(lines) > 1 for lines in texts) or len(texts) < 2:
         return list(values)
     if texts.count(texts[0]) == len(texts):  # they differ only in hidden values
-        from pkgupdate.secrets import HIDDEN
+        from pkgupdate.secrets.documents import HIDDEN
 
         return [HIDDEN if isinstance(value, str) else value for value in values]
     if any(isinstance(side, Missing) for side in values[1:]):

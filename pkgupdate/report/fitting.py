@@ -9,9 +9,9 @@ from functools import cached_property
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
-from pkgupdate.lines import indent_width
-from pkgupdate.regex import regex
 from pkgupdate.report.styled import StyleSpan, Text, cell_len
+from pkgupdate.util.lines import indent_width
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     import re

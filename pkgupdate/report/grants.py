@@ -8,7 +8,7 @@ from typing import Final
 
 from pkgupdate.document.values import MaybeValue, Value, key_text
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Subject
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 
 _FIELDS: Final = ("verbs", "resources", "nonResourceURLs", "apiGroups", "resourceNames")
 

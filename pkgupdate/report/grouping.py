@@ -7,12 +7,12 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple, TypeVar
 
 from pkgupdate.merge.decisions import Kind, Then
-from pkgupdate.printable import printable
 from pkgupdate.report.brief import Change, Names, describe_decision, note_items, short_field_name
 from pkgupdate.report.collided import collision_explanation, compared_values, has_values
 from pkgupdate.report.display import common_prefix_length, count
 from pkgupdate.report.message import origin_text
 from pkgupdate.report.report import Item, Report
+from pkgupdate.secrets.printable import printable
 
 _T = TypeVar("_T")
 _MIN_GROUP: Final = 3

@@ -11,10 +11,7 @@ from shlex import quote
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.listing import abbreviate_names
 from pkgupdate.merge.decisions import Decision, Kind
-from pkgupdate.printable import printable
-from pkgupdate.regex import regex
 from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
 from pkgupdate.report.brief import ADDED, CHANGED, Change, Names, short_field_name
 from pkgupdate.report.collided import (
@@ -47,7 +44,10 @@ from pkgupdate.report.report import (
 )
 from pkgupdate.report.verdict import UpdateVerdict, decide_verdict, shows_verdict
 from pkgupdate.report.warnings import group_warnings
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.remote import Remote, parse_remote
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.regex import regex
 
 _VALUES_WIDTH: Final = 120
 """The character budget for the two values of a change."""

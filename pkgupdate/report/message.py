@@ -5,11 +5,10 @@ from __future__ import annotations
 from typing import Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
+from pkgupdate.field_paths import Path, format_path
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Ruling, Subject
 from pkgupdate.merge.origin import Origin, ValueSource
-from pkgupdate.paths import Path, format_path
-from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import (
     WHOLE,
     changed_lines,
@@ -20,6 +19,7 @@ from pkgupdate.report.display import (
     one_line,
     shorten_middle,
 )
+from pkgupdate.secrets.printable import printable, redact
 
 _SUBJECTS = {
     Subject.ORDER: "order",

@@ -8,11 +8,11 @@ from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Allowed, restriction_at
 from pkgupdate.merge.policy import Policy
-from pkgupdate.printable import printable
 from pkgupdate.report.display import Style, unstyled
 from pkgupdate.report.message import change_text, format_location, source_text
 from pkgupdate.report.report import Item, Report, package_line
 from pkgupdate.report.verdict import summary_line
+from pkgupdate.secrets.printable import printable
 
 _HEAD = ("OWNER", "POLICY", "OUTCOME", "RULE", "LOCAL SINCE", "PATH")
 

@@ -12,12 +12,12 @@ from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, not_checked
-from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import WHOLE, count, one_line
 from pkgupdate.report.message import DOCUMENT, decision_message, is_breaking_crd_change, winner_name
-from pkgupdate.repository import path_in_repository
-from pkgupdate.secrets import HIDDEN
+from pkgupdate.secrets.documents import HIDDEN
+from pkgupdate.secrets.printable import printable, redact
 from pkgupdate.upstream.refs import is_commit_id
+from pkgupdate.util.repository import path_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.builds.outcome import Build
@@ -240,7 +240,7 @@ def format_counts(
 
 def redact_decision(decision: Decision) -> Decision:
     """Redact the values and note of a decision."""
-    from pkgupdate.secrets import Mask, hide_secrets, secret_locations_of_kind
+    from pkgupdate.secrets.documents import Mask, hide_secrets, secret_locations_of_kind
 
     path, places = decision.path, secret_locations_of_kind(*decision.resource.split("/")[:2])
     if decision.is_secret:

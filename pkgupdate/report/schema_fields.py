@@ -9,7 +9,7 @@ from functools import lru_cache
 from sys import maxsize
 from typing import Final
 
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 FieldPath = tuple[str, ...]
 """The names of a field and its ancestors, skipping list items and map values."""

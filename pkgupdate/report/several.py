@@ -11,10 +11,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final, NamedTuple, TypeAlias
 
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.paths import Path
-from pkgupdate.printable import printable, sanitize_lines
 from pkgupdate.report.as_json import API_VERSION, error_json, report_json
 from pkgupdate.report.display import count, fit_table
 from pkgupdate.report.fitting import Page
@@ -40,6 +39,7 @@ from pkgupdate.report.report import (
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import BY_VERBOSE, render_text_details
 from pkgupdate.report.verdict import UpdateVerdict, review_lines, shows_verdict, verdict_of_run
+from pkgupdate.secrets.printable import printable, sanitize_lines
 
 KIND: Final = "ReportList"
 _NONE: Final = "-"

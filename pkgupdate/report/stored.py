@@ -9,13 +9,13 @@ from pkgupdate.builds.outcome import Build
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, from_plain, to_plain
 from pkgupdate.document.write.render import flow_text
+from pkgupdate.field_paths import Path, Wildcard, parse_pattern
 from pkgupdate.merge.decisions import Kind, MatchedBy, Place, Rule, Ruling, Subject, Then
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import REVIEW_REASONS, MergeWarning, not_checked
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.paths import Path, Wildcard, parse_pattern
 from pkgupdate.report.as_json import SIDES
 from pkgupdate.report.report import Item, PackageLine, Report
 from pkgupdate.report.verdict import decide_verdict

@@ -7,9 +7,7 @@ from itertools import chain
 from typing import Final
 
 from pkgupdate.document.values import MISSING
-from pkgupdate.lines import plain_lines
 from pkgupdate.merge.decisions import Kind, Rule
-from pkgupdate.printable import printable
 from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
 from pkgupdate.report.brief import (
     ADDED,
@@ -60,6 +58,8 @@ from pkgupdate.report.report import (
 from pkgupdate.report.styled import Text, cell_len
 from pkgupdate.report.verdict import decide_verdict, review_lines, shows_verdict, summary_line
 from pkgupdate.report.warnings import group_warnings
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.lines import plain_lines
 
 _STYLES: Final = {
     ADDED: "green",

@@ -16,11 +16,11 @@ from string import ascii_lowercase, ascii_uppercase
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.encoding import decode, decode_utf8
-from pkgupdate.lines import lines_of
 from pkgupdate.package.tree import BLOB_ID_LENGTH, FileKind, FileState, blob_id
-from pkgupdate.printable import BLANKS, printable
-from pkgupdate.regex import regex
-from pkgupdate.secrets import Mask
+from pkgupdate.secrets.documents import Mask
+from pkgupdate.secrets.printable import BLANKS, printable
+from pkgupdate.util.lines import lines_of
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import MAJOR_VERSION, NEW_PRIVILEGES, NOT_CHECKED
-from pkgupdate.printable import printable
 from pkgupdate.report.display import count
 from pkgupdate.report.report import (
     PackageLine,
@@ -17,6 +16,7 @@ from pkgupdate.report.report import (
     counts_line,
     has_nothing_to_do,
 )
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import is_commit_id
 from pkgupdate.upstream.versions import parse_version
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from pkgupdate.field_paths import Wildcard, parse_pattern
 from pkgupdate.merge.warnings import HINTS, MergeWarning
-from pkgupdate.paths import Wildcard, parse_pattern
 from pkgupdate.report.message import path_text
 
 

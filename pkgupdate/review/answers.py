@@ -8,9 +8,9 @@ from typing import Final
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.errors import DocumentError
+from pkgupdate.field_paths import Path, positional_segments
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.policy import Target
-from pkgupdate.paths import Path, positional_segments
 from pkgupdate.report.message import winner_name
 
 _INT_OR_STRING: Final = ("port", "targetPort", "maxSurge", "maxUnavailable", "minAvailable")

@@ -10,8 +10,8 @@ from typing import Final
 
 from markupsafe import Markup, escape
 
-from pkgupdate.printable import printable
-from pkgupdate.regex import regex
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.regex import regex
 
 LONGEST: Final = 2_000
 """Longer lines are truncated, with a count of the omitted characters."""

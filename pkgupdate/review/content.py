@@ -9,7 +9,6 @@ from typing import Final, NamedTuple
 
 from markupsafe import Markup
 
-from pkgupdate.lines import plain_lines
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.report.brief import resource_location, short_field_name
@@ -21,6 +20,7 @@ from pkgupdate.review.line_table import TableRow, line_table
 from pkgupdate.review.package_texts import MOST_LINES, RESULT, PackageTexts
 from pkgupdate.review.places import table_rows_by_path
 from pkgupdate.review.sections import ReviewSection
+from pkgupdate.util.lines import plain_lines
 
 _COLUMNS: Final = ("original", "local", "upstream", RESULT)
 _OBVIOUS_RULES: Final = (Rule.UPSTREAM_ONLY, Rule.LOCAL_ONLY, Rule.SAME_CHANGE)

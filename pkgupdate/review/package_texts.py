@@ -14,7 +14,6 @@ from pkgupdate.document.nodes import Mapping as Map
 from pkgupdate.document.nodes import Sequence as List
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.errors import DocumentError
-from pkgupdate.file_names import MANIFEST_SUFFIXES
 from pkgupdate.inspect.text_trees import copy_fetch_metadata
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
@@ -24,8 +23,9 @@ from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
-from pkgupdate.secrets import Mask
+from pkgupdate.secrets.documents import Mask
 from pkgupdate.upstream.address import normalize_directory
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange

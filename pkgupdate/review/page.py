@@ -70,7 +70,7 @@ def template_environment() -> Environment:
     """Return the templates, which escape every value."""
     from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
-    from pkgupdate.printable import printable
+    from pkgupdate.secrets.printable import printable
 
     loader = FileSystemLoader(_HERE / "templates")
     environment = Environment(
@@ -169,7 +169,7 @@ def render_pages(
 
 def _escape_ci_commands(page: str) -> str:
     """Escape CI workflow commands, since the page may be printed to a job log."""
-    from pkgupdate.printable import escape_ci_commands
+    from pkgupdate.secrets.printable import escape_ci_commands
 
     return escape_ci_commands(page, "&#35;", "&#58;")
 

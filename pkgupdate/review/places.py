@@ -13,12 +13,12 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Entry, Scalar
 from pkgupdate.document.values import Typed
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import lines_of
+from pkgupdate.field_paths import Foreign, Path, positional_segments
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.package.load.locate import entry_at_path
-from pkgupdate.paths import Foreign, Path, positional_segments
 from pkgupdate.review.line_table import TableRow
 from pkgupdate.review.package_texts import RESULT
+from pkgupdate.util.lines import lines_of
 
 _LONGEST: Final = 800_000
 """Decisions are not located in texts with more characters."""

@@ -12,9 +12,9 @@ from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference
 from pkgupdate.package.model.file_types import Route, file_type
-from pkgupdate.printable import printable
 from pkgupdate.report.brief import Names, resource_location
 from pkgupdate.report.report import NAMES, Item, change_action
+from pkgupdate.secrets.printable import printable
 
 URGENT: Final = (Kind.COLLISION, Kind.WITHHELD, Kind.APPLIED, Kind.KEPT, Kind.AGREED)
 

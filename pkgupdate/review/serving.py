@@ -37,7 +37,7 @@ from pkgupdate.review.content import element_id
 from pkgupdate.review.deciding import Answer, MergePending, Review
 from pkgupdate.review.page import read_asset, template_environment
 from pkgupdate.review.sections import ReviewSection
-from pkgupdate.secrets import HIDDEN
+from pkgupdate.secrets.documents import HIDDEN
 
 LOOPBACK: Final = "127.0.0.1"
 _GRACE: Final = 2.0

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _VERSION = regex(r"v(\d+)(?:(alpha|beta)(\d+))?\Z")
 _STAGES = {None: 2, "beta": 1, "alpha": 0}

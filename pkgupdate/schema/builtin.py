@@ -12,9 +12,9 @@ from functools import cache, cached_property
 from pathlib import Path
 from typing import Final
 
-from pkgupdate.regex import regex
 from pkgupdate.schema.api_versions import split_api_version, version_priority
 from pkgupdate.schema.schema import Children, ListRule, Schema
+from pkgupdate.util.regex import regex
 
 _WORD = regex(r"([^\[\]{}:;]+)((?:\[\]|\{\})*)(?::([^;]+))?(?:;(.*))?")
 _RESOURCE = regex(r"apiVersion .*\bmetadata:ObjectMeta\b")

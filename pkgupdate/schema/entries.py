@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 from typing import Final, TypeAlias
 
 from pkgupdate.errors import PolicyError
-from pkgupdate.paths import ANY, ANY_DEPTH, Pattern, Wildcard, format_path
+from pkgupdate.field_paths import ANY, ANY_DEPTH, Pattern, Wildcard, format_path
 from pkgupdate.schema.schema import ListRule, Schema
 
 

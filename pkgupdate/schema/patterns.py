@@ -17,7 +17,7 @@ import warnings
 from functools import lru_cache
 from typing import Any, Final
 
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 MAX_WORK: Final = 200_000
 """The steps for one value. A step on a long text counts once for each 4,096 characters."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from fractions import Fraction

@@ -9,9 +9,9 @@ from __future__ import annotations
 import json
 from typing import Any, Final
 
-from pkgupdate.regex import regex
 from pkgupdate.schema.builtin import builtin_types
 from pkgupdate.schema.schema import UNKNOWN, Children, ListRule, Schema
+from pkgupdate.util.regex import regex
 
 IN_COMMENT: Final = regex(r'#[ \t]*\{[ \t]*"')
 """A quick test for comments that may contain a schema."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any, Final
 
 from pkgupdate.document.nodes import Node
+from pkgupdate.field_paths import parse_pattern, positional_segments
 from pkgupdate.merge.policy import Target, WarningRule
 from pkgupdate.merge.warnings import HINTS, REVIEW_REASONS
-from pkgupdate.paths import parse_pattern, positional_segments
 from pkgupdate.profiles import Row
 from pkgupdate.settings.field_reader import FieldReader
 from pkgupdate.settings.table import did_you_mean

@@ -14,13 +14,13 @@ from typing import Any, Final
 
 from pkgupdate.document.values import Missing, to_plain
 from pkgupdate.errors import Location, PolicyError, install_hint
+from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Then
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy_rules import Asked, ConditionFailed, PolicyRule
-from pkgupdate.paths import format_path
-from pkgupdate.printable import printable
-from pkgupdate.regex import regex
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.table import did_you_mean
+from pkgupdate.util.regex import regex
 
 _TEXT: Final = "string"
 _ANY: Final = "any"

@@ -14,7 +14,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.errors import Location
-from pkgupdate.limits import LIMITS
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.settings.customization import Customization, inherited_rules
 from pkgupdate.settings.policy_file import (
@@ -25,7 +24,8 @@ from pkgupdate.settings.policy_file import (
     single_existing_path,
 )
 from pkgupdate.settings.table import SETTINGS, Setting, validate_setting
-from pkgupdate.user_folders import user_folder
+from pkgupdate.util.limits import LIMITS
+from pkgupdate.util.user_folders import user_folder
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Choices

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.errors import Location, PackageError
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.document import nodes

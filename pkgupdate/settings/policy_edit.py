@@ -12,8 +12,8 @@ from pkgupdate.document.values import NULL, Value
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, InsertEntry, SetValue
 from pkgupdate.errors import PackageError, PkgUpdateError
+from pkgupdate.field_paths import format_path
 from pkgupdate.merge.policy import Target
-from pkgupdate.paths import format_path
 from pkgupdate.settings.policy_file import (
     NEW_POLICY,
     POLICY_FILE,

@@ -14,14 +14,14 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import Location, PolicyError
-from pkgupdate.limits import read_limited
-from pkgupdate.locks import open_file
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.policy import Target, WarningRule, rules_for_subdirectory
-from pkgupdate.paths import parse_pattern
-from pkgupdate.repository import find_repository
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization, read_customization
 from pkgupdate.settings.field_reader import FieldReader, settings_text
 from pkgupdate.settings.table import BY_KEY, Where, did_you_mean, validate_setting
+from pkgupdate.util.limits import read_limited
+from pkgupdate.util.locks import open_file
+from pkgupdate.util.repository import find_repository
 
 if TYPE_CHECKING:
     from pkgupdate.document import nodes

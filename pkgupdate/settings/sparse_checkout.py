@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from pkgupdate.errors import Location, PolicyError
-from pkgupdate.limits import LOCAL_SECONDS, check_size_limit
-from pkgupdate.printable import sanitize_program_output
+from pkgupdate.secrets.printable import sanitize_program_output
+from pkgupdate.util.limits import LOCAL_SECONDS, check_size_limit
 
 
 def read_hidden_files(top: Path, folder: Path, names: Sequence[str]) -> dict[str, bytes]:

@@ -8,7 +8,7 @@ from difflib import get_close_matches
 from typing import Any, Final, Literal, NamedTuple
 
 from pkgupdate.errors import Location, PolicyError, UpstreamError
-from pkgupdate.limits import Limits
+from pkgupdate.util.limits import Limits
 
 Where = Literal["policy", "user"]
 Kind = Literal["choice", "bool", "seconds", "path", "number", "size", "list", "range"]

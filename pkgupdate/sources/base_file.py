@@ -15,11 +15,11 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.errors import Location, PackageError, newer_format_error
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.kptfile.kptfile import Kptfile
-from pkgupdate.limits import check_size_limit
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.sources.masking import Masker
 from pkgupdate.sources.source import Files, oci_digest
+from pkgupdate.util.limits import check_size_limit
 
 _HEADER: Final = "%pkgupdate-base "
 _FORMAT: Final = "2"

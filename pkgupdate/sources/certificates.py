@@ -12,7 +12,7 @@ from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from typing import Any, Final, NamedTuple
 
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 RENEWAL_PERIOD: Final = timedelta(days=30)
 _PEM: Final = regex(r"-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----")

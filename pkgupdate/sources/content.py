@@ -20,12 +20,12 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import NULL
 from pkgupdate.errors import DocumentError, PkgUpdateError, UpstreamError
-from pkgupdate.file_names import YAML_SUFFIXES
-from pkgupdate.limits import LIMITS, check_size_limit, read_limited
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.source import Download, Files, bad_content_error
+from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.limits import LIMITS, check_size_limit, read_limited
 
 DEFAULT_NAME: Final = "manifests.yaml"
 _HTML = re.compile(r"\s*<(?:!doctype|!--|html|head|body|\?xml)", re.IGNORECASE)

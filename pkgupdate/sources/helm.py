@@ -12,19 +12,15 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Final
 
-from pkgupdate.credentials import password_name_pattern
 from pkgupdate.document.stream import Part, Stream, strip_start_marker
 from pkgupdate.errors import Location, PackageError, UpstreamError
-from pkgupdate.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.limits import check_size_limit
-from pkgupdate.listing import abbreviate_names
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
-from pkgupdate.printable import printable
-from pkgupdate.scratch import scratch_folder
-from pkgupdate.secrets import hide_secrets
+from pkgupdate.secrets.credentials import password_name_pattern
+from pkgupdate.secrets.documents import hide_secrets
+from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.content import DEFAULT_NAME
 from pkgupdate.sources.helm_chart import Chart, Keys, builtin_api_versions, leaf_values, load_values
@@ -47,6 +43,10 @@ from pkgupdate.sources.source import (
     require_secure_url,
 )
 from pkgupdate.upstream.remote import raise_bad_address
+from pkgupdate.util.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
+from pkgupdate.util.limits import check_size_limit
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.scratch import scratch_folder
 
 _ADDRESS = re.compile(r"(\w+://[^@/]+(?:/[^@]*)?|\w[^@/:]*)/([^@/]+)(?:@([^/]*))?")
 _EXACT = re.compile(r"sha\d+:|v?\d+\.\d+\.\d")

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
 from pkgupdate.errors import DocumentError
+from pkgupdate.field_paths import format_path
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.paths import format_path
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.helm_hooks import is_teardown_hook
 from pkgupdate.sources.previous_values import list_resources
 from pkgupdate.sources.source import Files, UnusedValue

@@ -6,7 +6,7 @@ from typing import Final
 
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
-from pkgupdate.package.checks.excerpts import abridge_manifest
+from pkgupdate.package.model.excerpts import abridge_manifest
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest

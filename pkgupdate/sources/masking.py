@@ -1,6 +1,6 @@
 """Keep secret values out of the stored base.
 
-Whatever `secrets.py` hides in reports is replaced by a salted digest. Before a merge, a digest is
+Whatever reports hide as a secret is replaced by a salted digest. Before a merge, a digest is
 replaced again by the upstream or local value that matches it. If neither does, both sides changed
 the value, and the digest correctly differs from both.
 """
@@ -13,18 +13,16 @@ from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from typing import Any, Final
 
-from pkgupdate.credentials import find_passwords
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part
 from pkgupdate.document.values import NULL
 from pkgupdate.errors import DocumentError
-from pkgupdate.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import FileState, Tree, read_file_state
-from pkgupdate.secret_lines import Span
-from pkgupdate.secrets import (
+from pkgupdate.secrets.credentials import find_passwords
+from pkgupdate.secrets.documents import (
     HIDDEN,
     credential_spans,
     hide_secrets,
@@ -32,6 +30,7 @@ from pkgupdate.secrets import (
     replace_spans,
     secret_spans,
 )
+from pkgupdate.secrets.lines import Span
 from pkgupdate.sources.scalars import (
     decode_base64_text,
     replace_scalars,
@@ -46,6 +45,7 @@ from pkgupdate.sources.secret_copies import (
     secret_copy_regex,
 )
 from pkgupdate.sources.source import Files
+from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 
 PLACEHOLDER: Final = re.compile(r"pkgupdate-secret-[0-9a-f]{32}")
 _PRIVATE_KEY: Final = "PRIVATE KEY-----"

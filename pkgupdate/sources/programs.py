@@ -6,8 +6,8 @@ import subprocess
 from collections.abc import Iterable
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.limits import LOCAL_SECONDS, check_size_limit
-from pkgupdate.printable import sanitize_program_output
+from pkgupdate.secrets.printable import sanitize_program_output
+from pkgupdate.util.limits import LOCAL_SECONDS, check_size_limit
 
 
 def run_program(*words: str, timeout: float | None, inputs: Iterable[bytes] = ()) -> bytes:
@@ -34,7 +34,7 @@ def run_program(*words: str, timeout: float | None, inputs: Iterable[bytes] = ()
             hint="check the connection, or raise --timeout",
         ) from None
     if done.returncode:
-        from pkgupdate.secret_words import secret_words
+        from pkgupdate.secrets.words import secret_words
 
         output = done.stderr.decode(errors="replace").strip()
         why = sanitize_program_output(output, secret_words(inputs))

@@ -24,7 +24,7 @@ from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.identity import Identity, document_identity
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.certificates import deciding_certificate
 from pkgupdate.sources.masking import PLACEHOLDER
 from pkgupdate.sources.previous_values import PreviousResources, list_resources, matching_scalars

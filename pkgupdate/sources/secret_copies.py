@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from pkgupdate.credentials import WORD, find_passwords
+from pkgupdate.secrets.credentials import WORD, find_passwords
 from pkgupdate.sources.scalars import decode_base64_text
 
 _NAME = re.compile(r"""\bname(?:space)?"?: *["']?([\w.-]+)""")

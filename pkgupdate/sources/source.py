@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.package.tree import FileState
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.remote import raise_bad_address
 
 Files = dict[str, FileState]

@@ -22,8 +22,7 @@ from urllib.parse import quote, unquote, urljoin, urlsplit
 from urllib.request import HTTPRedirectHandler, HTTPSHandler, Request, build_opener
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.limits import LIMITS, check_size_limit
-from pkgupdate.printable import printable, redact, sanitize_lines
+from pkgupdate.secrets.printable import printable, redact, sanitize_lines
 from pkgupdate.sources.addresses import VERSION, SourceAddress, release_repository, split_folder
 from pkgupdate.sources.content import unpack_download
 from pkgupdate.sources.source import (
@@ -32,6 +31,7 @@ from pkgupdate.sources.source import (
     oci_digest,
     require_secure_url,
 )
+from pkgupdate.util.limits import LIMITS, check_size_limit
 
 MAX_REDIRECTS: Final = 10
 GITHUB_API = "https://api.github.com"

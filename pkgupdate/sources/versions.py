@@ -8,7 +8,7 @@ from typing import Any, NoReturn
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.package.tree import blob_id
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import Fetched, Refs, ResolvedRef, package_versions
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import (

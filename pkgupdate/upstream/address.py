@@ -11,7 +11,6 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple
 
-from pkgupdate.regex import regex
 from pkgupdate.upstream.remote import (
     Remote,
     absolute_path,
@@ -22,6 +21,7 @@ from pkgupdate.upstream.remote import (
     redacted,
     scp_match,
 )
+from pkgupdate.util.regex import regex
 
 _GIT_END = regex(r"(?<=[^/])\.git(?=/|@|$)|/\.git(?=/|@|$)")
 _OWNER_REPO_HOSTS = frozenset(

@@ -31,10 +31,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.locks import atomic_replacement, locked_file
-from pkgupdate.regex import regex
 from pkgupdate.upstream.remote import Remote
-from pkgupdate.user_folders import user_folder
+from pkgupdate.util.locks import atomic_replacement, locked_file
+from pkgupdate.util.regex import regex
+from pkgupdate.util.user_folders import user_folder
 
 ENVIRONMENT = "PKGUPDATE_CACHE_DIR"
 LOCK_SECONDS = 600.0

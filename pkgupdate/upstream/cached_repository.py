@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Self, TypeVar
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import printable, sanitize_program_output
+from pkgupdate.secrets.printable import printable, sanitize_program_output
 from pkgupdate.upstream.cache import (
     LOCK_SECONDS,
     Cache,

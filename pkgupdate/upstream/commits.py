@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.lines import plain_lines
-from pkgupdate.printable import printable, redact, sanitize_program_output
+from pkgupdate.secrets.printable import printable, redact, sanitize_program_output
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.upstream.objects import ObjectReader
+from pkgupdate.util.lines import plain_lines
 
 FORMAT: Final = "%H%x00%an%x00%ae%x00%aI%x00%B"
 """The `git log -z` format that `parse_commit` parses."""

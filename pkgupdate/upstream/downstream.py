@@ -14,8 +14,7 @@ from tempfile import TemporaryDirectory
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import sanitize_lines, sanitize_program_output
-from pkgupdate.regex import regex
+from pkgupdate.secrets.printable import sanitize_lines, sanitize_program_output
 from pkgupdate.upstream.failures import (
     classify_failure,
     may_be_concurrent_push,
@@ -25,6 +24,7 @@ from pkgupdate.upstream.failures import (
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.refs import parse_all_refs
 from pkgupdate.upstream.repository import Upstream
+from pkgupdate.util.regex import regex
 
 _DRAFT_REF: Final = "refs/pkgupdate/made"
 _REFUSED: Final = regex(r"^ ! \[[^\]]*\] +(?:\S+ -> )?(\S+) \((.*)\)$", re.MULTILINE)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import sanitize_program_output
+from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.remote import Remote
 

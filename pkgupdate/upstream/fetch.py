@@ -12,12 +12,12 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Final
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.limits import LIMITS
-from pkgupdate.lines import plain_lines
 from pkgupdate.upstream.cache import Cache
 from pkgupdate.upstream.failures import refuses_clone_filter, refuses_fetch_by_id
 from pkgupdate.upstream.gateway import REMOTE, Gateway, GitFailure, Output
 from pkgupdate.upstream.remote import Remote
+from pkgupdate.util.limits import LIMITS
+from pkgupdate.util.lines import plain_lines
 
 HISTORY: Final = "history"
 """Marks a cache that holds commit history."""

@@ -25,10 +25,10 @@ from pathlib import Path
 from typing import IO, Any, NamedTuple, TypeVar
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.limits import LIMITS, LOCAL_SECONDS
-from pkgupdate.preload import import_until
-from pkgupdate.regex import regex
 from pkgupdate.upstream.remote import SCHEMES
+from pkgupdate.util.limits import LIMITS, LOCAL_SECONDS
+from pkgupdate.util.preload import import_until
+from pkgupdate.util.regex import regex
 
 # Inherit authentication, proxy, certificate and config variables. The rest (GIT_DIR,
 # GIT_INDEX_FILE, GIT_OBJECT_DIRECTORY, …) refer to the caller's repository.

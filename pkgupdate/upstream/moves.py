@@ -12,8 +12,7 @@ from shlex import quote
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.file_names import YAML_SUFFIXES
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.successors import (
     MIN_FOLLOWED,
     MIN_SHARED,
@@ -24,6 +23,7 @@ from pkgupdate.upstream.successors import (
     share_of,
     shared_words,
 )
+from pkgupdate.util.file_names import YAML_SUFFIXES
 
 MAX_MOVES: Final = 10
 _SHOWN = 5

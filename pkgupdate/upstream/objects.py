@@ -12,11 +12,11 @@ from itertools import islice
 from typing import Literal, NamedTuple, NoReturn
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.file_names import MANIFEST_SUFFIXES
-from pkgupdate.limits import LIMITS
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.gateway import Gateway
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.limits import LIMITS
 
 # Requests sent before reading a response. They must fit in the smallest pipe buffer (4 KiB) to
 # avoid a deadlock.

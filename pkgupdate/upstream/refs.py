@@ -15,8 +15,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Final, Literal, NamedTuple, Protocol, TypeAlias
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import printable
-from pkgupdate.regex import regex
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.versions import (
     LATEST,
     Version,
@@ -26,6 +25,7 @@ from pkgupdate.upstream.versions import (
     parse_version,
     versions_with_tag_prefix,
 )
+from pkgupdate.util.regex import regex
 
 BRANCHES: Final = "refs/heads/"
 TAGS: Final = "refs/tags/"

@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import NamedTuple, NoReturn
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import printable, redact
-from pkgupdate.regex import regex
+from pkgupdate.secrets.printable import printable, redact
+from pkgupdate.util.regex import regex
 
 SCHEMES = ("https", "http", "ssh", "git", "file")
 MAX_LENGTH = 4096

@@ -8,7 +8,7 @@ from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence, Set
 from types import MappingProxyType
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream import commits
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.cache import CacheDamaged

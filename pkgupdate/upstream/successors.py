@@ -12,9 +12,9 @@ from pathlib import PurePosixPath
 from typing import Final, NamedTuple, Protocol, TypeAlias
 
 from pkgupdate import profiles
-from pkgupdate.file_names import YAML_SUFFIXES
-from pkgupdate.regex import regex
 from pkgupdate.upstream.objects import TreeEntry
+from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.regex import regex
 
 MIN_LISTED: Final = 30
 MIN_FOLLOWED: Final = 50

@@ -23,7 +23,7 @@ from typing import Any, NamedTuple
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.profiles.prereleases import PRERELEASE_WORDS
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 LATEST = "latest"
 _FIRST_YEAR = 1970

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.limits import LIMITS
+from pkgupdate.util.limits import LIMITS
 from tests.support.forks import config_map
 
 

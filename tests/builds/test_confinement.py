@@ -16,7 +16,7 @@ import pytest
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.kustomize import Builder, BuildSkipped
 from pkgupdate.builds.usage import RepositoryFile
-from pkgupdate.scratch import scratch_folder
+from pkgupdate.util.scratch import scratch_folder
 from tests.support.forks import config_map
 from tests.support.web_server import web_server
 

@@ -14,7 +14,7 @@ import pytest
 import yaml
 
 from pkgupdate.bot.runner import BODY_LIMIT, shorten
-from pkgupdate.planning.version_range import range_to_constraint
+from pkgupdate.planning.versions.version_range import range_to_constraint
 from pkgupdate.upstream.versions import is_constraint, parse_constraint
 from tests.docs.console_blocks import ROOT, UPSTREAM, make_sandbox
 from tests.support.forks import POLICY

@@ -13,7 +13,7 @@ from pkgupdate.document.nodes import Node, walk_nodes
 from pkgupdate.document.parse import MAX_DEPTH
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
-from pkgupdate.limits import LIMITS
+from pkgupdate.util.limits import LIMITS
 
 TESTDATA = Path(__file__).parents[2] / "testdata"
 

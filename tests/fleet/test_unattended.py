@@ -5,8 +5,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from pkgupdate.bot.hosts.host import Description
 from pkgupdate.fleet import engine, hosted
-from pkgupdate.pull_requests.host import Description
 from tests.fleet.small_fleet import validated_json
 from tests.support.memory_host import MemoryHost
 

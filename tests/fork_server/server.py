@@ -47,7 +47,7 @@ def load() -> None:
             with suppress(ImportError):
                 import_module(name)
     for found in gc.get_objects():  # each copy would compile those that it uses
-        if type(found) is pkgupdate.regex._Regex:
+        if type(found) is pkgupdate.util.regex._Regex:
             re.compile(found.pattern, found.flags)
     for command in pkgupdate.cli.registry.COMMANDS:
         with suppress(ImportError), redirect_stdout(None):

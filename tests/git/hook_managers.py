@@ -12,7 +12,7 @@ from pathlib import Path
 
 from platformdirs import user_cache_path
 
-from pkgupdate.locks import locked_file
+from pkgupdate.util.locks import locked_file
 
 
 def _from_npm(place: Path, package: str) -> None:

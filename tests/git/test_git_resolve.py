@@ -6,10 +6,10 @@ import pytest
 
 from pkgupdate.cli.ask import Dialog, prompt_for_decisions
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.field_paths import format_path
 from pkgupdate.git.merge_state import continue_command
 from pkgupdate.git.open_files import resolve_files, unresolved_files
 from pkgupdate.git.process import Git
-from pkgupdate.paths import format_path
 from pkgupdate.review.git_conflicts import GitConflicts
 from tests.git.git_repository import Repository, use_driver
 from tests.support.terminal import at_a_terminal

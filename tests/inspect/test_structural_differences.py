@@ -7,12 +7,12 @@ from dataclasses import dataclass
 import pytest
 
 from pkgupdate.errors import PatchError
+from pkgupdate.field_paths import format_path
 from pkgupdate.inspect.differences import count_differences, file_changes
 from pkgupdate.inspect.patches import package_patches, render_patches
 from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.patch.patched_files import read_patches
-from pkgupdate.paths import format_path
 
 CM = """\
 apiVersion: v1

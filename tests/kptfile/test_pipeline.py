@@ -3,10 +3,10 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate.document.document import Document
+from pkgupdate.field_paths import format_path
 from pkgupdate.kptfile.function_identity import function_short_name
 from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Target
-from pkgupdate.paths import format_path
 from tests.merge.helpers import merge_kptfile
 
 HEAD = "kind: Kptfile\npipeline:\n  mutators:\n"

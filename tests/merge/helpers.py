@@ -9,13 +9,13 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.values import Value
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.intent import expected_data_after_edits
+from pkgupdate.field_paths import format_path
 from pkgupdate.kptfile.merge import kptfile_merge_decisions
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.walk import merge_documents
-from pkgupdate.paths import format_path
 from pkgupdate.schema import Schema, SchemaSet
 
 SCHEMAS = SchemaSet()

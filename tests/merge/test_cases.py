@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 
 from pkgupdate.document.document import Document
+from pkgupdate.field_paths import format_path
 from pkgupdate.merge.policy import Policy
-from pkgupdate.paths import format_path
 from tests.merge.helpers import Merged, merge, merge_kptfile
 
 CASES = Path(__file__).parents[2] / "testdata" / "cases"

@@ -9,7 +9,7 @@ import random
 import pytest
 import yaml
 
-from pkgupdate.paths import Foreign
+from pkgupdate.field_paths import Foreign
 from pkgupdate.report.display import one_line
 from tests.merge.helpers import merge
 

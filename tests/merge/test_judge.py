@@ -10,12 +10,12 @@ import pytest
 
 import pkgupdate
 from pkgupdate.document.values import MISSING, MaybeValue
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import FreeValue, Place, Rule, Subject
 from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, pick_winner, restriction_at
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide_three_way
-from pkgupdate.paths import parse_pattern
 
 PLACE = Place("a.yaml", "ConfigMap/a")
 SIDES: dict[str, Sides[MaybeValue]] = {

@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 
 from pkgupdate import merge_package
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.rules.setters import Setters
-from pkgupdate.paths import parse_pattern
 from tests.merge.helpers import PLACE, merge, merge_kptfile, summarize
 
 PAGE = (Path(__file__).parents[2] / "docs" / "merge-rules.md").read_text()

@@ -10,9 +10,9 @@ from yaml import safe_dump as dump
 from yaml import safe_load
 
 from pkgupdate.document.values import MISSING, from_plain
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import Choice, FreeValue
 from pkgupdate.merge.policy import OnConflict, Policy, Target
-from pkgupdate.paths import parse_pattern
 from tests.merge.helpers import PLACE, merge
 
 

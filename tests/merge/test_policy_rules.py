@@ -9,11 +9,11 @@ from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 
 from pkgupdate import merge_yaml
+from pkgupdate.field_paths import covers_path, format_path, parse_pattern
 from pkgupdate.merge.decisions import Ruling, Then
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.merge.policy_rules import KEEP_LOCAL, Asked, ConditionFailed, PolicyRule
-from pkgupdate.paths import covers_path, format_path, parse_pattern
 from tests.merge.helpers import merge
 from tests.merge.test_policy import PROTECTED, SCOPE, target
 from tests.merge.trees import THREE

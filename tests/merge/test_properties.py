@@ -14,10 +14,10 @@ from hypothesis import strategies as st
 
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.errors import DocumentError
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.match.item_names import item_path_segments
 from pkgupdate.merge.policy import OnConflict, Target
-from pkgupdate.paths import Keyed, Path
 from pkgupdate.provenance.marks import origins_at_path
 from pkgupdate.schema import Schema
 from tests.merge.helpers import Merged, merge, parse, schema_of

@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.planning.resource_filter import select_resources
+from pkgupdate.planning.tracking.resource_filter import select_resources
 from tests.support.forks import config_map
 
 WHERE = 'resource.name.startsWith("in")'

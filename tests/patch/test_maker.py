@@ -3,6 +3,7 @@ from typing import Any
 import pytest
 
 from pkgupdate.errors import PatchError, UsageError
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.patch.ignore_options import (
     ignore_claim_templates,
     ignore_field,
@@ -13,7 +14,6 @@ from pkgupdate.patch.ignore_options import (
 from pkgupdate.patch.last_applied import Annotator
 from pkgupdate.patch.maker import PatchMaker
 from pkgupdate.patch.preconditions import require_metadata_key_unchanged
-from pkgupdate.paths import parse_pattern
 
 MAKER = PatchMaker()
 

@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
+from pkgupdate.field_paths import format_path
 from pkgupdate.patch.drift import Match, State, match
 from pkgupdate.patch.ignore_options import ignore_path
 from pkgupdate.patch.kubernetes_data import parse_resources
 from pkgupdate.patch.last_applied import Annotator
 from pkgupdate.patch.maker import PatchMaker
-from pkgupdate.paths import format_path
 from pkgupdate.schema.quantity import parse_quantity
 
 LIVE = Path(__file__).parents[2] / "testdata" / "live"

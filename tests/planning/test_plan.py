@@ -12,7 +12,7 @@ from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.planning.get import get_package
 from pkgupdate.planning.plan import Plan, apply_plan, plan_update
-from pkgupdate.planning.policies import policy_for_subdirectory
+from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.address import parse_address
 from tests.support.faults import snapshot

@@ -2,11 +2,11 @@
 
 import pytest
 
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.policy import Target
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
-from pkgupdate.paths import parse_pattern
-from pkgupdate.planning.protected_positions import displaced_protection_notes
+from pkgupdate.planning.policy.protected_positions import displaced_protection_notes
 
 HEAD = "apiVersion: a.org/v1\nkind: PrometheusRule\nmetadata: {name: r}\nspec:\n  rules:\n"
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pkgupdate.paths import format_path
+from pkgupdate.field_paths import format_path
 from pkgupdate.references.fields import evaluate_condition, find_fields
 
 SPEC = {"volumes": [{"name": "data", "claim": "a"}, {"claim": "b"}, {"claim": None}]}

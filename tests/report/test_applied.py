@@ -6,12 +6,12 @@ from collections.abc import Callable
 import pytest
 
 from pkgupdate.document.values import MISSING, from_plain
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
-from pkgupdate.paths import parse_pattern
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report, make_report, net_effect_of_steps
 from pkgupdate.report.text import render_text

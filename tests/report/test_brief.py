@@ -11,12 +11,12 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.document.values import MISSING, MaybeValue, from_plain
+from pkgupdate.field_paths import format_path, parse_pattern
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
-from pkgupdate.paths import format_path, parse_pattern
 from pkgupdate.report.applied import applied_sections
 from pkgupdate.report.brief import short_field_name, short_name
 from pkgupdate.report.display import cut_around_difference

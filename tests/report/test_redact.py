@@ -3,10 +3,10 @@
 import pytest
 
 from pkgupdate.document.values import from_plain
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
-from pkgupdate.paths import parse_pattern
 from pkgupdate.report.as_json import render_json
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import make_report

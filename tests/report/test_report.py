@@ -12,12 +12,12 @@ import yaml
 from pkgupdate import merge_package
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, from_plain, to_plain
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
-from pkgupdate.paths import parse_pattern
 from pkgupdate.report.as_json import render_json
 from pkgupdate.report.brief import Names
 from pkgupdate.report.display import as_yaml, cut_at_same_offsets, one_line, without_common_comment

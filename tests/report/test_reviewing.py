@@ -6,7 +6,6 @@ import re
 import pytest
 import yaml
 
-from pkgupdate import secrets
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.report import detail
@@ -15,6 +14,7 @@ from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import PackageLine, make_report, package_line
 from pkgupdate.report.text import render_text
 from pkgupdate.report.verdict import summary_line
+from pkgupdate.secrets import documents as secrets
 from tests.package.support import merge, resource
 from tests.report.test_applied import decision, filler, one_line, updated
 

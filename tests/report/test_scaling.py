@@ -2,16 +2,16 @@
 
 import pytest
 
-from pkgupdate import credentials
 from pkgupdate.document.parse import MAX_DEPTH
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
-from pkgupdate.printable import redact
 from pkgupdate.report import applied
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.report import make_report
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import render_text
+from pkgupdate.secrets import credentials
+from pkgupdate.secrets.printable import redact
 from tests.package.support import merge, resource, texts
 
 DEPLOYMENT = """apiVersion: apps/v1

@@ -3,8 +3,8 @@
 import pytest
 
 from pkgupdate.document.document import Document
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
-from pkgupdate.paths import Path
 from pkgupdate.review.answers import read_value
 
 

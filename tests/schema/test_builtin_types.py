@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 import pkgupdate.schema
-from pkgupdate.paths import Path as FieldPath
-from pkgupdate.paths import parse_pattern
+from pkgupdate.field_paths import Path as FieldPath
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.schema import UNKNOWN, ListRule, Schema, SchemaSet
 from pkgupdate.schema.builtin import builtin_types
 

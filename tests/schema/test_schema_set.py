@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from pkgupdate.errors import PolicyError
-from pkgupdate.paths import parse_pattern
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.schema import UNKNOWN, ListRule, SchemaEntry, SchemaSet
 
 BY_ID = ListRule("map", ("id",))

@@ -16,17 +16,17 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.parse import MAX_DEPTH
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
-from pkgupdate.limits import LIMITS
+from pkgupdate.field_paths import covers_path, parse_pattern
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.package_merge import PackageMerge, merge_trees
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.paths import covers_path, parse_pattern
-from pkgupdate.printable import redact
 from pkgupdate.report.display import format_line_counts
 from pkgupdate.report.message import decision_message
+from pkgupdate.secrets.printable import redact
+from pkgupdate.util.limits import LIMITS
 
 Texts = tuple[str | bytes, str | bytes, str | bytes]
 

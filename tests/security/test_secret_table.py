@@ -9,7 +9,7 @@ import pytest
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
-from pkgupdate.printable import sanitize_program_output
+from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.sources.masking import Masker
 from pkgupdate.sources.programs import run_program
 from tests.support.command_fixtures import fork

@@ -21,10 +21,10 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.printable import escape_controls
 from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
-from pkgupdate.secrets import Mask, holds_secret
+from pkgupdate.secrets.documents import Mask, holds_secret
+from pkgupdate.secrets.printable import escape_controls
 from tests.security.hostile_repo import KPTFILE, RawRepo
 from tests.security.hostile_run import Run
 from tests.security.secret_spellings import secret_files

@@ -14,13 +14,13 @@ import pytest
 import yaml
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.limits import LIMITS
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.policy import OnConflict, Target
-from pkgupdate.paths import parse_pattern
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import parse_target, read_policy_file
 from pkgupdate.settings.table import SETTINGS
+from pkgupdate.util.limits import LIMITS
 from tests.support.example import git
 from tests.support.program import Run
 

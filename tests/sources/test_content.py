@@ -3,8 +3,8 @@
 import pytest
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.limits import LIMITS
 from pkgupdate.sources.content import read_archive
+from pkgupdate.util.limits import LIMITS
 from tests.sources.test_generators_and_urls import tar
 
 

@@ -8,9 +8,9 @@ import textwrap
 import pytest
 import yaml
 
-from pkgupdate.credentials import find_credentials
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
-from pkgupdate.secrets import Mask
+from pkgupdate.secrets.credentials import find_credentials
+from pkgupdate.secrets.documents import Mask
 from pkgupdate.sources.masking import Masker, find_placeholders
 from tests.support.example import git
 from tests.support.forks import config_map

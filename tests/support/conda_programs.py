@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from platformdirs import user_cache_path
 
-from pkgupdate.locks import locked_file
+from pkgupdate.util.locks import locked_file
 
 PACKAGES = {
     "etcd": "etcd=3.4",

@@ -1,6 +1,6 @@
 """A Git host that keeps its pull requests in a list."""
 
-from pkgupdate.pull_requests.host import PullRequest
+from pkgupdate.bot.hosts.host import PullRequest
 
 
 class MemoryHost:

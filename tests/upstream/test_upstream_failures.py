@@ -18,11 +18,11 @@ from typing import Any
 import pytest
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.limits import LIMITS
 from pkgupdate.upstream.cache import Cache, cache_name
 from pkgupdate.upstream.gateway import Gateway, run_concurrently
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.upstream.repository import Upstream
+from pkgupdate.util.limits import LIMITS
 from tests.support.upstream_servers import (
     Proxy,
     free_port,

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.limits import LIMITS
 from pkgupdate.upstream.fetch import LARGE
 from pkgupdate.upstream.repository import Upstream
+from pkgupdate.util.limits import LIMITS
 from tests.support.upstream_servers import Proxy, git_daemon, smart_http
 from tests.upstream.upstream_repos import Repo
 

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.limits import LIMITS
 from pkgupdate.upstream.repository import Upstream
+from pkgupdate.util.limits import LIMITS
 from tests.support.upstream_servers import Proxy, ssh_server
 from tests.upstream.upstream_repos import Repo
 

@@ -7,8 +7,8 @@ import os
 import pytest
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.limits import LIMITS
 from pkgupdate.upstream.repository import Upstream
+from pkgupdate.util.limits import LIMITS
 from tests.upstream.upstream_repos import Repo
 
 

@@ -26,8 +26,8 @@ from pkgupdate.operations.adopt import adopt_package
 from pkgupdate.operations.adopt_copy import Adoption
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.source_input import source_address
-from pkgupdate.printable import printable, redact
 from pkgupdate.report.as_json import API_VERSION
+from pkgupdate.secrets.printable import printable, redact
 
 _MAX_LINES = 30
 _LEGEND = """\

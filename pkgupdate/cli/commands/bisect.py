@@ -15,8 +15,8 @@ from pkgupdate.cli.options import build_update_options, load_settings
 from pkgupdate.history.bisect import Bisection, Trial, bisect_package
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.printable import printable, sanitize_lines
 from pkgupdate.report.as_json import API_VERSION
+from pkgupdate.secrets.printable import printable, sanitize_lines
 from pkgupdate.upstream.commits import Commit
 
 _COMMIT = 7

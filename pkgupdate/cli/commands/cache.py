@@ -9,8 +9,8 @@ from typing import Annotated
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.printable import printable
 from pkgupdate.report.display import count
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
 from pkgupdate.upstream.cache import cache_entries, default_cache_dir, remove_entries
 

@@ -50,8 +50,8 @@ def check(
     from pkgupdate.git.repair import repair_package
     from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
     from pkgupdate.report.display import count
-    from pkgupdate.repository import find_repository
     from pkgupdate.settings.config import load_config
+    from pkgupdate.util.repository import find_repository
 
     load_config()  # for the limits that the user has set
     for path in paths or [Path()]:

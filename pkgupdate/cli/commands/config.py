@@ -43,7 +43,7 @@ def show(
     ] = SettingsFormat.TEXT,
 ) -> None:
     """Show each setting and where its value comes from."""
-    from pkgupdate.paths import format_path
+    from pkgupdate.field_paths import format_path
     from pkgupdate.report.as_json import API_VERSION
     from pkgupdate.settings.config import user_settings_path
     from pkgupdate.settings.policy_file import policy_path
@@ -102,7 +102,7 @@ def validate(
     ] = None,
 ) -> int:
     """Validate policy files, and report protections that match nothing."""
-    from pkgupdate.planning.unused_protections import unmatched_protection_notes
+    from pkgupdate.planning.policy.unused_protections import unmatched_protection_notes
     from pkgupdate.settings.policy_file import applicable_policy_files, read_policy
 
     files = dict.fromkeys(

@@ -22,7 +22,7 @@ from pkgupdate.cli.options import (
 from pkgupdate.cli.source_options import source_input
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.operations.target import PackageTarget, find_targets
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 
 if TYPE_CHECKING:
     from pkgupdate.inspect.compared_versions import ComparedVersions, DiffType
@@ -322,7 +322,7 @@ def _compare_and_format(
     ((before, after),) = kind.compared_side_pairs
     if form is DiffFormat.PATCHES:
         from pkgupdate.inspect.patches import package_patches, render_patches
-        from pkgupdate.printable import printable
+        from pkgupdate.secrets.printable import printable
 
         found = package_patches(versions.trees[before], versions.trees[after])
         for path in found.others:
@@ -333,7 +333,7 @@ def _compare_and_format(
         return FormattedDiff(text, bool(found.patches or found.others))
     from pkgupdate.inspect.text_trees import trees_for_text_diff
     from pkgupdate.report.unified import REFUSED, color_diff, has_masked_hunks, render_diff
-    from pkgupdate.repository import path_in_repository
+    from pkgupdate.util.repository import path_in_repository
 
     texts = trees_for_text_diff(versions.trees)
     place = path_in_repository(versions.package.root)

@@ -35,14 +35,14 @@ from pkgupdate.fleet.status import fleet_status, render_fleet_status, status_jso
 from pkgupdate.fleet.survey import Survey, survey_member
 from pkgupdate.fleet.targets import Package, find_fleet_packages, unmatched_selector_notes
 from pkgupdate.git.commit import author_and_committer
-from pkgupdate.listing import abbreviate_names
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.write_file import write_file
-from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.display import count
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
 
 FleetOption = Annotated[
     Path, typer.Option("--fleet", metavar="FILE", help="The inventory of the fleet.")

@@ -34,8 +34,8 @@ def fn(
         console.print_result(reference_text())
         return 0
     from pkgupdate.krm.function import run_function
-    from pkgupdate.limits import read_limited
     from pkgupdate.settings.config import load_config
+    from pkgupdate.util.limits import read_limited
 
     load_config()  # for the limits that the user has set
     outcome = run_function(read_limited(sys.stdin.buffer, "stdin"))

@@ -11,8 +11,8 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.errors import UsageError
-from pkgupdate.lines import plain_lines
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from rich.console import RenderableType

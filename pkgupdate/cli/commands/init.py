@@ -9,8 +9,8 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.inspect.create import create_package
-from pkgupdate.printable import printable
 from pkgupdate.report.display import count
+from pkgupdate.secrets.printable import printable
 
 
 def init(

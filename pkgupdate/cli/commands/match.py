@@ -21,13 +21,13 @@ from pkgupdate.patch.json_values import Data
 from pkgupdate.patch.kubernetes_data import is_local_config, parse_resources
 from pkgupdate.patch.last_applied import Annotator
 from pkgupdate.patch.maker import PatchMaker
-from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.display import count
 from pkgupdate.report.markdown import escape, inline_code, table_lines
 from pkgupdate.report.message import path_text
 from pkgupdate.schema import SchemaSet
-from pkgupdate.secrets import hide_secrets
+from pkgupdate.secrets.documents import hide_secrets
+from pkgupdate.secrets.printable import printable
 
 _WIDTH = 60
 

@@ -16,8 +16,8 @@ from pkgupdate.merge.warnings import fatal_warning_error
 from pkgupdate.operations.three_sides import ThreeSides
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.planning.policy_guard import keep_local_policy
-from pkgupdate.planning.policy_notes import merge_policy_notes
+from pkgupdate.planning.policy.policy_guard import keep_local_policy
+from pkgupdate.planning.policy.policy_notes import merge_policy_notes
 from pkgupdate.planning.update import refusal_error
 from pkgupdate.report.report import make_report
 

@@ -12,7 +12,7 @@ import typer
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.operations.target import enclosing_package, search_folders
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 
 Package = Annotated[
     Path,

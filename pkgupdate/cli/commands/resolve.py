@@ -16,7 +16,7 @@ from pkgupdate.git.hook_run import run_hook
 from pkgupdate.git.merge_state import continue_command, describe_sides
 from pkgupdate.git.open_files import resolve_files, unresolved_files
 from pkgupdate.git.process import Git, work_tree_root
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
 
 

@@ -12,8 +12,8 @@ from typing import Final
 
 from pkgupdate.document.config_files.statements import Name, Statement
 from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
-from pkgupdate.lines import detect_newline
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import detect_newline
+from pkgupdate.util.regex import regex
 
 _END: Final = r"(?P<suffix>\r?\n)"
 _ASSIGNMENT: Final = {

@@ -13,7 +13,7 @@ from tomlkit.items import AoT, Table
 from pkgupdate.document.alignment import align
 from pkgupdate.document.config_files.statements import Name, Statement
 from pkgupdate.document.values import Typed, Value, from_plain, to_plain
-from pkgupdate.lines import lines_of
+from pkgupdate.util.lines import lines_of
 
 
 def read_toml(text: str) -> list[Statement]:

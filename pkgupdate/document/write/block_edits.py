@@ -11,7 +11,7 @@ from pkgupdate.document.write.edits import InsertEntry
 from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.render import indented
 from pkgupdate.document.write.splices import Piece, Span, Splices, merge_ranges
-from pkgupdate.lines import plain_lines
+from pkgupdate.util.lines import plain_lines
 
 
 class BlockEditor:

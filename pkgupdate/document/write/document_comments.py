@@ -19,7 +19,7 @@ from pkgupdate.document.write.comment_edits import CommentEditor
 from pkgupdate.document.write.edits import DocumentCommentPlace, SetDocumentComment
 from pkgupdate.document.write.splices import Splices, edit_failed_error
 from pkgupdate.document.write.verify import same_value
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _START_LINE = regex(r"^---(?=[ \t\r\n]|\Z)", re.MULTILINE)
 _COMMENT_LINES = regex(r"^[ \t]*#.*(?:\n(?:[ \t]*\r?\n)*+[ \t]*#.*)*+\n?", re.M)

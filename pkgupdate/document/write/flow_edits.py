@@ -19,7 +19,7 @@ from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.json_style import is_json, key_separator
 from pkgupdate.document.write.render import flow_text, indent_by_level, multiline_flow_lines
 from pkgupdate.document.write.splices import Piece, Span, Splices
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _COMMA = regex(r"\s*,")
 _REST_OF_LINE = regex(r"[ \t]*(,?)[ \t]*(#[^\r\n]*)?(?=\r?\n)")

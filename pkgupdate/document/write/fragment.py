@@ -39,7 +39,7 @@ from pkgupdate.document.write.render import (
     scalar_text,
 )
 from pkgupdate.document.write.texts import Written, format_in_old_style
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _ENDS_PLAIN_IN_FLOW = regex(r"[,\[\]{}]|:\Z|^\Z")
 

@@ -11,7 +11,7 @@ from pkgupdate.document.values import AS_WRITTEN, Typed, Value, key_text
 from pkgupdate.document.write.changeset import source_node
 from pkgupdate.document.write.edits import Content, Edit, FromData, InsertEntry, SetValue
 from pkgupdate.errors import DocumentError, Location
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document

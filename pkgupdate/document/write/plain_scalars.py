@@ -9,7 +9,7 @@ from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Scalar
 from pkgupdate.document.values import parse_plain_scalar
 from pkgupdate.document.write.edits import Edit, FromData, SetValue
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _WORD: Final = regex(r"(?:--)?[A-Za-z](?:[A-Za-z0-9_./:@=-]*[A-Za-z0-9])?")
 """A string that needs no quotes or escapes in a block collection."""

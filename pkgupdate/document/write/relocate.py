@@ -21,8 +21,8 @@ from pkgupdate.document.write.render import (
     indent_by_level,
     indented,
 )
-from pkgupdate.lines import indent_width
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import indent_width
+from pkgupdate.util.regex import regex
 
 _INDICATOR = regex(r"(?:[&!]\S*[ \t]+)*[|>][-+]?[1-9]")
 

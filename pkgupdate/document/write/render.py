@@ -9,7 +9,7 @@ from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.style import DEFAULT, Style
 from pkgupdate.document.values import AS_WRITTEN, Typed, Value, key_text, parse_plain_scalar
 from pkgupdate.document.write.texts import double_quoted, is_printable, literal_block_lines
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _UNSAFE = r"\x00-\x1f\x7f-\xa0\ufeff\u2028\u2029"
 _MARKS = r",\[\]{}&*!|>'\"%`"

@@ -32,8 +32,8 @@ from pkgupdate.document.template_tags import TAG, count_tags
 from pkgupdate.document.values import Value
 from pkgupdate.document.write.template_spans import Span, SpanIndex
 from pkgupdate.document.write.template_whitespace import keep_lines_apart, trims_after, trims_before
-from pkgupdate.lines import detect_newline, indent_width, is_blank_or_comment, lines_of
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import detect_newline, indent_width, is_blank_or_comment, lines_of
+from pkgupdate.util.regex import regex
 
 _INDENT: Final = regex(r"indent\b\D{1,9}(\d{1,3})")
 """The filters `indent 8`, `nindent 8` and `indent(width=8)`."""

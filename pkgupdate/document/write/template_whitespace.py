@@ -15,7 +15,7 @@ from typing import Final
 
 from pkgupdate.document.template import UnsafeTemplate
 from pkgupdate.document.template_tags import TAG
-from pkgupdate.lines import indent_width, is_blank_or_comment, lines_of
+from pkgupdate.util.lines import indent_width, is_blank_or_comment, lines_of
 
 _TRIMMING_ENDS: Final = ("-}}", "-%}", "-#}")
 

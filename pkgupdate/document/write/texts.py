@@ -17,8 +17,8 @@ from pkgupdate.document.alignment import align
 from pkgupdate.document.nodes import Collection, Scalar
 from pkgupdate.document.parse import parse_tree
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import indent_width, lines_of
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import indent_width, lines_of
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document

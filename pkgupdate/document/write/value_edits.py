@@ -9,8 +9,8 @@ from pkgupdate.document.write.comment_edits import pad_line_comment
 from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.render import indented
 from pkgupdate.document.write.splices import Splices
-from pkgupdate.lines import indent_width
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import indent_width
+from pkgupdate.util.regex import regex
 
 _HEADER = regex(r"[|>][-+0-9]*")
 

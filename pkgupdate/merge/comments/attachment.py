@@ -21,7 +21,7 @@ from pkgupdate.document.stream import split_header
 from pkgupdate.document.values import Typed
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.merge.sides import Sides
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document

@@ -18,7 +18,6 @@ from pkgupdate.document.document import BOM
 from pkgupdate.document.stream import Stream, split_header, strip_start_marker
 from pkgupdate.document.values import Missing, Value
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import lines_of
 from pkgupdate.merge.comments.attachment import became_json
 from pkgupdate.merge.comments.examples import apply_upstream_examples
 from pkgupdate.merge.comments.gaps import (
@@ -38,7 +37,8 @@ from pkgupdate.merge.slots import to_hashable
 from pkgupdate.merge.text.diff import ambiguously_placed_lines, diff_line_edits
 from pkgupdate.merge.text.diff3 import Hunk, TextMerge, merge_lines
 from pkgupdate.merge.three_way import Winner
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import lines_of
+from pkgupdate.util.regex import regex
 
 _DECIDED: Final = (Rule.CHOICE, Rule.POLICY_RULE)
 _QUOTE: Final = regex("[\"']")

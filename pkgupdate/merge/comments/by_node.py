@@ -43,7 +43,7 @@ from pkgupdate.document.write.edits import (
     SetDocumentComment,
     SetValue,
 )
-from pkgupdate.lines import plain_lines
+from pkgupdate.field_paths import Path, Segment
 from pkgupdate.merge.comments.attachment import EntryId
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule, Subject
 from pkgupdate.merge.judge import Verdict, note_decision
@@ -53,10 +53,10 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import InsertionPoint, Slot, SlotSides
 from pkgupdate.merge.text.diff3 import TextMerge, merge_lines
 from pkgupdate.merge.three_way import Outcome, Winner, decide_three_way
-from pkgupdate.paths import Path, Segment
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import Schema
 from pkgupdate.schema.stated import parse_inline_schema
+from pkgupdate.util.lines import plain_lines
 
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document

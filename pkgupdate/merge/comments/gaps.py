@@ -9,10 +9,10 @@ from itertools import dropwhile, takewhile
 from typing import Final, NamedTuple
 
 from pkgupdate.document.alignment import align_longest
-from pkgupdate.lines import lines_of
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import TextMerge, surround_with_additions
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import lines_of
+from pkgupdate.util.regex import regex
 
 _BEFORE_COMMENT: Final = r"(?:[ \t]*+|---[ \t]+|\.\.\.[ \t]+)"
 COMMENT_LINE: Final = regex(rf"(?m)^{_BEFORE_COMMENT}#")

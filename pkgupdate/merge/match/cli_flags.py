@@ -12,7 +12,7 @@ from pkgupdate.document.values import Value, key_text
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Row
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import to_hashable
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _FLAG: Final = regex("--?[A-Za-z]")
 _FLAG_KEY: Final = regex(

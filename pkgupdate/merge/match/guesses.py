@@ -10,6 +10,7 @@ from collections.abc import Callable, Hashable, Iterable
 from typing import Final, NamedTuple
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
+from pkgupdate.field_paths import Foreign, Path
 from pkgupdate.matching.engine import Evidence
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Rule
 from pkgupdate.merge.match.item_names import (
@@ -22,7 +23,6 @@ from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import to_hashable
-from pkgupdate.paths import Foreign, Path
 from pkgupdate.references.image_ref import image_name
 
 _PIPELINES: Final = (("pipeline", "mutators"), ("pipeline", "validators"))

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.document.values import NULL, Value, key_text
-from pkgupdate.paths import Keyed, Segment
+from pkgupdate.field_paths import Keyed, Segment
 
 if TYPE_CHECKING:
     from pkgupdate.schema import ListRule, Schema

@@ -17,6 +17,7 @@ from pkgupdate import profiles
 from pkgupdate.document.nodes import Alias, walk_nodes
 from pkgupdate.document.values import NULL, Missing, Typed, Value, key_text
 from pkgupdate.document.write.anchors import is_same_anchor
+from pkgupdate.field_paths import Keyed, Segment
 from pkgupdate.matching.engine import Basis, Evidence, Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS, SIMILAR_MOVED_ITEM
 from pkgupdate.merge.match.cli_flags import edited_flags
@@ -58,7 +59,6 @@ from pkgupdate.merge.slots import (
     to_hashable,
     value_with_alias_names,
 )
-from pkgupdate.paths import Keyed, Segment
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.image_fields import is_kustomize_images_entry
 from pkgupdate.references.image_ref import image_name

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.document.nodes import Alias, key_data, walk_nodes
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Typed, Value, key_text
 from pkgupdate.errors import DocumentError, Location
+from pkgupdate.field_paths import Path, format_path
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.match.order import insertion_points
 from pkgupdate.merge.sides import Sides
@@ -20,7 +21,6 @@ from pkgupdate.merge.slots import (
     is_map,
     slot_collection,
 )
-from pkgupdate.paths import Path, format_path
 
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document

@@ -11,7 +11,7 @@ from pkgupdate.document.values import Value, key_text
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.match.item_names import matches_profile_pattern, profile
 from pkgupdate.merge.match.lists import item_key_from_profile
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _VERSION: Final = regex(
     r"(?<=\w)(?:(?: ?(?:[<>=~!]=|[<>]) ?|@)v?\d|:v\d|:\d+\.\d|:latest|@sha256:|\?ref=).*"

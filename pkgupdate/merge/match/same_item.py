@@ -18,7 +18,7 @@ from pkgupdate.merge.match.item_names import matches_profile_pattern, profile
 from pkgupdate.merge.match.similarity import differ_in_version, similarity, word_similarity
 from pkgupdate.merge.slots import to_hashable
 from pkgupdate.references.image_ref import image_name
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _ONE_WORD: Final = regex(r"[\w.^~*+<>=-]+")
 _WITH_VERSION: Final = "name with its version"

@@ -11,7 +11,7 @@ from pkgupdate.document.values import Typed, Value
 from pkgupdate.matching import thresholds
 from pkgupdate.merge.match.cli_flags import are_different_flags, set_same_option
 from pkgupdate.merge.slots import to_hashable
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 WORDS: Final = regex(r"[^\W_]+")
 _FILE: Final = regex(r"[\w./-]+\.ya?ml")

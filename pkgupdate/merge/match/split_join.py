@@ -12,12 +12,12 @@ from itertools import product
 from typing import NamedTuple, TypeAlias
 
 from pkgupdate.document.values import Value, key_text
+from pkgupdate.field_paths import Path, Segment
 from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS, SIMILAR_ITEM
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Row
 from pkgupdate.merge.match.same_item import is_edit_of_same_value
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.slots import Slot, SlotSides, to_hashable
-from pkgupdate.paths import Path, Segment
 
 _FieldPath: TypeAlias = tuple[str, ...]
 """The field path of a list inside an item."""

@@ -8,6 +8,7 @@ from itertools import islice, product
 from typing import Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
+from pkgupdate.field_paths import Segment, format_path
 from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.match.cli_flags import is_flag, single_flags
@@ -18,7 +19,6 @@ from pkgupdate.merge.match.rows import Items, ListMatching, Row, list_items
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import is_list
-from pkgupdate.paths import Segment, format_path
 
 _OVERRIDDEN: Final = "each side changed a different copy of this setting; the last one may win"
 _OPPOSITE_ORDER: Final = "both sides repeat this setting, in opposite order; the last one may win"
@@ -113,7 +113,7 @@ def _repeats_in_opposite_order(
 
 
 def _describe_difference(local: Value, upstream: Value, node: Node) -> str:
-    from pkgupdate.secrets import hide_secrets
+    from pkgupdate.secrets.documents import hide_secrets
 
     def format_value(value: MaybeValue) -> str:
         if isinstance(value, dict | list) or (isinstance(value, str) and "\n" in value):

@@ -20,9 +20,9 @@ from pkgupdate.document.write.edits import (
     InsertEntry,
     SetValue,
 )
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.match.item_names import item_names
 from pkgupdate.merge.slots import Slot, replace_aliases, value_with_alias_names
-from pkgupdate.paths import Path
 
 Route: TypeAlias = "tuple[Value | None, ...]"
 """A path that is stable across versions: map keys and item names (None for an unnamed item)."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from pkgupdate.document.values import MISSING, MaybeValue
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.duplicates import nested_duplicate_warnings
 from pkgupdate.merge.judge import Verdict, pick_config_key_winner
@@ -15,7 +16,6 @@ from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.keys import merge_keys
 from pkgupdate.merge.three_way import Outcome
-from pkgupdate.paths import Path
 
 
 def merge_config_keys(node: Node, format: str) -> Combined | None:

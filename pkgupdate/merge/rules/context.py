@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, MaybeValue
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.comments.attachment import EntryId
 from pkgupdate.merge.decisions import Rule, Subject
 from pkgupdate.merge.match.lists import combine_setter_matchings, match_list_items
@@ -18,7 +19,6 @@ from pkgupdate.merge.rules.setters import Setters, Substitution
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import InsertionPoint, SlotSides
 from pkgupdate.merge.three_way import Outcome
-from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
 
 if TYPE_CHECKING:

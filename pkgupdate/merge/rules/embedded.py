@@ -16,6 +16,7 @@ from pkgupdate.document.write.intent import expected_data_after_edits
 from pkgupdate.document.write.joined_check import check_joined_documents, expected_documents
 from pkgupdate.document.write.verify import same_value
 from pkgupdate.errors import DocumentError, WriteCheckError
+from pkgupdate.field_paths import Foreign, Path, format_path, positional_segments
 from pkgupdate.merge.comments.attachment import comments_with_offsets
 from pkgupdate.merge.comments.by_line import merge_comments_by_line
 from pkgupdate.merge.comments.headers import align_header_boundaries
@@ -31,8 +32,7 @@ from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import decide_three_way
-from pkgupdate.paths import Foreign, Path, format_path, positional_segments
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.merge.text.keys import MergeData

@@ -11,10 +11,10 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.document.values import NULL, MaybeValue, Missing, key_text
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.match.item_names import key_by_name
 from pkgupdate.merge.match.rows import list_items
 from pkgupdate.merge.slots import Slot, SlotSides, slot_value
-from pkgupdate.paths import Keyed, Path
 from pkgupdate.references.items import nested_maps, scalar_field
 
 _PORT: Final = ("name", "containerPort")

@@ -17,6 +17,7 @@ from pkgupdate.document.nodes import Collection
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Value, key_text
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import Content, DeleteEntry, Edit, FromData, FromEntry, SetValue
+from pkgupdate.field_paths import Path, Segment
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.match.maps import Fields, map_fields
 from pkgupdate.merge.match.rows import ListMatching, row_order_by_side, row_slots
@@ -36,7 +37,6 @@ from pkgupdate.merge.slots import (
     slot_value,
 )
 from pkgupdate.merge.three_way import decide_three_way
-from pkgupdate.paths import Path, Segment
 
 
 @cache

@@ -7,6 +7,7 @@ from typing import NamedTuple, TypeAlias
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.document.write.edits import FromData
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.judge import ASKED, Allowed, Restriction, default_winner
 from pkgupdate.merge.match.item_names import item_path_segments, item_policy_selectors
@@ -15,7 +16,6 @@ from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import edits_to_set_value, is_map
 from pkgupdate.merge.three_way import Outcome, decide_three_way
-from pkgupdate.paths import Path
 from pkgupdate.schema import Schema
 
 

@@ -8,6 +8,7 @@ from typing import Final
 
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.document.write.edits import SetKey
+from pkgupdate.field_paths import Path
 from pkgupdate.matching.engine import Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS
 from pkgupdate.merge.decisions import Kind, Rule
@@ -20,7 +21,6 @@ from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, SlotSides, slot_collection
 from pkgupdate.merge.three_way import decide_three_way
-from pkgupdate.paths import Path
 from pkgupdate.schema import Schema, is_field_name
 
 

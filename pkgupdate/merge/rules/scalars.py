@@ -15,6 +15,7 @@ from pkgupdate.document.values import (
     Value,
     parse_plain_scalar,
 )
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import newer_side
 from pkgupdate.merge.policy import OnConflict, Policy
@@ -44,7 +45,6 @@ from pkgupdate.merge.slots import Slot, SlotSides, slot_value, string_formatting
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, forced_collision
-from pkgupdate.paths import Path
 from pkgupdate.references.image_fields import count_images, image_keys, is_kustomize_images_entry
 
 _DERIVED: Final = Outcome(Kind.APPLIED, Rule.DERIVED, "upstream")

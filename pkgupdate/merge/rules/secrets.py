@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 
 from pkgupdate import profiles
 from pkgupdate.document.values import MaybeValue, Value, key_text
+from pkgupdate.field_paths import Path, format_path
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.paths import Path, format_path
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document

@@ -18,7 +18,7 @@ from pkgupdate.document.values import (
 )
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.slots import Slot, child_slot, is_list, is_map, root_slot, slot_collection
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document

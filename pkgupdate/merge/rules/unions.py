@@ -22,6 +22,7 @@ from pkgupdate.document.write.edits import (
     InsertEntry,
     SetValue,
 )
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import FreeValue, Kind, Rule
 from pkgupdate.merge.judge import ASKED, Restriction
 from pkgupdate.merge.match.cli_flags import has_shell_script
@@ -39,7 +40,6 @@ from pkgupdate.merge.three_way import (
     forced_collision,
     includes_changes,
 )
-from pkgupdate.paths import Path
 from pkgupdate.references.image_ref import parse_image
 from pkgupdate.schema import Schema
 

@@ -25,7 +25,7 @@ from pkgupdate.merge.text.outline import (
     strip_comment,
 )
 from pkgupdate.merge.three_way import Winner
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _TEMPLATE_STATEMENT: Final = regex(r"\{\{-?\s*(?:if|else|range|with|end)\b|\{%|<%")
 _SEPARATOR: Final = regex(r"\s*[=:]\s*|\s+")

@@ -12,9 +12,9 @@ from string import punctuation, whitespace
 from typing import Final, Literal, NamedTuple, TypeAlias
 
 from pkgupdate.document.alignment import Pairs, align, align_longest, align_unique
-from pkgupdate.lines import lines_of
 from pkgupdate.merge.sides import Sides
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import lines_of
+from pkgupdate.util.regex import regex
 
 WORD: Final = regex(r"[^\s,;&?|]+")
 SECTION: Final = regex(r"\ufeff?\s*\[\[?[A-Za-z][^\[\],]*\]\]?(?:\s+[#;].*)?\s*")

@@ -14,7 +14,6 @@ from itertools import chain
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
 
 from pkgupdate.document.values import MISSING, Missing
-from pkgupdate.lines import detect_newline, lines_of
 from pkgupdate.merge.decisions import FreeValue, Kind
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.sides import Sides
@@ -30,7 +29,8 @@ from pkgupdate.merge.text.diff import (
     split_edit,
 )
 from pkgupdate.merge.three_way import Winner, decide_three_way, includes_changes
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import detect_newline, lines_of
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.merge.text.additions import TextAdditions

@@ -9,7 +9,7 @@ from pkgupdate.document.alignment import align
 from pkgupdate.document.config_files.parse import ConfigFile
 from pkgupdate.document.config_files.statements import Name, Statement
 from pkgupdate.merge.sides import Sides
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _SETTING = regex(r"[\s#;!]*+(?:export +)?([\w.-]+) *=")
 

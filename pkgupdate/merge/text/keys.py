@@ -14,7 +14,6 @@ from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, to_plain
 from pkgupdate.document.write.intent import expected_data_after_edits
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import detect_newline
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
 from pkgupdate.merge.duplicates import duplicate_warning, nested_duplicate_warnings
 from pkgupdate.merge.judge import Verdict
@@ -25,7 +24,8 @@ from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.text.key_layout import render_config_text
 from pkgupdate.merge.text.outline import in_profile_table
 from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import detect_newline
+from pkgupdate.util.regex import regex
 
 _VARIABLE = regex(r"\$\{?(\w+)")
 JudgeKey: TypeAlias = Callable[[Outcome, Name, Sides[MaybeValue]], Verdict]

@@ -15,7 +15,7 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.merge.text.diff import SECTION, indent_level
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _ASSIGNMENT: Final = regex(r"(?:export +)?(\w[\w.\-/\[\] \t]*+)(?:=|:(?=\s))\s*(.*)")
 _DIRECTIVE: Final = regex(r"(\w[^\s;<>=]*+)\s*(.*)")

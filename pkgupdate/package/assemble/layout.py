@@ -23,7 +23,6 @@ from pkgupdate.document.merge_comment import (
 from pkgupdate.document.stream import Stream, prepend_header, split_header, strip_start_marker
 from pkgupdate.document.write.joined_check import check_joined_documents, expected_documents
 from pkgupdate.document.write.render import reads_as_json
-from pkgupdate.lines import detect_newline, lines_of, match_line_endings
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.comments.attachment import became_json
 from pkgupdate.merge.comments.by_line import (
@@ -52,7 +51,8 @@ from pkgupdate.package.load.headers import comment_lines, local_header_comments
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import PackageVersions
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import detect_newline, lines_of, match_line_endings
+from pkgupdate.util.regex import regex
 
 
 def replace_documents(stream: Stream, texts: Mapping[int, str]) -> bytes:

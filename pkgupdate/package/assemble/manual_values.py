@@ -23,7 +23,6 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import Edit, FromData, FromEntry, SetComment, SetValue
 from pkgupdate.document.write.render import dedented, reads_as_json
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import indent_width
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue
 from pkgupdate.merge.slots import Slot
 from pkgupdate.package.load.locate import slot_at_path
@@ -31,6 +30,7 @@ from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
+from pkgupdate.util.lines import indent_width
 
 _WIDTH: Final = 2
 

@@ -9,10 +9,9 @@ from itertools import combinations
 from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
-from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
+from pkgupdate.field_paths import Path
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.patches import is_patch
-from pkgupdate.paths import Path
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import (
     evaluate_condition,
@@ -23,6 +22,7 @@ from pkgupdate.references.fields import (
 )
 from pkgupdate.references.index import Manifest, labels_at_path
 from pkgupdate.schema.quantity import parse_quantity
+from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 
 
 class _Violation(NamedTuple):

@@ -9,10 +9,10 @@ from typing import Final, NamedTuple
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.document.template_tags import TAG, count_closed_and_open_blocks
-from pkgupdate.lines import indent_width, is_blank_or_comment, lines_of
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import indent_width, is_blank_or_comment, lines_of
+from pkgupdate.util.regex import regex
 
 _IDENTITY: Final = regex(r"(?m)^(?:kind| +name):.*")
 _ENTRY: Final = regex(r" *(?:- +name:.*|[\w./\"'][\w./\"'-]*:)")

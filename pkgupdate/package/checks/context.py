@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, field
@@ -12,22 +11,17 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.merge_comment import is_fetched_copy
-from pkgupdate.document.stream import Part, Stream
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Decision, Place
-from pkgupdate.package.checks.excerpts import (
+from pkgupdate.package.model.excerpts import (
     abridge_manifest,
-    excerpt_at_path,
-    list_items,
     without_routine_fields,
 )
-from pkgupdate.package.checks.resources import ResourceChanges, resource_changes
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.identity import document_identity
-from pkgupdate.paths import Path
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.resource_changes import ResourceChanges, resource_changes
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest, ReferenceIndex
-from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.merge.policy import Policy
@@ -39,7 +33,6 @@ if TYPE_CHECKING:
     from pkgupdate.package.model.sources import PackageVersions
     from pkgupdate.package.tree import FileState
 
-_LIST = regex(r"""kind["']? *:\s+["']?\w*List\b""")
 MAX_VERSIONS = 8
 """Compare a resource with at most this many candidates per side."""
 
@@ -202,27 +195,6 @@ def _make_resource_lookup(index: ReferenceIndex) -> Callable[[Manifest], list[Ma
         return []
 
     return look_up
-
-
-def split_manifests(path: str, text: str) -> Sequence[Manifest]:
-    """Return the documents of a YAML file. A `List` is followed by its items."""
-    manifests = []
-    for part in Stream(text, name=path).parts:
-        # A List can be megabytes long, so its items are cut out by indentation if possible.
-        blocks = list_items(part.text) if _LIST.search(part.text) else None
-        head = part
-        if blocks:
-            head = Part(part.text.replace(excerpt_at_path(part.text, "items"), ""), path, 1)
-        manifest = Manifest(part, document_identity(head))
-        manifests.append(manifest)
-        if not manifest.kind.endswith("List"):
-            continue
-        for source in blocks or map(json.dumps, field_values(manifest.data, "items.*")):
-            item_part = Part(source, path, part.first_line)
-            item = Manifest(item_part, document_identity(item_part))
-            item.is_list_item = True
-            manifests.append(item)
-    return manifests
 
 
 def kustomization_index(index: ReferenceIndex) -> ReferenceIndex:

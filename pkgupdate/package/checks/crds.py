@@ -8,15 +8,16 @@ from functools import lru_cache
 from typing import Any, Final
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
-from pkgupdate.file_names import MANIFEST_SUFFIXES
-from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split_manifests
-from pkgupdate.package.checks.excerpts import abridge_manifest, without_unused_schemas
+from pkgupdate.field_paths import Path
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.patches import is_patch
-from pkgupdate.package.checks.resources import is_deployed
-from pkgupdate.paths import Path
+from pkgupdate.package.model.excerpts import abridge_manifest, without_unused_schemas
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.references.fields import field_values, find_fields, value_at_path
 from pkgupdate.references.index import Manifest
-from pkgupdate.regex import regex
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.regex import regex
 
 CRD: Final = "CustomResourceDefinition"
 _KEY: Final = regex(r"""\b(\w++)["']?\s*+:""")

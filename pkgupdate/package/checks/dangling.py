@@ -15,7 +15,7 @@ from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.references.index import PortTarget, Reference, ReferenceIndex
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 # Text filters that spare most updates from parsing anything.
 _RELEVANT: Final = regex(r"[pP]ort|elector|ontainers")

@@ -8,14 +8,14 @@ from collections.abc import Iterable, Iterator, Mapping, Set
 from functools import cache
 from typing import Final, NamedTuple
 
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.patches import find_patches
-from pkgupdate.paths import Path
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.references.items import ReferencedItem, defined_items, item_references, item_types
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _CONTAINER: Final = "container"
 _MENTIONS_CONTAINER: Final = "ontainer"

@@ -6,14 +6,14 @@ from collections.abc import Iterable, Iterator, Set
 from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
+from pkgupdate.field_paths import Path
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.dangling import dangling_ports_and_selectors
 from pkgupdate.package.checks.patches import is_patch
-from pkgupdate.paths import Path
 from pkgupdate.references.fields import find_fields, value_at_path
 from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, find_references
 from pkgupdate.references.mentions import scalar_tokens
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _KEY: Final = regex(r"(?:\n {1,4}|[{,]\s*)[\"']?([\w.-]+)[\"']?:")
 _NAME: Final = regex(r"(?:[nN]ame|secret|configmap|serviceAccount)\W*:.*")

@@ -7,17 +7,18 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 from pkgupdate import profiles
+from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Place
-from pkgupdate.package.checks.context import CheckContext, Finding, split_manifests
-from pkgupdate.package.checks.resources import is_deployed
+from pkgupdate.package.checks.context import CheckContext, Finding
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.package.model.sources import is_below
-from pkgupdate.paths import Path
 from pkgupdate.references.fields import field_values, find_fields, value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at_path
 from pkgupdate.references.mentions import mentions_name
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _ITEM_NAME: Final = regex(r"\[\w+=([\w.-]+)\]")
 """The name of a list item in a field path, such as `containers.[name=web].image`."""

@@ -11,8 +11,9 @@ from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.rules.setter_patterns import MARK, substitutable_slots
 from pkgupdate.merge.rules.setters import Setters
-from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split_manifests
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.load.setters import FUNCTION, function_config_values
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import is_below, parent_folders, path_in
 from pkgupdate.references.fields import find_fields, value_at_path
 from pkgupdate.references.index import ReferenceIndex

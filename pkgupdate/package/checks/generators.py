@@ -14,9 +14,10 @@ from pkgupdate.kptfile.function_identity import program_name
 from pkgupdate.kptfile.functions import pipeline_functions
 from pkgupdate.kptfile.merge import RENDERED
 from pkgupdate.merge.decisions import Place
-from pkgupdate.package.checks.context import CheckContext, Finding, split_manifests
-from pkgupdate.package.checks.resources import is_deployed
+from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.setters import FUNCTION
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.package.model.sources import is_below, parent_folders, path_in
 from pkgupdate.references.fields import evaluate_condition
 from pkgupdate.references.index import ReferenceIndex

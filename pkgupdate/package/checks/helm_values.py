@@ -6,12 +6,12 @@ import posixpath
 from collections.abc import Iterator, Mapping, Set
 from typing import Any, Final, TypeAlias
 
+from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.model.sources import is_below, parent_folders, path_in
-from pkgupdate.paths import format_path
 from pkgupdate.references.index import ReferenceIndex
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _Keys: TypeAlias = tuple[str, ...]
 _USE: Final = regex(r"\.Values((?:\.\w+)+)")

@@ -9,10 +9,10 @@ from typing import Any, Final, NamedTuple, Self
 
 from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.document.values import Missing
+from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
-from pkgupdate.paths import Keyed, Path
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.image_fields import (
     container_images,

@@ -8,9 +8,9 @@ from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.cloud_resources import pruning_finding
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
-from pkgupdate.package.checks.excerpts import excerpt_at_path
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.checks.unlisted import newly_unlisted_paths
+from pkgupdate.package.model.excerpts import excerpt_at_path
 from pkgupdate.package.model.kustomization import included_resources, kustomizations_in
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at_path

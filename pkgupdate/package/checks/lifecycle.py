@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 from pkgupdate import profiles
+from pkgupdate.field_paths import Path, covers_path, parse_pattern
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.excerpts import excerpt_at_path
 from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.package.model.excerpts import excerpt_at_path
 from pkgupdate.package.model.sources import ancestors, path_in
-from pkgupdate.paths import Path, covers_path, parse_pattern
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import evaluate_condition, field_values, find_fields, value_at_path
 from pkgupdate.references.index import Manifest

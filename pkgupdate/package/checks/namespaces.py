@@ -11,7 +11,7 @@ from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.model.kustomization import enclosing_kustomizations
 from pkgupdate.package.model.sources import parent_folders, path_in
 from pkgupdate.references.index import Manifest, ReferenceIndex
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _NAMESPACE: Final = regex(
     r"namespace[\"']?: *[\"']?([\w-]+)"

@@ -9,17 +9,13 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
-from pkgupdate.package.checks.context import (
-    CheckContext,
-    Finding,
-    kustomization_index,
-    split_manifests,
-)
+from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index
 from pkgupdate.package.model.kustomization import enclosing_kustomizations, kustomizations_in
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest, ReferenceIndex
-from pkgupdate.regex import regex
 from pkgupdate.schema import Schema, schema_of_data
+from pkgupdate.util.regex import regex
 
 _NEEDS_TARGET: Final = regex(r"(?:path|from)\W{1,6}/\S*/\d|op\W{1,6}(?:remove|test)")
 """A JSON patch that addresses a list item by index, or that fails if its field is missing."""

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.package.checks.context import CheckContext, kustomization_index
-from pkgupdate.package.checks.excerpts import excerpt_at_path
+from pkgupdate.package.model.excerpts import excerpt_at_path
+from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 
 Precondition = Callable[[CheckContext], bool]
 

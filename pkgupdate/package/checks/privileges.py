@@ -7,16 +7,16 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
-from pkgupdate.lines import plain_lines
-from pkgupdate.listing import abbreviate_names
+from pkgupdate.field_paths import Keyed
 from pkgupdate.merge.warnings import NEW_PRIVILEGES, MergeWarning
-from pkgupdate.package.checks.excerpts import without_routine_fields
 from pkgupdate.package.checks.permissions import RbacPermission, added_rbac_permissions
-from pkgupdate.package.checks.resources import resource_changes
-from pkgupdate.paths import Keyed
-from pkgupdate.printable import redact
+from pkgupdate.package.model.excerpts import without_routine_fields
+from pkgupdate.package.model.resource_changes import resource_changes
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest
+from pkgupdate.secrets.printable import redact
+from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.listing import abbreviate_names
 
 _ROLES: Final = ("Role", "ClusterRole")
 _BINDINGS: Final = ("RoleBinding", "ClusterRoleBinding")

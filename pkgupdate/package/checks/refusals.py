@@ -7,12 +7,13 @@ from collections.abc import Iterator
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.file_names import MANIFEST_SUFFIXES
-from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split_manifests
-from pkgupdate.package.checks.excerpts import abridge_manifest
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.model.excerpts import abridge_manifest
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.index import Manifest
-from pkgupdate.regex import regex
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.regex import regex
 
 MAX_ANNOTATIONS: Final = 262_144
 """The bytes that all annotations may have. Client-side apply stores the whole object in one."""

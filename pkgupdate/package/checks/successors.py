@@ -11,6 +11,7 @@ from functools import cache, partial
 from typing import Final
 
 from pkgupdate.document.values import MISSING
+from pkgupdate.field_paths import format_path
 from pkgupdate.matching.scores import Feature
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.match.same_item import shares_words
@@ -18,7 +19,6 @@ from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.checks.possible_renames import MAX_PAIRS, new_resources
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.similarity import string_features, value_features
-from pkgupdate.paths import format_path
 
 MIN_SHARED: Final = 3
 """Heuristic: a successor has at least this many of the old resource's strings."""

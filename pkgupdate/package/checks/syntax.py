@@ -11,9 +11,10 @@ from typing import Final, NamedTuple, TypeAlias
 from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Place
-from pkgupdate.package.checks.context import CheckContext, Finding, split_manifests
+from pkgupdate.package.checks.context import CheckContext, Finding
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.index import Manifest
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _NAME: Final = r"[\"']?([\w./-]++)[\"']? *+:"
 _KEY_LINE: Final = rf"\n( *+)((?:- +)*+){_NAME}(?=\s)(?: +[|>].*(?:\n\1  .*|\n(?=\n))*+)?"

@@ -9,11 +9,11 @@ from typing import Final
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.template import is_template
 from pkgupdate.document.template_tags import JINJA_SUFFIXES, TAG, without_template_suffix
-from pkgupdate.file_names import YAML_SUFFIXES
-from pkgupdate.lines import lines_of
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
-from pkgupdate.regex import regex
+from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.lines import lines_of
+from pkgupdate.util.regex import regex
 
 _GO_SYNTAX: Final = regex(r"[\s({-][.$]\w|\{\{-?\s*(?:end|include|template)\b")
 _GO_OPENING: Final = regex(r"\{\{")

@@ -8,9 +8,9 @@ from typing import Final
 
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index
-from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
 from pkgupdate.package.model.kustomization import kustomizations_in
+from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.references.index import ReferenceIndex
 

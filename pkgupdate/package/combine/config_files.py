@@ -5,6 +5,7 @@ from __future__ import annotations
 from pkgupdate.document.config_files import config_format_by_name
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MaybeValue
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
 from pkgupdate.merge.duplicates import UNNAMED
 from pkgupdate.merge.judge import Case, Verdict, pick_config_key_winner, pick_winner
@@ -15,9 +16,8 @@ from pkgupdate.merge.text.keys import KeyMerge, merge_keys
 from pkgupdate.merge.three_way import Outcome
 from pkgupdate.merge.walk import merge_documents
 from pkgupdate.package.tree import fingerprint
-from pkgupdate.paths import Path
 from pkgupdate.schema import Schema
-from pkgupdate.secrets import hide_secrets
+from pkgupdate.secrets.documents import hide_secrets
 
 
 def merge_config_file(texts: Sides[str], file: Case, policy: Policy) -> KeyMerge | None:

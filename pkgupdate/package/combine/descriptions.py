@@ -10,11 +10,11 @@ import posixpath
 from collections.abc import Iterator, Sequence
 
 from pkgupdate import profiles
+from pkgupdate.field_paths import Path, parse_pattern
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.paths import Path, parse_pattern
 
 
 def descriptive_fields(loaded: Loaded, file: str, winner: str) -> dict[Path, str]:

@@ -248,8 +248,8 @@ class FileMerger:
         """
         from pkgupdate.merge.text.additions import TextAdditions
         from pkgupdate.merge.text.diff3 import merge_lines
-        from pkgupdate.secret_lines import looks_secret
-        from pkgupdate.secrets import holds_secret
+        from pkgupdate.secrets.documents import holds_secret
+        from pkgupdate.secrets.lines import looks_secret
 
         policy = self._policy
         has_markers = policy.conflict_markers and policy.on_conflict is OnConflict.RULES
@@ -297,7 +297,7 @@ def _hunk_decisions(verdicts: list[Verdict], first_note: str, has_markers: bool)
 
 def _mark_secret_hunks(decisions: list[Decision], texts: Sides[str]) -> Iterator[Decision]:
     """Mark the hunks whose secrets a report would miss, because it sees them without context."""
-    from pkgupdate.secrets import excerpt_reveals_secret, secrets_by_line
+    from pkgupdate.secrets.documents import excerpt_reveals_secret, secrets_by_line
 
     secrets = texts.map(secrets_by_line)
     for decision in decisions:

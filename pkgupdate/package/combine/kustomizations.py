@@ -16,6 +16,7 @@ from pkgupdate.document.stream import Part
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, SetValue
 from pkgupdate.errors import DocumentError
+from pkgupdate.field_paths import Path
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.directories import Successors
@@ -23,7 +24,6 @@ from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import new_path, old_path
-from pkgupdate.paths import Path
 from pkgupdate.references.files import find_file_references, relative_path
 
 _Entry: TypeAlias = tuple[Path, str]

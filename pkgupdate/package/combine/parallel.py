@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.package.combine.resources import Merged, UnitMerger
 from pkgupdate.package.load.crds import PackageSchemas
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.model.file_types import NotMergeable, Reason
+from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 
 
 class _Outcome(NamedTuple):

@@ -9,8 +9,8 @@ from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.merge_comment import strip_merge_comment
 from pkgupdate.document.stream import has_start_marker, strip_start_marker
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import match_line_endings
-from pkgupdate.regex import regex
+from pkgupdate.util.lines import match_line_endings
+from pkgupdate.util.regex import regex
 
 _METADATA = regex(r"^metadata:[ \t]*(?:#[^\n]*)?\r?\n(?:[ \t][^\n]*\n)*+", re.MULTILINE)
 _BLOCK_SCALAR = regex(r"[|>][-+0-9]*[ \t]*(?:#[^\n]*)?(?:\n|\Z)")

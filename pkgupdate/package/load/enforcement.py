@@ -14,7 +14,7 @@ from pkgupdate.merge.policy_rules import KEEP_LOCAL
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.model.file_types import Reason, duplicates_are_unchanged
 from pkgupdate.package.model.sources import PackageVersions
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _FIELD = regex(r"""(?m)^[\s\ufeff-]*?["']?(kind|name)["']?:[^\S\n]*["']?([^\s"',]+)""")
 

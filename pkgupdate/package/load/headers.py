@@ -9,9 +9,9 @@ from contextlib import suppress
 from pkgupdate.document.document import BOM
 from pkgupdate.document.stream import Stream, has_start_marker, split_header, strip_start_marker
 from pkgupdate.errors import DocumentError
-from pkgupdate.lines import lines_of
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.sources import PackageVersions
+from pkgupdate.util.lines import lines_of
 
 
 def align_headers(sources: PackageVersions, paths: Iterable[str]) -> None:

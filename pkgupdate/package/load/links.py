@@ -16,7 +16,7 @@ from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import FilteredTree, PackageVersions
 from pkgupdate.package.tree import FileKind, Tree
-from pkgupdate.printable import printable
+from pkgupdate.secrets.printable import printable
 
 
 def report_outside_links(changes: Iterable[FileChange]) -> list[Decision]:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Entry, Mapping, Node, Sequence, key_data
 from pkgupdate.document.values import Value, key_text
+from pkgupdate.field_paths import Keyed, Path, Segment
 from pkgupdate.kptfile.function_identity import key_by_image
 from pkgupdate.merge.match.item_names import key_by_identity, key_by_value
 from pkgupdate.merge.slots import Slot
-from pkgupdate.paths import Keyed, Path, Segment
 
 
 def slot_at_path(document: Document, path: Path) -> Slot | None:

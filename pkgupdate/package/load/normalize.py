@@ -25,6 +25,7 @@ from pkgupdate.document.values import (
     restore_null_fields,
 )
 from pkgupdate.errors import DocumentError
+from pkgupdate.field_paths import Path
 from pkgupdate.kptfile.kptfile import STATUS, without_fields
 from pkgupdate.merge.comments.by_node import removed_comments_note
 from pkgupdate.merge.decisions import Decision, Kind
@@ -34,9 +35,8 @@ from pkgupdate.merge.slots import Slot, root_slot
 from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import has_same_lines
-from pkgupdate.paths import Path
-from pkgupdate.regex import regex
-from pkgupdate.secrets import may_hold_secret
+from pkgupdate.secrets.documents import may_hold_secret
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.document.stream import Part

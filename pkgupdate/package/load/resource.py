@@ -16,7 +16,7 @@ from pkgupdate.package.load.document_text import normalize_document_text
 from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.model.identity import Identity, document_identity, identity_when_fetched
 from pkgupdate.package.similarity import FILE, line_features, string_features, value_features
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _HASH: Final = regex(r"-[bcdfghkmt2456789]{10}\Z")
 """The content hash that kustomize appends to a generated name."""

@@ -16,7 +16,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity, document_identity, parse_identity
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _ITEMS = regex(
     r"(?m)^items:[ \t]*(?:#.*)?\r?\n((?:[ \t]*(?:#.*)?\r?\n)*+( *- +).*\n(?:[ #\r-].*\n|\n)*+)"

@@ -20,6 +20,7 @@ from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Value,
 from pkgupdate.document.write.edits import Edit, FromData
 from pkgupdate.document.write.intent import expected_data_after_edits
 from pkgupdate.errors import DocumentError
+from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.functions import (
     matches_config_ref,
@@ -47,7 +48,6 @@ from pkgupdate.package.model.sources import (
     parent_folders,
     path_in,
 )
-from pkgupdate.paths import Path
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import SchemaSet
 

@@ -8,7 +8,6 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.document.template_tags import without_template_suffix
-from pkgupdate.limits import check_line_limit
 from pkgupdate.merge.decisions import MatchedBy
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
@@ -23,7 +22,8 @@ from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.model.subpackages import kptfile_dirs
 from pkgupdate.package.tree import FileKind, Tree
-from pkgupdate.regex import regex
+from pkgupdate.util.limits import check_line_limit
+from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.document.stream import Part

@@ -25,7 +25,7 @@ from pkgupdate.package.model.sources import (
     old_path,
     parent_folders,
 )
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _WORD: Final = regex(r"[\w./-]+")
 

@@ -13,7 +13,7 @@ from pkgupdate.merge.match.similarity import WORDS
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import PackageVersion, is_below, parent_folders
 from pkgupdate.package.tree import FileEntry
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _WORD = regex(r"(?<![^\W_])(?!v?[0-9]+(?![^\W_]))[^\W_]+")
 """A word of a file name that is not a number or version."""

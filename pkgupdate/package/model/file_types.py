@@ -10,10 +10,10 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
-from pkgupdate.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.rules.secrets import is_encrypted
-from pkgupdate.regex import regex
+from pkgupdate.util.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
+from pkgupdate.util.regex import regex
 
 KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _LFS_HEADER = b"version https://git-lfs.github.com/spec/"

@@ -16,7 +16,7 @@ from pkgupdate.document.stream import Part
 from pkgupdate.document.template_tags import TAG, is_statement
 from pkgupdate.document.values import NULL, MaybeValue, parse_plain_scalar, to_plain
 from pkgupdate.errors import DocumentError
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 
 class Identity(NamedTuple):

@@ -13,8 +13,8 @@ from collections.abc import Iterable
 from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.lines import plain_lines
 from pkgupdate.package.tree import FileKind, Tree
+from pkgupdate.util.lines import plain_lines
 
 NAME = ".krmignore"
 

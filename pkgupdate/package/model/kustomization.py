@@ -16,7 +16,7 @@ from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at_path
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _REMOTE: Final = regex(r"(?i)\s*(?:[a-z][\w+.-]*:(?://|:)|[\w.-]+@[\w.-]+[:/]|github\.com[:/])")
 """The addresses that kustomize downloads or clones: URLs, scp syntax and bare GitHub paths."""

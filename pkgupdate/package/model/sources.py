@@ -16,7 +16,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree
-from pkgupdate.regex import regex
+from pkgupdate.util.regex import regex
 
 _CONFIG = regex(r"""(\bconfigPath:[ \t]+["']?)([^\s"'#,}]+)""")
 

@@ -3,8 +3,8 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate import merge_yaml
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.policy import Policy, Target
-from pkgupdate.paths import parse_pattern
 from tests.merge.helpers import merge
 
 CASES = {

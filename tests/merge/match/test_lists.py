@@ -9,10 +9,10 @@ import yaml
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import Value, from_plain
+from pkgupdate.field_paths import format_path
 from pkgupdate.merge.match.positional import match_items
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.sides import Sides
-from pkgupdate.paths import format_path
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.schema import Children
 from tests.merge.helpers import merge

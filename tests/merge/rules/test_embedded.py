@@ -6,8 +6,8 @@ import pytest
 import yaml
 
 from pkgupdate.document.stream import Stream
+from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Kind, Rule
-from pkgupdate.paths import format_path
 from tests.merge.helpers import Merged, merge
 
 

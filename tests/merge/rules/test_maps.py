@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.rules.setters import Setters
-from pkgupdate.paths import parse_pattern
 from tests.merge.helpers import merge, merge_kptfile
 
 NONE = "apiVersion: example.org/v1\nkind: Shop\n"

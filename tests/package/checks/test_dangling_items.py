@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from pkgupdate.field_paths import format_path
 from pkgupdate.merge.policy import Policy
-from pkgupdate.paths import format_path
 from tests.package.support import Files, merge, resource
 
 JOBS = "on: push\njobs:\n  build: {runs-on: linux, steps: [{run: make}]}\n"

@@ -5,7 +5,7 @@ import json
 import pytest
 import yaml
 
-from pkgupdate.package.checks.excerpts import excerpt_at_path, list_items, without_unused_schemas
+from pkgupdate.package.model.excerpts import excerpt_at_path, list_items, without_unused_schemas
 
 DASHBOARD = """\
 data:

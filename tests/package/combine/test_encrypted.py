@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import OnConflict, Policy, Target
-from pkgupdate.paths import parse_pattern
 from tests.package.support import collisions, merge, resource, texts
 
 

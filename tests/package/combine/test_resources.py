@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.package.assemble import layout
-from pkgupdate.paths import parse_pattern
 from tests.package.support import Files, collisions, decision_text, merge, resource, texts
 
 A = resource("a", "data:\n  A: a\n  B: b\n  C: c\n  D: d\n")

@@ -7,7 +7,7 @@ import pytest
 from pkgupdate import merge_package
 from pkgupdate.document.stream import Stream, split_header
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.limits import LIMITS
+from pkgupdate.util.limits import LIMITS
 from tests.support.forks import config_map
 
 

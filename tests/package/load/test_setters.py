@@ -9,9 +9,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import OnConflict, Policy, Target
-from pkgupdate.paths import parse_pattern
 from tests.package.support import Files, after, collisions, merge, resource, texts
 
 Values = dict[str, str]

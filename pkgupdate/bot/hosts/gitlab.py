@@ -1,0 +1,90 @@
+"""GitLab, through its REST API."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Final, Literal
+from urllib.parse import quote, urlencode
+
+from pkgupdate.bot.hosts.host import Description, PullRequest, host_error, outdated_labels
+from pkgupdate.bot.hosts.rest import Api
+
+_STATES: Final[dict[str, Literal["closed", "merged"]]] = {"closed": "closed", "merged": "merged"}
+_NOT_READY: Final = (405, 406, 409, 422)
+"""GitLab refuses to merge until it has seen the push and checked for conflicts."""
+
+
+class GitLab:
+    """api_url: ends in `/api/v4`. project: its id or path."""
+
+    def __init__(self, api_url: str, project: str, token: str) -> None:
+        self._api = Api(f"{api_url}/projects/{quote(project, safe='')}", "PRIVATE-TOKEN", token)
+
+    def find(self, branch: str) -> list[PullRequest]:
+        """Return the newest 100 merge requests from a branch."""
+        query = urlencode({"source_branch": branch, "state": "all", "per_page": 100})
+        listed = self._api.call("list merge requests", "GET", f"/merge_requests?{query}")
+        own = [d for d in listed if d.get("source_project_id") == d.get("target_project_id")]
+        return [_read_request(data) for data in own]
+
+    def create(self, branch: str, description: Description) -> PullRequest:
+        """Open a merge request."""
+        action = "open the merge request"
+        base = description.base or self._api.call(action, "GET", "")["default_branch"]
+        fields = _fields(description._replace(base=base)) | {"source_branch": branch}
+        return _read_request(self._api.call(action, "POST", "/merge_requests", fields))
+
+    def edit(self, request: PullRequest, description: Description) -> None:
+        """Replace the title, the description and the target branch."""
+        self._api.call("refresh the merge request", "PUT", _path(request), _fields(description))
+
+    def set_label(self, request: PullRequest, label: str) -> None:
+        """Replace the verdict's label. GitLab creates it on first use."""
+        fields = {"add_labels": label, "remove_labels": ",".join(outdated_labels(request, label))}
+        self._api.call("label the merge request", "PUT", _path(request), fields)
+
+    def enable_auto_merge(self, request: PullRequest, commit: str, method: str) -> bool:
+        """Enable auto-merge. Whether to rebase is a setting of the project."""
+        fields = {
+            "sha": commit,
+            "squash": method == "squash",
+            "auto_merge": True,
+            "merge_when_pipeline_succeeds": True,  # its name before GitLab 17.11
+        }
+        path = f"{_path(request)}/merge"
+        answer = self._api.call("enable auto-merge", "PUT", path, fields, retry=_NOT_READY)
+        return bool(answer.get("state") == "merged")
+
+    def disable_auto_merge(self, request: PullRequest) -> None:
+        """Withdraw auto-merge."""
+        action, path = "withdraw auto-merge", _path(request)
+        self._api.call(action, "POST", f"{path}/cancel_merge_when_pipeline_succeeds", {})
+        # That call answers 201 even if it failed.
+        if _read_request(self._api.call(action, "GET", path)).may_auto_merge:
+            raise host_error(action, "GitLab left it enabled")
+
+
+def _path(request: PullRequest) -> str:
+    return f"/merge_requests/{request.id}"
+
+
+def _fields(description: Description) -> dict[str, str]:
+    fields = {"title": description.title, "description": description.body}
+    if description.base:
+        fields["target_branch"] = description.base
+    return fields
+
+
+def _read_request(data: Mapping[str, Any]) -> PullRequest:
+    return PullRequest(
+        str(data["iid"]),
+        _STATES.get(data.get("state", ""), "open"),
+        data.get("web_url", ""),
+        data.get("title", ""),
+        data.get("description") or "",
+        data.get("target_branch", ""),
+        data.get("sha") or "",
+        tuple(data.get("labels", ())),
+        may_auto_merge=bool(data.get("merge_when_pipeline_succeeds")),
+        must_be_rebased=data.get("detailed_merge_status") == "need_rebase",
+    )

@@ -1,0 +1,1 @@
+"""Apply a policy's `customize` rules before the merge."""

@@ -1,0 +1,29 @@
+"""Store the rules that `--remember` inferred in a package's policy file."""
+
+from __future__ import annotations
+
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.tree import FileKind, FileState
+from pkgupdate.planning.trees import Workspace
+from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.customization import Customization
+from pkgupdate.settings.customization_edit import with_rules
+from pkgupdate.settings.policy_file import (
+    POLICY_FILE,
+    UNDEPLOYED_POLICY,
+    declares_policy,
+    find_policy_file,
+)
+
+
+def store_rules(workspace: Workspace, directory: str, rules: Customization) -> list[str]:
+    """Add rules to the policy file of the package in a directory. Returns notes for the user."""
+    path = find_policy_file(workspace.tree("").entries, directory)
+    if path:
+        workspace.rewrite_file(path, with_rules(workspace.read(path), path, rules))
+    else:
+        is_declared = declares_policy(workspace.read(path_in(directory, KPTFILE)))
+        path = path_in(directory, UNDEPLOYED_POLICY if is_declared else POLICY_FILE)
+        workspace.set_file(path, FileState.whole(FileKind.FILE, with_rules(b"", path, rules)))
+    return [printable(f"remembered in {path}: {rule}") for rule in rules.describe()]

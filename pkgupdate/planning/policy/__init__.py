@@ -1,0 +1,1 @@
+"""Find a package's policy, and guard it against upstream's changes."""

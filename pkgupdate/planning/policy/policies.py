@@ -1,0 +1,117 @@
+"""Combine and extend the policies of a package and its subpackages."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from pkgupdate.document.encoding import detect_encoding, encode
+from pkgupdate.field_paths import Path as FieldPath
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.merge.decisions import Place
+from pkgupdate.merge.origin import Origin
+from pkgupdate.merge.policy import Policy, Target, rules_for_subdirectory
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
+from pkgupdate.settings.field_reader import settings_text
+from pkgupdate.settings.policy_file import (
+    POLICY_FILES,
+    SCHEMA,
+    find_policy_file,
+    is_policy_file,
+    parse_policy,
+    policy_path,
+)
+
+
+def add_subpackage_protections(policy: Policy, tree: Tree) -> Policy:
+    """Add the protections of subpackage policy files to a policy.
+
+    Their other settings apply only when the subpackage is updated directly. Raises as
+    `read_policy_file` does.
+    """
+    found: list[Target] = []
+    for path in filter(is_policy_file, tree.entries):
+        directory = path.rpartition("/")[0]
+        if f"{directory}/{KPTFILE}" not in tree.entries:
+            continue
+        find_policy_file(tree.entries, directory)
+        protected = parse_policy(tree.read(path), path).protected
+        found += [target._replace(directory=directory) for target in protected]
+    return replace(policy, protected=(*policy.protected, *found)) if found else policy
+
+
+def add_protection_changes(
+    root: Path, changes: Sequence[FileChange], targets: Sequence[Target]
+) -> list[FileChange]:
+    """Extend the planned changes to add protections to the package's policy file."""
+    if not targets:
+        return list(changes)
+    from pkgupdate.settings.policy_edit import with_protection
+
+    planned, before, now = _planned_policy_change(root, changes)
+    name, content = policy_path(root).name, now.content if now else b""
+    text = settings_text(content, name)
+    for target in dict.fromkeys(targets):
+        text = with_protection(text, root, target)
+    after = FileState.whole(
+        now.kind if now else FileKind.FILE, encode(text, detect_encoding(content))
+    )
+    others = [change for change in changes if change is not planned]
+    return [FileChange(name, before, after), *others]
+
+
+def creates_policy_file(changes: Iterable[FileChange]) -> bool:
+    """Return whether the changes create a policy file that references the JSON Schema."""
+    made = (c.after for c in changes if c.path in POLICY_FILES and c.before is None)
+    return any(after and SCHEMA.encode() in after.content for after in made)
+
+
+def planned_protections(root: Path, changes: Sequence[FileChange]) -> tuple[Target, ...]:
+    """Return the protections in the package's policy file after these changes.
+
+    Raises as `read_policy_file` does.
+    """
+    _, _, now = _planned_policy_change(root, changes)
+    return parse_policy(now.content).protected if now else ()
+
+
+def policy_for_subdirectory(policy: Policy, directory: str) -> Policy:
+    """Return the policy with its file paths made relative to a subdirectory."""
+    if not directory:
+        return policy
+    prefix = directory + "/"
+    choices = {
+        (file.removeprefix(prefix), resource, path, subject): choice
+        for (file, resource, path, subject), choice in policy.choices.items()
+        if file.startswith(prefix)
+    }
+    protected, scope = (
+        tuple(inner for target in targets if (inner := target.inside(directory)))
+        for targets in (policy.protected, policy.scope)
+    )
+    origin_of = policy.origin_of
+
+    def origin_in_subdirectory(place: Place, path: FieldPath) -> Origin | None:
+        return origin_of(place._replace(file=prefix + place.file), path) if origin_of else None
+
+    return replace(
+        policy,
+        protected=protected,
+        scope=scope,
+        choices=choices,
+        warning_rules=rules_for_subdirectory(policy.warning_rules, directory),
+        rules=tuple(rule.for_subdirectory(directory) for rule in policy.rules),
+        origin_of=origin_in_subdirectory if origin_of else None,
+    )
+
+
+def _planned_policy_change(
+    root: Path, changes: Sequence[FileChange]
+) -> tuple[FileChange | None, FileState | None, FileState | None]:
+    """Return the policy file's planned change, and its state before and after."""
+    name = policy_path(root).name
+    planned = next((change for change in changes if change.path == name), None)
+    before = planned.before if planned else read_file_state(DiskTree(root), name)
+    return planned, before, planned.after if planned else before

@@ -1,0 +1,115 @@
+"""Report protections that match nothing, because the values that they mean are not protected."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from pathlib import Path
+
+from pkgupdate.field_paths import covers_path
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.merge.decisions import Decision, Rule
+from pkgupdate.merge.policy import Target
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.packages import find_updatable_packages
+from pkgupdate.planning.policy.package_places import PackagePlaces
+from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.policy_file import SettingsFile, find_policy_file, parse_policy, read_policy
+
+
+def unused_protection_notes(
+    protected: Iterable[Target],
+    policies: Sequence[SettingsFile],
+    result: Tree,
+    decisions: Iterable[Decision],
+    *,
+    is_on_disk: bool = False,
+    is_one_of_several: bool = False,
+    only_mistakes: bool = False,
+) -> Iterator[str]:
+    """Yield a note for each protection without effect in a merged package.
+
+    policies: the files that the protections come from; the others come from `--protect`.
+    is_on_disk: the other packages that a parent's policy applies to can be read.
+    is_one_of_several: a target of `--protect` may belong to a different package.
+    only_mistakes: skip the protections that may be meant to keep a field absent.
+    """
+    own_name = find_policy_file(result.entries)
+    own = parse_policy(result.read(own_name), own_name) if own_name else None
+    places = PackagePlaces(Path(), result, own.schema if own else ())
+    withheld = [decision for decision in decisions if decision.rule is Rule.PROTECTED]
+    inherited: list[SettingsFile] = []
+    for target in dict.fromkeys(protected):
+        is_deliberate = only_mistakes and places.may_keep_field_absent(target)
+        is_effective = is_deliberate or _has_withheld_addition(target, withheld)
+        if is_effective or not (why := places.explain_no_match(target)):
+            continue
+        policy = next((policy for policy in policies if target in policy.protected), None)
+        if target.directory:
+            yield _note(f"the policy of {target.directory}", why)
+        elif own and target in own.protected:
+            yield _note((policy or own).path, why)
+        elif policy is None:
+            if not is_one_of_several or places.has_impossible_path(target):
+                yield f"--protect has no effect: {why}"
+        elif is_one_of_several or not is_on_disk:
+            if places.has_impossible_path(target):
+                yield _note(policy.path, why)
+        elif places.is_near_miss(target) and policy not in inherited:
+            inherited.append(policy)
+    # Reading every package below a parent's policy is slow, so only a likely typo causes it.
+    for policy in inherited:
+        stored = read_policy(policy.path) or policy
+        for why in unmatched_protection_notes(stored):
+            yield _note(policy.path, why)
+
+
+def file_protection_notes(
+    protected: Iterable[Target], versions: Sequence[Tree], search: Callable[[str, str], Tree | None]
+) -> Iterator[str]:
+    """Yield a note for each protection that seems meant for one merged file, but matches nothing.
+
+    versions: of that file. Paths start at the top of the repository.
+    search: returns the files of a directory that contain a word; None if there are too many.
+    """
+    indexes = [PackagePlaces(Path(), version) for version in versions]
+    for target in protected:
+        explanations = [places.explain_no_match(target) for places in indexes]
+        if not all(explanations) or not indexes[0].is_near_miss(target):
+            continue
+        if not indexes[0].has_impossible_path(target):  # a different file may have what it means
+            others = search(target.directory, target.resource.rpartition("/")[2])
+            if others is None or not PackagePlaces(Path(), others).explain_no_match(target):
+                continue
+            if Path(target.directory, target.resource).exists():
+                continue
+        yield _note(f"the policy of {Path(target.directory)}", explanations[0])
+
+
+def unmatched_protection_notes(policy: SettingsFile) -> Iterator[str]:
+    """Yield a message for each protection that matches nothing in any package."""
+    folder = policy.path.parent
+    packages = [folder] if (folder / KPTFILE).is_file() else find_updatable_packages(folder)
+    places = {package: PackagePlaces(package) for package in packages if policy.protected}
+    for target in policy.protected:
+        hints = []
+        for package in packages:
+            below = package.relative_to(folder).as_posix()
+            if here := target if package == folder else target.inside(below):
+                hints.append(places[package].explain_no_match(here))
+            if hints and not hints[-1]:
+                break
+        else:
+            if packages:
+                alone = hints[0] if len(packages) == 1 and hints else ""
+                yield alone or f"no package has {target}"
+
+
+def _has_withheld_addition(target: Target, withheld: Iterable[Decision]) -> bool:
+    return any(
+        target.names(decision.resource, decision.file) and covers_path(target.path, decision.path)
+        for decision in withheld
+    )
+
+
+def _note(policy: Path | str, why: str) -> str:
+    return f"a protection in {printable(str(policy))} has no effect: {why}"

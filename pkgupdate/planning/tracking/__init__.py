@@ -1,0 +1,1 @@
+"""Decide which upstream files and resources a package tracks."""

@@ -1,0 +1,80 @@
+"""Heuristic: warn if upstream moved part of a tracked file into new files beside it.
+
+Lines are compared, not resources: a split may divide one resource, such as a PrometheusRule.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from posixpath import basename, dirname, join
+from typing import TYPE_CHECKING, Final
+
+from pkgupdate.adoption.features import is_manifest
+from pkgupdate.errors import UpstreamError
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_tree
+from pkgupdate.secrets.printable import printable
+
+if TYPE_CHECKING:
+    from pkgupdate.upstream.repository import Upstream
+
+MIN_LINES: Final = 8
+MIN_SHARE: Final = 0.25
+"""A new file took over if this many of its distinct lines, and this share, left the tracked one."""
+MAX_SIBLINGS: Final = 100
+
+
+def split_file_warnings(
+    upstream: Upstream,
+    before: Sequence[SelectedFile],
+    after: Sequence[SelectedFile],
+    sides: Sides[Tree],
+) -> Iterator[MergeWarning]:
+    """Name the untracked successors of each file. sides: the trees, with local file names."""
+    kept = _distinct_lines(sides.upstream, sides.upstream.entries)
+    local = _distinct_lines(sides.local, filter(is_manifest, sides.local.entries))
+    local |= _distinct_lines(sides.local, sides.original.entries)  # a template has another suffix
+    for old in {file.local: file for file in before}.values():
+        removed = (_distinct_lines(sides.original, [old.local]) & local) - kept
+        if len(removed) < MIN_LINES:
+            continue
+        new = next((file for file in after if file.local == old.local), None)
+        new = new or old._replace(commit=after[0].commit)
+        with suppress(UpstreamError):  # such as offline: the update does not need these files
+            siblings = selected_tree(upstream, _new_sibling_files(upstream, old, new))
+            texts = {path: _distinct_lines(siblings, [path]) for path in siblings.entries}
+            if holders := [
+                path
+                for path, lines in texts.items()
+                if len(lines & removed) >= max(MIN_LINES, MIN_SHARE * len(lines))
+            ]:
+                names = printable(", ".join(holders))
+                message = f"upstream moved part of this file to {names}, which you do not track"
+                hint = "To keep that content, copy those files and add them with `pkgupdate adopt`."
+                yield MergeWarning("possible-rename", old.local, "", (), message, hint)
+
+
+def _new_sibling_files(
+    upstream: Upstream, old: SelectedFile, new: SelectedFile
+) -> list[SelectedFile]:
+    folder = dirname(new.path)
+    if not upstream.content_id(new.commit, folder):
+        return []
+    names = upstream.run_query("ls-tree", "-z", "--name-only", f"{new.commit}:{folder[1:]}").split(
+        "\0"
+    )
+    return [
+        SelectedFile(name, join(folder, name), new.commit)
+        for name in names
+        if is_manifest(name) and name != basename(new.path)
+        if not upstream.content_id(old.commit, join(dirname(old.path), name))
+        if upstream.is_file(new.commit, join(folder, name))
+    ][:MAX_SIBLINGS]
+
+
+def _distinct_lines(tree: Tree, files: Iterable[str]) -> set[bytes]:
+    texts = (tree.read(file) for file in files if file in tree.entries)
+    return {line.strip(b" \t\r-") for text in texts for line in text.split(b"\n")} - {b""}

@@ -1,0 +1,1 @@
+"""Choose the version to update to."""

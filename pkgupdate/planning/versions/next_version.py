@@ -1,0 +1,187 @@
+"""Fetch the upstream files that a package is updated to, wherever upstream has moved them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from pkgupdate.errors import UpstreamError
+from pkgupdate.kptfile.kptfile import GIT_FILE, GIT_FILES, Kptfile, LockSection
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.tree import EMPTY_TREE, Tree
+from pkgupdate.planning.tracking.selected_files import (
+    SelectedFile,
+    files_for_next_version,
+    format_paths,
+    selected_files,
+    selected_tree,
+)
+from pkgupdate.planning.trees import CommitTree
+from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.address import normalize_directory
+from pkgupdate.upstream.remote import same_repo
+
+if TYPE_CHECKING:
+    from pkgupdate.merge.warnings import MergeWarning
+    from pkgupdate.upstream.refs import ResolvedRef
+    from pkgupdate.upstream.repository import Upstream
+
+
+@dataclass(slots=True)
+class NextVersion:
+    """Upstream's side of an update. tracking: the annotations that change with it."""
+
+    tree: Tree
+    path: str
+    notes: list[str] = field(default_factory=list)
+    warnings: list[MergeWarning] = field(default_factory=list)
+    tracking: dict[str, str] = field(default_factory=dict)
+
+
+def next_version(
+    upstream: Upstream,
+    kptfile: Kptfile,
+    lock: LockSection | None,
+    target: ResolvedRef,
+    chosen: Mapping[str, str],
+    merging: tuple[Tree, Tree] | None = None,
+) -> NextVersion:
+    """Fetch the package's files at `target`. Raises UpstreamError, such as `directory-missing`.
+
+    chosen: see `path_history`. merging: the original files and the local folder, in an update.
+    """
+    if kptfile.source_type == GIT_FILES:
+        return _next_selected_files(upstream, kptfile, target, chosen, merging)
+    path = old_path = normalize_directory(kptfile.require_upstream().directory)
+    upstream.cache_commits([target.commit], path)
+    if lock and same_repo(lock.repo, upstream.repo):
+        try:
+            path = upstream.path_at_commit(target.commit, path, lock.commit, chosen)
+        except UpstreamError as error:
+            if error.code not in ("offline-miss", "commit-gone"):  # then the move is unknown
+                raise
+        upstream.cache_commits([target.commit], path)
+    upstream.require_path(target.commit, path, lock, ref=target.ref)
+    is_file = upstream.is_file(target.commit, path)
+    if is_file != (kptfile.source_type == GIT_FILE):
+        actual, expected = ("file", "directory") if is_file else ("directory", "file")
+        raise UpstreamError(
+            "directory-missing",
+            f"{printable(path)} is a {actual} at {printable(target.ref)}, "
+            f"but the package follows a {expected}",
+            hint="correct the path in the Kptfile, or remove it and run: pkgupdate adopt",
+        )
+    notes = [_upstream_move_note(old_path, path)] if path != old_path else []
+    found = NextVersion(CommitTree(upstream, target.commit, path), path, notes)
+    if is_file and merging and lock and same_repo(lock.repo, upstream.repo):
+        from pkgupdate.planning.tracking.split_files import split_file_warnings
+        from pkgupdate.planning.tracking.views import tracked_sides
+
+        old = SelectedFile(
+            kptfile.tracking["file"], normalize_directory(lock.directory), lock.commit
+        )
+        sides = tracked_sides(Sides(merging[0], found.tree, merging[1]), kptfile)
+        new = SelectedFile(old.local, path, target.commit)
+        found.warnings += split_file_warnings(upstream, [old], [new], sides)
+    return found
+
+
+def followed_renames(before: Kptfile | None, after: Kptfile) -> dict[str, str]:
+    """Return the renames that an update followed, so that it can be repeated with the same ones."""
+    if before is None or before.upstream is None or after.upstream is None:
+        return {}
+    if GIT_FILES == before.source_type == after.source_type:
+        old, new = (selected_files(kptfile.tracking) for kptfile in (before, after))
+        kept = {file.path for file in old} & {file.path for file in new}
+        arrived = [file for file in new if file.path not in kept]
+        moves = {}
+        for file in (file for file in old if file.path not in kept):
+            successor = next((each for each in arrived if each.local == file.local), None)
+            arrived = [each for each in arrived if each is not successor]
+            moves[file.path] = successor.path if successor else ""
+        return moves
+    source, target = before.upstream.directory, after.upstream.directory
+    return {normalize_directory(source): normalize_directory(target)} if source != target else {}
+
+
+def _upstream_move_note(old: str, new: str) -> str:
+    return printable(f"upstream moved {old} to {new}; the package follows it")
+
+
+def _next_selected_files(
+    upstream: Upstream,
+    kptfile: Kptfile,
+    target: ResolvedRef,
+    chosen: Mapping[str, str],
+    merging: tuple[Tree, Tree] | None,
+) -> NextVersion:
+    before, lock = selected_files(kptfile.tracking), kptfile.require_lock()
+    files = files_for_next_version(upstream, kptfile, target.commit, chosen)
+    if not files:
+        upstream.require_path(target.commit, before[0].path, lock, ref=target.ref)
+    folder = normalize_directory(lock.directory)
+    if not any(file.path.startswith(f"{folder.rstrip('/')}/") for file in files):
+        folder = files[0].path.rpartition("/")[0] or "/"
+    found = NextVersion(selected_tree(upstream, files), folder)
+    found.notes = _selection_notes(before, files, target)
+    if merging:
+        from pkgupdate.planning.tracking.split_files import split_file_warnings
+
+        sides = Sides(merging[0], found.tree, merging[1])
+        if added := _extra_files_to_track(upstream, lock, target.commit, files, sides, found):
+            files += added
+            found.tree = selected_tree(upstream, files)
+        found.warnings += split_file_warnings(
+            upstream, before, files, sides._replace(upstream=found.tree)
+        )
+    listed = [*kptfile.tracking.get("files", "").split("\n"), *(file.local for file in files)]
+    found.tracking = {
+        "files": "\n".join(dict.fromkeys(filter(None, listed))),
+        "paths": format_paths(files, target.commit),
+    }
+    return found
+
+
+def _selection_notes(
+    before: Sequence[SelectedFile], files: Sequence[SelectedFile], target: ResolvedRef
+) -> list[str]:
+    paths = {file.path for file in before}
+    return [
+        f"{printable(file.local)} is unchanged: it was copied at a version after "
+        f"{printable(target.ref)}"
+        if file.commit != target.commit
+        else printable(f"upstream moved the source of {file.local} to {file.path}")
+        for file in files
+        if file.commit != target.commit or file.path not in paths
+    ]
+
+
+def _extra_files_to_track(
+    upstream: Upstream,
+    lock: LockSection,
+    commit: str,
+    files: Sequence[SelectedFile],
+    sides: Sides[Tree],
+    version: NextVersion,
+) -> list[SelectedFile]:
+    """Add the findings about the folder's other files to `version`, and return those to track."""
+    from pkgupdate.planning.tracking.untracked_files import untracked_files
+
+    def folder_tree(at: str, path: str) -> Tree:
+        upstream.cache_commits([at], path)
+        with suppress(UpstreamError):
+            if (tree := CommitTree(upstream, at, path)).entries:
+                return tree
+        return EMPTY_TREE
+
+    prefix = f"{version.path.rstrip('/')}/"
+    old, new = (
+        folder_tree(lock.commit, normalize_directory(lock.directory)),
+        folder_tree(commit, version.path),
+    )
+    found = untracked_files(sides, old, new, {file.path.removeprefix(prefix) for file in files})
+    version.notes += found.notes
+    version.warnings += found.warnings
+    return [SelectedFile(name, prefix + name, commit) for name in found.added]

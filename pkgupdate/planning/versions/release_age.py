@@ -1,0 +1,69 @@
+"""Hold back releases until they have a minimum age."""
+
+from __future__ import annotations
+
+import re
+import time
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.refs import ResolvedRef, package_versions
+from pkgupdate.upstream.versions import compare_versions, parse_constraint, parse_version
+
+if TYPE_CHECKING:
+    from pkgupdate.kptfile.kptfile import LockSection
+    from pkgupdate.upstream.repository import Upstream
+
+UNKNOWN_AGE: Final = "the release age is unknown, because the source is not a Git repository"
+_UNITS: Final = {"s": 1, "m": 60, "h": 3600, "d": 86400}
+
+
+class AgedTarget(NamedTuple):
+    """The version to update to; None if all are too young. held_back: why it is not the newest."""
+
+    target: ResolvedRef | None
+    held_back: str = ""
+
+
+def duration_seconds(text: str) -> int:
+    """Parse `90`, `30m`, `24h` or `2d`. Raises ValueError."""
+    if not re.fullmatch(r"\d{1,9}[smhd]?", text):
+        raise ValueError("a duration such as 30m, 24h or 2d")
+    return int(text.rstrip("smhd")) * _UNITS.get(text[-1], 1)
+
+
+def old_enough_target(
+    upstream: Upstream, lock: LockSection, newest: ResolvedRef, constraint: str, seconds: int
+) -> AgedTarget:
+    """Return `newest`, or else the highest earlier version that is old enough.
+
+    Without that fallback, an upstream that releases often would never be updated.
+    constraint: what the earlier version must match; empty if only `newest` is wanted.
+    """
+    if not seconds or newest.commit.startswith(lock.commit):
+        return AgedTarget(newest)
+    ready = upstream.release_time(newest) + seconds
+    if ready <= time.time():
+        return AgedTarget(newest)
+    date = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(ready))
+    held_back = f"{printable(newest.ref)} reaches the minimum release age on {date}"
+    for earlier in _versions_between(upstream, lock, newest, constraint):
+        if upstream.release_time(earlier) + seconds <= time.time():
+            return AgedTarget(earlier, held_back)
+    return AgedTarget(None, held_back)
+
+
+def _versions_between(
+    upstream: Upstream, lock: LockSection, newest: ResolvedRef, constraint: str
+) -> list[ResolvedRef]:
+    """Return the matching versions after the lock and before `newest`, the highest first."""
+    first, last = parse_version(lock.ref), parse_version(newest.ref)
+    if not (constraint and first and last and newest.kind == "tag"):
+        return []
+    allowed, refs = parse_constraint(constraint, prereleases=last.is_prerelease), upstream.refs()
+    between = []
+    for version in reversed(package_versions(refs, "/", newest.ref)):
+        is_between = compare_versions(first, version) < 0 < compare_versions(last, version)
+        if is_between and allowed.allows(version):
+            between.append(ResolvedRef(refs.tags[version.tag], version.tag, "tag"))
+    return between

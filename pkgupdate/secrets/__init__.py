@@ -1,0 +1,1 @@
+"""Find secrets and credentials, and keep them out of all output."""

@@ -1,0 +1,211 @@
+"""Find credentials by name and by pattern, as `profiles/credentials.toml` defines them.
+
+Reports, commit messages and the stored base all use this detector. Substring search selects the
+lines that have a keyword; regular expressions run only on those, and are compiled on first use.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Container, Iterable, Iterator
+from functools import cache, lru_cache
+from typing import Final, NamedTuple
+
+from pkgupdate.profiles import Row, rows
+from pkgupdate.util.regex import regex
+
+REFERENCE: Final = r"\$\(\w+\)|\$\{[^}]*\}|\{\{|\(hidden"
+"""The start of a variable reference, a template expression or an already hidden value."""
+# Without spaces, quotes and escapes, a value has the same source in every scalar style.
+WORD: Final = r"""[^\s'"\\]{8,}"""
+
+_SHORTEST: Final = len("u:p@h")
+_LONG_TEXT: Final = 4096
+
+
+class Credential(NamedTuple):
+    """The range of a credential in a text. is_userinfo: the `@` of a URL follows it."""
+
+    start: int
+    end: int
+    is_userinfo: bool = False
+
+
+class _Detector(NamedTuple):
+    pattern: re.Pattern[str]
+    is_multiline: bool = False
+    is_userinfo: bool = False
+
+
+def find_credentials(text: str) -> list[Credential]:
+    """Return the credentials in a text, in order. Overlapping ones are joined."""
+    if len(text) < _SHORTEST:
+        return []
+    lower, table = _lowercase_keeping_length(text), _detectors_by_keyword()
+    searches = {
+        (detector, (0, len(text)) if detector.is_multiline else line)
+        for keyword in _find_keywords(lower, table)
+        for line in _lines_with_keyword(keyword, lower)
+        for detector in table[keyword]
+    }
+    found = [
+        Credential(*match.span(match.lastindex or 0), detector.is_userinfo)
+        for detector, line in searches
+        for match in detector.pattern.finditer(text, *line)
+    ]
+    joined: list[Credential] = []
+    for each in sorted(found, key=lambda c: (c.start, -c.end, not c.is_userinfo)):
+        if not joined or each.start >= joined[-1].end:
+            joined.append(each)
+        elif each.end > joined[-1].end:
+            joined[-1] = each._replace(start=joined[-1].start)
+    return joined
+
+
+def find_passwords(text: str) -> set[str]:
+    """Find the passwords in the assignments and URLs of a config file."""
+    assigned = (
+        rf"""(?i){password_name_pattern()}['"]?[ \t]*[:=][ \t]*['"]?(?!{REFERENCE})({WORD})"""
+        r"""|://[^\s/:@]*:([^\s/@]+)@"""
+    )
+    return {match[1] or match[2] for match in re.finditer(assigned, text)}
+
+
+def find_output_credentials(text: str) -> Iterator[Credential]:
+    """Yield what counts as a credential only in a program's messages, where nothing is merged."""
+    for row in rows("credentials", "output"):
+        for match in re.finditer(row["regex"], text):
+            yield Credential(*match.span(1))
+
+
+def is_credential(name: str, value: str, siblings: Container[object] = ()) -> bool:
+    """Return whether a named value is a credential. siblings: the other keys of its map."""
+    return (
+        any(re.match(row.get("value", ""), value) for row in _rules_for_field_name(name))
+        and not re.match(rf"{REFERENCE}|\Z", value)
+        and not any(
+            row["name"] == name and row["beside"] in siblings
+            for row in rows("credentials", "reference")
+        )
+    )
+
+
+def is_flag_credential(flag: object, value: object) -> bool:
+    """Return whether a list item is a credential because of the flag before it."""
+    return (
+        isinstance(flag, str)
+        and bool(re.fullmatch(_password_flag_pattern(), flag.lower()))
+        and type(value) in (str, int, float)
+        and not str(value).startswith("-")
+        and is_credential(flag, str(value))
+    )
+
+
+def may_have_password_flag(text: str) -> bool:
+    """Check cheaply whether YAML or JSON text may have a list item such as `--password`."""
+    lower = _lowercase_keeping_length(text)
+    pattern = regex(rf"(?m)[\s'\"\[,]{_password_flag_pattern()}['\"]?[ \t\r]{{0,99}}(?:[,#]|$)")
+    return any(
+        pattern.search(lower, *line)
+        for keyword in _find_keywords(lower, _credential_name_search()[0])
+        for line in _lines_with_keyword(keyword, lower)
+    )
+
+
+def _password_flag_pattern() -> str:
+    return rf"-[\w.-]{{0,99}}{password_name_pattern()}"
+
+
+def may_name_credential(text: str) -> bool:
+    """Check cheaply whether YAML or JSON text may have a key or variable with such a name."""
+    lower = _lowercase_keeping_length(text)
+    keywords, pattern = _credential_name_search()
+    # The end of a name may be followed by its `:` or `value` on the next line.
+    return any(
+        pattern.search(lower, start, end + 120)
+        for keyword in _find_keywords(lower, keywords)
+        for start, end in _lines_with_keyword(keyword, lower)
+    )
+
+
+@cache
+def password_name_pattern() -> str:
+    """Return a pattern for the lowercase name suffixes that always mark a credential."""
+    return _suffix_pattern(row for row in rows("credentials", "name") if "value" not in row)
+
+
+def _suffix_pattern(names: Iterable[Row]) -> str:
+    return f"(?:{'|'.join(row['suffix'] for row in names)})"
+
+
+@lru_cache(1 << 12)
+def _rules_for_field_name(name: str) -> tuple[Row, ...]:
+    lower = name.lower()
+    return tuple(
+        row
+        for row in rows("credentials", "name")
+        if any(keyword in lower for keyword in row["keywords"])
+        and re.search(rf"(?:{row['suffix']})\Z", lower)
+    )
+
+
+@cache
+def _credential_name_search() -> tuple[set[str], re.Pattern[str]]:
+    names = rows("credentials", "name")
+    return {keyword for row in names for keyword in row["keywords"]}, regex(
+        rf"{password_name_pattern()}['\"\\]{{0,9}}\s{{0,9}}(?:[:,}}\n]|\Z)"
+        rf"|{_suffix_pattern(names)}['\"]?[\s,]{{1,99}}['\"]?value['\"]?:"
+    )
+
+
+@cache
+def _detectors_by_keyword() -> dict[str, list[_Detector]]:
+    """Return the detectors by keyword."""
+    table: dict[str, list[_Detector]] = {}
+    for row in rows("credentials", "name"):
+        if "value" not in row:
+            continue
+        assignment = rf"(?i:{row['suffix']})['\"]?[ \t]{{0,9}}[:=][ \t]{{0,9}}['\"]?"
+        detector = _Detector(regex(f"{assignment}({row['value']})"))
+        for keyword in row["keywords"]:
+            table.setdefault(keyword, []).append(detector)
+    names = [row for row in rows("credentials", "name") if "value" not in row]
+    for row in rows("credentials", "pattern"):
+        source = row["regex"].replace("NAME", password_name_pattern())
+        pattern = regex(source.replace("LITERAL", rf"(?!['\"]?(?:{REFERENCE}))"))
+        detector = _Detector(pattern, row.get("multiline", False), row.get("userinfo", False))
+        for keyword in row.get("keywords", {word for name in names for word in name["keywords"]}):
+            table.setdefault(keyword, []).append(detector)
+    return table
+
+
+def _lowercase_keeping_length(text: str) -> str:
+    """Lowercase a text without changing its length, as `str.lower` may."""
+    if text.isascii():
+        return text.lower()
+    for letter, plain in zip("\u0130\u0131\u017f\u212a", "iisk", strict=True):  # as `(?i)` does
+        text = text.replace(letter, plain)
+    return text.encode("ascii", "replace").decode().lower()
+
+
+def _find_keywords(text: str, keywords: Iterable[str]) -> list[str]:
+    """Return the keywords that a text may contain."""
+    if len(text) <= _LONG_TEXT:
+        return [keyword for keyword in keywords if keyword in text]
+    words = _distinct_words(text)
+    return [keyword for keyword in keywords if keyword.split()[0] in words]
+
+
+@lru_cache(maxsize=2)  # several searches of one text follow each other
+def _distinct_words(text: str) -> str:
+    """Drop whitespace and repeated words, which are nearly all of a dashboard."""
+    return " ".join({*text.split()})
+
+
+def _lines_with_keyword(keyword: str, text: str) -> Iterator[tuple[int, int]]:
+    """Yield the range of each line that contains the keyword."""
+    end = 0
+    while (position := text.find(keyword, end)) >= 0:
+        end = text.find("\n", position)
+        end = len(text) if end < 0 else end
+        yield text.rfind("\n", 0, position) + 1, end

@@ -1,0 +1,150 @@
+"""The calls to each host, and what is made of its answers."""
+
+import http.server
+import json
+import threading
+from contextlib import contextmanager
+
+import pytest
+
+from pkgupdate.bot.hosts import rest
+from pkgupdate.bot.hosts.gitea import Gitea
+from pkgupdate.bot.hosts.github import GitHub
+from pkgupdate.bot.hosts.gitlab import GitLab
+from pkgupdate.bot.hosts.host import Description, PullRequest
+from pkgupdate.errors import PkgUpdateError
+
+TEXT = Description("", "Title", "Body")
+OPEN = PullRequest("3", labels=("pkgupdate:clean", "other"))
+
+
+class Gh:
+    """Records commands, and gives the answers in order."""
+
+    def __init__(self, *answers):
+        self.answers, self.commands = list(answers), []
+
+    def __call__(self, command, stdin):
+        self.commands.append(" ".join(command))
+        return self.answers.pop(0) if self.answers else (False, "")
+
+
+def test_github_ignores_a_forks_branch_of_the_same_name():
+    listed = [{"number": 1, "isCrossRepository": True}, {"number": 2, "state": "CLOSED"}]
+    found = GitHub(run=Gh((False, json.dumps(listed)))).find("up")
+    assert found == [PullRequest("2", "closed")]
+
+
+def test_github_creates_a_missing_label():
+    gh = Gh((True, "'pkgupdate:review' not found"))
+    GitHub(run=gh).set_label(OPEN, "pkgupdate:review")
+    edit = "gh pr edit 3 --add-label pkgupdate:review --remove-label pkgupdate:clean"
+    assert gh.commands == [edit, "gh label create pkgupdate:review --color d4a72c", edit]
+
+
+def test_github_merges_only_the_commit_that_was_judged():
+    gh = Gh((False, "https://h/o/r/pull/3\n"), (False, ""), (False, "MERGED\n"))
+    host = GitHub("h/o/r", gh)
+    request = host.create("up", TEXT)
+    assert host.enable_auto_merge(request, "abc", "squash")
+    host.disable_auto_merge(OPEN)
+    assert gh.commands[1::2] == [
+        "gh pr merge https://h/o/r/pull/3 --auto --squash --match-head-commit abc --repo h/o/r",
+        "gh pr merge 3 --disable-auto --repo h/o/r",
+    ]
+
+
+@contextmanager
+def api(*answers):
+    """Serve (status, data) in order. Yields the address and the requests so far."""
+    left, seen = list(answers), []
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            content = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            seen.append((f"{self.command} {self.path}", json.loads(content or "null")))
+            status, data = left.pop(0)
+            self.send_response(status)
+            self.end_headers()
+            self.wfile.write(json.dumps(data).encode())
+
+        do_POST = do_PUT = do_DELETE = do_PATCH = do_GET
+
+        def log_message(self, *_):
+            pass
+
+    with http.server.HTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        try:
+            yield f"http://127.0.0.1:{server.server_address[1]}", seen
+        finally:
+            server.shutdown()
+
+
+def test_gitlab_ignores_forks_and_targets_the_default_branch():
+    fork = {"iid": 1, "source_project_id": 9, "target_project_id": 5}
+    with api((200, [fork]), (200, {"default_branch": "trunk"}), (201, {"iid": 2})) as (url, seen):
+        host = GitLab(url, "group/repo", "t")
+        assert host.find("up") == []
+        assert host.create("up", TEXT).id == "2"
+    assert seen[2][0] == "POST /projects/group%2Frepo/merge_requests"
+    assert seen[2][1]["target_branch"] == "trunk"
+
+
+def test_gitlab_is_asked_again_until_it_has_checked_the_merge_request(monkeypatch):
+    monkeypatch.setattr(rest, "_DELAYS", (0, 0))
+    with api((405, {}), (200, {"state": "opened"})) as (url, seen):
+        assert not GitLab(url, "5", "t").enable_auto_merge(OPEN, "abc", "squash")
+    assert seen[1][1].items() >= {"sha": "abc", "squash": True, "auto_merge": True}.items()
+
+
+def test_gitlab_must_really_withdraw_auto_merge():
+    armed = {"iid": 3, "merge_when_pipeline_succeeds": True}
+    with (
+        api((201, {"status": "error"}), (200, armed)) as (url, _),
+        pytest.raises(PkgUpdateError, match="withdraw"),
+    ):
+        GitLab(url, "5", "t").disable_auto_merge(OPEN)
+
+
+def test_an_error_does_not_show_the_token(monkeypatch):
+    monkeypatch.setenv("PUSH_TOKEN", "hunter22hunter22")
+    with (
+        api((401, "bad token hunter22hunter22")) as (url, _),
+        pytest.raises(PkgUpdateError) as raised,
+    ):
+        GitLab(url, "5", "hunter22hunter22").find("up")
+    assert "HTTP 401" in raised.value.why and "hunter22" not in raised.value.why
+
+
+def gitea_request(number, repo_id=1, **fields):
+    return {
+        "number": number,
+        "state": "closed",
+        "merged": False,
+        "html_url": "",
+        "title": "",
+        "body": "",
+        "labels": None,
+        "head": {"label": "up", "repo_id": repo_id, "sha": "abc"},
+        "base": {"ref": "main", "repo_id": 1},
+    } | fields
+
+
+def test_gitea_reads_all_pages_and_ignores_forks():
+    pages = [], [gitea_request(1, repo_id=2)], [gitea_request(2, merged=True)], []
+    with api(*((200, page) for page in pages)) as (url, _):
+        found = Gitea(url, "o/r", "t").find("up")
+    assert [(request.id, request.state) for request in found] == [("2", "merged")]
+
+
+def test_gitea_replaces_the_label_and_accepts_a_merge_that_is_already_scheduled():
+    labels = (200, [{"name": "pkgupdate:clean", "id": 7}]), (200, []), (201, {"id": 8})
+    with api(*labels, (200, None), (200, []), (409, {}), (200, {"merged": False})) as (url, seen):
+        host = Gitea(url, "o/r", "t")
+        host.set_label(OPEN, "pkgupdate:review")
+        assert not host.enable_auto_merge(OPEN._replace(may_auto_merge=True), "abc", "merge")
+    assert seen[3:5] == [
+        ("DELETE /repos/o/r/issues/3/labels/7", None),
+        ("POST /repos/o/r/issues/3/labels", {"labels": [8]}),
+    ]

@@ -1,0 +1,33 @@
+"""The whole program splits lines in one way."""
+
+import ast
+from pathlib import Path
+
+import pytest
+
+from pkgupdate.util.lines import lines_of, match_line_endings, plain_lines
+
+PROGRAM = Path(__file__).parents[2] / "pkgupdate"
+
+
+def test_a_line_ends_at_a_line_feed_alone() -> None:
+    text = "a\fb\u2028c\x85\r\n\nd\re"
+    assert lines_of(text) == ["a\fb\u2028c\x85\r\n", "\n", "d\re"]
+    assert plain_lines(text) == ["a\fb\u2028c\x85", "", "d\re"]
+    assert lines_of("") == plain_lines("") == []
+
+
+def test_mixed_line_endings_are_kept_if_the_reference_text_is_mixed() -> None:
+    mixed = "a\r\nb\n"
+    assert match_line_endings(mixed, mixed) == mixed
+    assert match_line_endings("x\n", mixed) == "a\nb\n"
+    assert match_line_endings(mixed, "a\nb\n") == "a\r\nb\r\n"
+
+
+@pytest.mark.slow
+def test_no_module_splits_lines_differently() -> None:
+    for file in PROGRAM.rglob("*.py"):
+        names = {
+            n.attr for n in ast.walk(ast.parse(file.read_text())) if isinstance(n, ast.Attribute)
+        }
+        assert "splitlines" not in names, file.relative_to(PROGRAM)
