@@ -11,6 +11,7 @@ import signal
 import socket
 import subprocess
 import sys
+import sysconfig
 import tempfile
 from collections.abc import Callable
 from cProfile import Profile
@@ -37,27 +38,52 @@ os.environ.pop("CI", None)
 os.environ.pop("COLUMNS", None)
 # Results must not depend on the kustomize on PATH. tests/builds turns builds on, with its own.
 os.environ["PKGUPDATE_BUILD"] = "false"
+# The verdicts that tests expect are those of the default mode.
+os.environ.pop("PKGUPDATE_VERDICT", None)
 # A shell ignores SIGINT in background jobs, and the tests of interrupts would inherit that.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)
 
-pytest_plugins = ["tests.support.fail_on_skip"]
+pytest_plugins = ["tests.support.fail_on_skip", "tests.support.integration"]
 
+CHECKOUT = Path(__file__).parents[1]
 FORK_SERVER = Path(__file__).with_name("fork_server")
 
 Calls = Callable[[Callable[[], object]], int]
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Start one fork server for all processes of the run."""
-    if hasattr(config, "workerinput") or not hasattr(os, "pidfd_open"):
+    """Prepare the environment that the workers and all their processes inherit."""
+    if hasattr(config, "workerinput"):
         return
+    _run_only_the_checkout(config)
+    if hasattr(os, "pidfd_open"):
+        _start_fork_server(config)
+
+
+def _run_only_the_checkout(config: pytest.Config) -> None:
+    """Git, kpt and shells look for `pkgupdate` on PATH, where a user may have another one."""
+    program = Path(sysconfig.get_path("scripts"), "pkgupdate")
+    if not program.exists():
+        raise pytest.UsageError(f"{program} does not exist; scripts/test installs it")
+    folder = tempfile.TemporaryDirectory(prefix="pkgupdate-")
+    config.add_cleanup(folder.cleanup)
+    Path(folder.name, "pkgupdate").symlink_to(program)
+    _prepend("PATH", folder.name)
+    _prepend("PYTHONPATH", CHECKOUT)
+
+
+def _prepend(variable: str, folder: Path | str) -> None:
+    os.environ[variable] = os.pathsep.join(filter(None, (str(folder), os.environ.get(variable))))
+
+
+def _start_fork_server(config: pytest.Config) -> None:
+    """Start one fork server for all processes of the run."""
     folder = tempfile.TemporaryDirectory(prefix="pkgupdate-")
     listener = socket.socket(socket.AF_UNIX)
     listener.bind(f"{folder.name}/socket")
     listener.listen(64)
-    paths = [str(FORK_SERVER), os.environ.get("PYTHONPATH")]
-    os.environ["PYTHONPATH"] = os.pathsep.join(path for path in paths if path)
+    _prepend("PYTHONPATH", FORK_SERVER)
     server = subprocess.Popen(
         [sys.executable, FORK_SERVER / "server.py", str(listener.fileno())],
         stdin=subprocess.PIPE,

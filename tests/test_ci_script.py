@@ -1,8 +1,10 @@
 """The stages of `.ci/run`, and its rule that no test is skipped."""
 
 import re
+import shutil
 import subprocess
 import sys
+import sysconfig
 from pathlib import Path
 
 import pytest
@@ -24,12 +26,14 @@ def test_the_workflow_runs_every_stage():
     assert jobs.replace(",", "").split() == STAGES
 
 
+@pytest.mark.usefixtures("processes")
 def test_an_unknown_stage_is_refused_before_any_stage_runs():
     done = subprocess.run([ROOT / ".ci/run", "lint", "typo"], capture_output=True, text=True)
     assert (done.returncode, done.stdout) == (2, "")
     assert 'no stage "typo"' in done.stderr
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize(
     ("source", "passes"),
     [
@@ -46,3 +50,31 @@ def test_a_skipped_test_fails_unless_it_may_skip(tmp_path, source, passes):
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     assert (done.returncode == 0) is passes
     assert ("--fail-on-skip: Skipped: no helm" in done.stdout) is not passes
+
+
+@pytest.mark.usefixtures("processes")
+@pytest.mark.parametrize(
+    ("decorator", "parameter", "outcome"),
+    [
+        ("", "", "1 failed"),
+        ("", "repository", "1 deselected"),
+        ("@pytest.mark.quick", "repository", "1 passed"),
+    ],
+)
+def test_a_quick_test_starts_no_undeclared_process(tmp_path, decorator, parameter, outcome):
+    (tmp_path / "test_sample.py").write_text(
+        "import pytest, subprocess\n@pytest.fixture\ndef repository(processes): ...\n"
+        f"{decorator}\ndef test_it({parameter}): subprocess.run('true')\n"
+    )
+    options = ["--disable-plugin-autoload", "-p", "tests.support.integration"]
+    command = [sys.executable, "-m", "pytest", *options, "-m", "not integration", tmp_path]
+    assert outcome in subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout
+
+
+@pytest.mark.usefixtures("processes")
+def test_processes_run_the_checkout(tmp_path):
+    program = Path(shutil.which("pkgupdate")).resolve()
+    assert program.parent == Path(sysconfig.get_path("scripts")).resolve()
+    code = "import pkgupdate; print(pkgupdate.__file__)"
+    loaded = subprocess.check_output([sys.executable, "-S", "-c", code], cwd=tmp_path, text=True)
+    assert Path(loaded.strip()).is_relative_to(ROOT)

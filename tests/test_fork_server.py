@@ -47,6 +47,7 @@ def test_fork_server_and_subprocess_give_the_same_result(
     assert end() == here
 
 
+@pytest.mark.usefixtures("processes")
 def test_signals_reach_the_forked_command() -> None:
     waiting = [sys.executable, "-m", "pkgupdate", "fn"]  # reads stdin
     for number in (signal.SIGTERM, signal.SIGKILL):

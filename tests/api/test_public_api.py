@@ -24,7 +24,7 @@ POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nonConflict: fa
 
 
 @pytest.fixture
-def shop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+def shop(processes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """A package at v1 with a local change to `level`; v2 changes `color` and `level`."""
     for name in ("CACHE", "STATE"):
         monkeypatch.setenv(f"PKGUPDATE_{name}_DIR", str(tmp_path / name))
@@ -65,6 +65,7 @@ def test_api_page_lists_every_exported_name() -> None:
         assert getattr(pkgupdate, name) is not None
 
 
+@pytest.mark.usefixtures("processes")
 def test_importing_the_package_loads_nothing_else() -> None:
     code = "import sys, pkgupdate; print([m for m in sys.modules if m.startswith('pkgupdate.')])"
     run = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)

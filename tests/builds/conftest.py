@@ -39,7 +39,7 @@ class Site:
 
 
 @pytest.fixture
-def programs(tmp_path, monkeypatch):
+def programs(processes, tmp_path, monkeypatch):
     """A folder that replaces PATH for kustomize and kubectl."""
     folder = tmp_path / "bin"
     folder.mkdir()

@@ -26,7 +26,7 @@ PLUGIN = "{apiVersion: builtin, kind: PatchTransformer, metadata: {name: p}, pat
 
 
 @pytest.fixture
-def server(request, tmp_path, monkeypatch):
+def server(processes, request, tmp_path, monkeypatch):
     """A server on loopback. With `https`, the user's environment trusts its certificate."""
     files = None
     if getattr(request, "param", "") == "https":
@@ -143,6 +143,7 @@ def test_signal_during_a_build_leaves_no_copy_of_a_secret(site, programs, tmp_pa
     wait_until(lambda: copies() == [])
 
 
+@pytest.mark.usefixtures("processes")
 def test_next_run_removes_abandoned_copies_but_not_those_in_use(tmp_path, monkeypatch):
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     abandoned, other = tmp_path / "pkgupdate-scratch-old", tmp_path / "other"

@@ -92,6 +92,7 @@ def test_explain_matches_the_documentation(run: Run) -> None:
     assert "did you mean 'edit-edit'?" in run("explain", "edit-edt").err
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize(
     ("arguments", "variables"),
     [
@@ -228,15 +229,18 @@ def test_crash_log_has_no_command_line_values() -> None:
     assert "pearl" not in text
 
 
+@pytest.mark.usefixtures("processes")
 def test_package_runs_as_a_python_module() -> None:
     outcome = run_alone("--version")
     assert (outcome.code, outcome.out) == (0, f"pkgupdate {__version__}\n")
 
 
+@pytest.mark.usefixtures("processes")
 def test_closed_pipe_is_not_a_crash() -> None:
     assert in_shell("program config show | head -c 1").stderr == ""
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize("words", ["--version", "config show", "update --help"])
 def test_pipe_closed_before_the_first_byte_is_handled(words: str) -> None:
     until_closed = "(while echo; do :; done) 2>/dev/null"
@@ -257,6 +261,7 @@ def test_closed_standard_streams_do_not_change_the_result(
     assert "fault:" not in done.stdout + done.stderr
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.may_skip
 @pytest.mark.skipif(not Path("/dev/full").is_char_device(), reason="there is no full device")
 @pytest.mark.parametrize("words", ["--version", "update nowhere"])

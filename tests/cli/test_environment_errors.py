@@ -27,6 +27,7 @@ main()
 """
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize(
     "command", ["config show", "get file:///nowhere.git/web@v1", "update", "git enable --global"]
 )
@@ -44,6 +45,7 @@ def test_missing_home_directory_is_an_error(tmp_path: Path, command: str) -> Non
     assert "error[no-home]" in done.stderr and "set HOME" in done.stderr
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize("command", ["status", "update", "check", "get file:///nowhere.git/web"])
 def test_deleted_working_directory_is_an_error(tmp_path: Path, command: str) -> None:
     (tmp_path / "gone").mkdir()
@@ -87,6 +89,7 @@ def test_package_in_a_submodule_can_be_updated(shop: Path, run: Run, tmp_path: P
     assert outcome.code == 3 and "git submodule update --init sub" in outcome.err
 
 
+@pytest.mark.usefixtures("processes")
 def test_non_ascii_names_work_in_an_ascii_locale(tmp_path: Path) -> None:
     up, yours = tmp_path / "up", tmp_path / "yours"
     for folder in (up, yours):
@@ -139,6 +142,7 @@ def test_failing_editor_keeps_the_previous_answer(
     assert output.read_text() == CONFIG.format(3) + f"  b: {value}\n"
 
 
+@pytest.mark.usefixtures("processes")
 def test_commit_in_a_missing_folder_is_an_error(tmp_path: Path) -> None:
     outcome = run_alone("update", "nope@v2", "--commit", cwd=tmp_path)
     assert outcome.code == 3 and "there is no folder nope" in outcome.err

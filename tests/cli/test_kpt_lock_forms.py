@@ -28,7 +28,7 @@ SETTERS = "openAPI:\n  definitions:\n    replicas: {}\n    size: {}\n"
 
 
 @pytest.fixture
-def up(tmp_path: Path) -> Repo:
+def up(processes, tmp_path: Path) -> Repo:
     """An upstream with the annotated tags v1 and v2, and a branch at each."""
     repo = Repo(tmp_path / "up.git")
     for number in "12":
@@ -39,7 +39,7 @@ def up(tmp_path: Path) -> Repo:
 
 
 @pytest.fixture
-def use(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Repo:
+def use(processes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Repo:
     """A copy of v1 with a local edit, and without a Kptfile yet."""
     repo = Repo(tmp_path / "use")
     repo.write({"p/a.yaml": config_map("a", A="1", B="mine")})

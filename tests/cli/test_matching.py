@@ -36,6 +36,7 @@ def test_exact_matching_fails_the_merge(run) -> None:
     assert (run(*command).code, run(*command, "--matching", "exact").code) == (0, 3)
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize(("mode", "status"), [("heuristic", 0), ("exact", 1)])
 def test_merge_driver_honours_the_matching_mode(
     mode: str, status: int, monkeypatch: pytest.MonkeyPatch, capsys

@@ -142,6 +142,7 @@ def test_a_narrow_line_of_progress_keeps_its_numbers() -> None:
     assert len(console.truncate_progress_line(text, 20)) == 20
 
 
+@pytest.mark.usefixtures("processes")
 def test_fetch_progress_shows_objects_and_bytes(tmp_path: Path) -> None:
     from pkgupdate.upstream.gateway import Gateway
 

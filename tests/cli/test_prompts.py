@@ -287,6 +287,7 @@ def test_unchanged_editor_text_is_not_an_answer() -> None:
     assert any("nothing was changed" in line for line in talk.shown)
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize(("editor", "is_answer"), [("true", False), ("touch -d 2000-01-01", True)])
 def test_unsaved_editor_text_is_not_an_answer(
     monkeypatch: pytest.MonkeyPatch, editor: str, is_answer: bool

@@ -149,7 +149,7 @@ def difference(output: Path, expected: list[Path]) -> str:
 
 
 @pytest.fixture
-def workshop(request: pytest.FixtureRequest, tmp_path: Path) -> Path:
+def workshop(processes, request: pytest.FixtureRequest, tmp_path: Path) -> Path:
     """The folder in which `setup.sh` has built the repositories of a case."""
     subprocess.run(["sh", CASES[request.param] / "setup.sh", tmp_path], check=True)
     return tmp_path

@@ -42,7 +42,7 @@ def corrupt(text: str) -> str:
 
 
 @pytest.fixture
-def broken(monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
+def broken(processes, monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
     """Corrupt every joined file from now on."""
     render, resolved = Stream.render, OpenFile.resolved_text
 
@@ -132,7 +132,7 @@ def test_corrupt_output_blocks_the_krm_function(broken: Callable[[], None]) -> N
 
 
 @pytest.fixture
-def merging(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+def merging(processes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """A package in a Git repository whose branches both changed it, before their merge."""
     root = tmp_path / "repository"
     git(tmp_path, "init", "-q", "-b", "main", str(root))

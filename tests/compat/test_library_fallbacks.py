@@ -3,6 +3,8 @@
 import subprocess
 import sys
 
+import pytest
+
 from pkgupdate.cli.typer_shortcut import skip_validation
 
 
@@ -13,6 +15,7 @@ def test_typer_validates_when_its_internals_differ():
     assert skip_validation(parameter).process_value(None, "x") == "validated"
 
 
+@pytest.mark.usefixtures("processes")
 def test_gitpython_is_fully_imported_when_its_layout_differs(tmp_path):
     (tmp_path / "git").mkdir()
     (tmp_path / "git/__init__.py").write_text("Git, GitCommandNotFound = 'public', OSError\n")

@@ -21,7 +21,7 @@ with_sources = pytest.mark.parametrize(
 
 
 @pytest.fixture(params=NAMES)
-def top(request, tmp_path, monkeypatch):
+def top(processes, request, tmp_path, monkeypatch):
     subprocess.run(["tar", "-xf", RELEASES / f"{request.param}.tar.xz"], cwd=tmp_path, check=True)
     (tmp_path / "gitconfig").write_text(
         f'[url "file://{tmp_path}/"]\ninsteadOf = https://git.example.com/\n'
@@ -132,6 +132,7 @@ def test_fleet_recognises_its_branches(top):
     assert sh(top, refs) == before
 
 
+@pytest.mark.usefixtures("processes")
 def test_old_stored_base_is_used_for_an_update(tmp_path):
     shutil.copytree(RELEASES.parent / "stored-base-1", tmp_path / "p")
     manifests = tmp_path / "p/manifests.yaml"

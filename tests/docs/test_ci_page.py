@@ -106,6 +106,7 @@ def test_renovate_reads_every_source_with_versions(kind, source, expected):
     )
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.may_skip
 @pytest.mark.skipif(
     shutil.which("renovate") is None,
@@ -163,6 +164,7 @@ def test_renovate_stays_within_a_tag_family(before: str, version: str, numbers: 
     assert [match[name] for name in names if match[name]] == numbers
 
 
+@pytest.mark.usefixtures("processes")
 def test_renovate_moves_the_ref_and_an_update_follows(tmp_path: Path) -> None:
     environment = make_sandbox(tmp_path)
 

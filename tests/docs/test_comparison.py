@@ -47,6 +47,7 @@ def _cells(page: str, row: str) -> list[str]:
     return [cell.strip() for cell in line.split("|")[2:-1]]
 
 
+@pytest.mark.usefixtures("processes")
 def test_the_readme_opens_with_a_true_merge_that_git_cannot_do(tmp_path):
     table = (ROOT / "README.md").read_text().partition("```text\n")[2].partition("```")[0]
     rows = [re.split(" {2,}", line) for line in table.splitlines()[1:]]

@@ -30,6 +30,7 @@ def test_commands_print_what_the_page_shows(page: Path, tmp_path: Path) -> None:
             assert output == step.shown, f"$ {step.command}"
 
 
+@pytest.mark.usefixtures("processes")
 def test_documented_commands_run_in_the_sandbox_shell(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -12,6 +12,7 @@ from tests.docs.console_blocks import ROOT
 PAGE = ROOT / "docs" / "pkgupdate.1"
 
 
+@pytest.mark.usefixtures("processes")
 def test_man_page_matches_the_commands(tmp_path_factory: pytest.TempPathFactory) -> None:
     made = tmp_path_factory.mktemp("man") / "pkgupdate.1"
     subprocess.run([sys.executable, ROOT / "tools" / "make_man_page.py", made], check=True)
@@ -25,6 +26,7 @@ def test_man_page_matches_the_commands(tmp_path_factory: pytest.TempPathFactory)
     assert headings == {n for n in COMMANDS if n in shown or n.partition(" ")[0] in shown}
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.skipif(not shutil.which("man"), reason="man is not installed")
 def test_man_can_show_the_page() -> None:
     done = subprocess.run(

@@ -45,6 +45,7 @@ def test_every_link_and_anchor_exists(page: Path) -> None:
             assert not anchor or anchor in anchors(target), link
 
 
+@pytest.mark.usefixtures("processes")
 def test_edited_page_is_served_immediately(tmp_path: Path) -> None:
     if not (ROOT / ".venv" / "bin" / "mkdocs").exists():
         pytest.skip("mkdocs is not installed (scripts/docs installs it)")

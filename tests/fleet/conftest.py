@@ -24,7 +24,7 @@ from tests.support.program import Outcome, Run
 
 
 @pytest.fixture(scope="session")
-def served(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Path, int]]:
+def served(processes, tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Path, int]]:
     """A folder whose repositories are served, and the port."""
     folder = tmp_path_factory.mktemp("served")
     make_fleet(folder / "template", BASE, repositories=3, forks=2, blueprints=2)
@@ -55,7 +55,7 @@ def fleet(served: tuple[Path, int], tmp_path: Path, monkeypatch: pytest.MonkeyPa
 
 
 @pytest.fixture
-def run(capsys: pytest.CaptureFixture[str]) -> Run:
+def run(processes, capsys: pytest.CaptureFixture[str]) -> Run:
     """Run `pkgupdate fleet …` in this process, with two workers."""
 
     def call(*arguments: object) -> Outcome:
@@ -68,7 +68,7 @@ def run(capsys: pytest.CaptureFixture[str]) -> Run:
 
 
 @pytest.fixture(scope="session")
-def kept(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def kept(processes, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The folder in which `updated` caches its first fleet."""
     return tmp_path_factory.mktemp("updated")
 

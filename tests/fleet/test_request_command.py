@@ -59,16 +59,19 @@ def open_request(refusals, run="one", **settings):
     return RequestCommand(hand_in, "host", run, {"branch": "b"}).open_pull_request()
 
 
+@pytest.mark.usefixtures("processes")
 def test_workers_share_one_rate_limit(sleeps):
     assert [open_request(0, interval=8) for _ in range(3)] == ["https://host/1"] * 3
     assert sleeps == [8, 8]
 
 
+@pytest.mark.usefixtures("processes")
 def test_a_rate_limit_is_waited_out(sleeps):
     assert open_request(3) == "https://host/1"
     assert sleeps == [60, 120, 240]
 
 
+@pytest.mark.usefixtures("processes")
 def test_remaining_requests_wait_for_the_next_run_after_the_maximum_delay(sleeps):
     for reason in ("too quickly", "not tried"):
         with pytest.raises(PkgUpdateError, match=reason):

@@ -355,6 +355,7 @@ def test_builtin_function_sets_its_target_fields(name: str) -> None:
     assert len(done.ran) == 1
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
 def test_kpt_runs_other_functions_and_formatting_is_kept(tmp_path: Path) -> None:
     program = tmp_path / "more"

@@ -147,6 +147,7 @@ def test_an_unquoted_placeholder_is_typed_unless_the_field_holds_strings():
     assert spec == {"replicas": 3, "quoted": "3", "env": [{"value": "3"}]}
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
 def test_functions_that_kpt_runs_read_and_write_the_kptfile():
     mutators = [{"image": "builtins/gen-pkg-context"}, {"exec": "sed s/dra[f]t/ready/"}, LABEL]
@@ -157,6 +158,7 @@ def test_functions_that_kpt_runs_read_and_write_the_kptfile():
     assert result["shop"]["pipeline"] == {"mutators": mutators}
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
 def test_kpt_runs_a_local_function_on_an_upstream_without_a_kptfile():
     local = MemoryTree(

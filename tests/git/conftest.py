@@ -36,5 +36,5 @@ def _git_environment(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
 
 
 @pytest.fixture
-def repository(tmp_path: Path) -> Repository:
+def repository(processes, tmp_path: Path) -> Repository:
     return Repository(tmp_path / "repository")

@@ -9,6 +9,8 @@ from pkgupdate.git.hook_run import run_hook
 from pkgupdate.git.markers import resolve_conflicts_with_side
 from tests.git.git_repository import Repository, use_driver
 
+pytestmark = pytest.mark.usefixtures("processes")
+
 CASES = Path(__file__).parents[2] / "testdata" / "cases" / "rules"
 POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata: {name: p}\n"
 PROTECT = "protect:\n  - {resource: Pod/web, path: spec.priority}\n"

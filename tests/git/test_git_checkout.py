@@ -32,7 +32,7 @@ NOTES = "one\ntwo\nthree\nfour\n"
 
 
 @pytest.fixture
-def sha256(monkeypatch: pytest.MonkeyPatch) -> None:
+def sha256(processes, monkeypatch: pytest.MonkeyPatch) -> None:
     """Make all new repositories use SHA-256 object names."""
     monkeypatch.setenv("GIT_DEFAULT_HASH", "sha256")
 

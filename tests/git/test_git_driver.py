@@ -34,6 +34,7 @@ def branches(repository: Repository) -> Repository:
     return repository
 
 
+@pytest.mark.quick
 def test_driver_merges_during_rebase(branches: Repository) -> None:
     branches.git("checkout", "-q", "theirs")
     branches.git("rebase", "-q", "main")

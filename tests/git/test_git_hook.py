@@ -59,6 +59,7 @@ def merge_and_stage(repository: Repository, files: dict[str, str | bytes]) -> li
     return [(f.code.value, f.file) for f in run_hook(directory=repository.path).findings]
 
 
+@pytest.mark.quick
 def test_correctly_merged_package_passes(merging: Repository) -> None:
     assert merge_and_stage(merging, {}) == []
 

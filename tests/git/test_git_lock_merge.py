@@ -93,6 +93,7 @@ def test_update_strategy_merges_independently_of_the_lock() -> None:
     assert merged.is_clean and merged.local == expected
 
 
+@pytest.mark.usefixtures("processes")
 def test_cache_determines_which_commit_is_later(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -21,7 +21,7 @@ BARE = {"PATH": "/usr/bin:/bin"}
 
 
 @pytest.fixture
-def program(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+def program(processes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The program in a folder with an awkward name, first in PATH."""
     real = shutil.which("pkgupdate")
     assert real

@@ -250,6 +250,7 @@ def test_worktrees_share_driver_and_hooks(repository: Repository, tmp_path: Path
     assert setup.status("local", repository.path).driver
 
 
+@pytest.mark.usefixtures("processes")
 def test_bare_repositories_use_their_own_attributes(tmp_path: Path) -> None:
     bare = tmp_path / "bare.git"
     subprocess.run(["git", "init", "-q", "--bare", str(bare)], check=True)
@@ -257,6 +258,7 @@ def test_bare_repositories_use_their_own_attributes(tmp_path: Path) -> None:
     assert status.attributes_file == bare / "info" / "attributes"
 
 
+@pytest.mark.usefixtures("processes")
 def test_global_enable_and_disable(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(tmp_path / "gitconfig"))
     Path(os.environ["HOME"]).mkdir(exist_ok=True)
@@ -275,6 +277,7 @@ def test_global_enable_and_disable(tmp_path: Path, monkeypatch: pytest.MonkeyPat
     assert own.read_text() == "*.png binary\n"
 
 
+@pytest.mark.usefixtures("processes")
 def test_enable_outside_a_repository_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(PackageError) as caught:
         setup.enable("local", tmp_path)

@@ -35,7 +35,7 @@ def kpt(tmp_path, monkeypatch):
 
 
 @pytest.fixture
-def fork(fork):
+def fork(processes, fork):
     fork.release({"Kptfile": KPTFILE, "cm.yaml": config_map(k="old")}, "v1")
     fork.get("v1", {"mine.yaml": config_map("mine", k="old")})
     return fork

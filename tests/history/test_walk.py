@@ -62,7 +62,7 @@ def versions() -> list[tuple[str, Files]]:
 
 
 @pytest.fixture(scope="module")
-def catalog(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def catalog(processes, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """An upstream of 40 commits."""
     repository = tmp_path_factory.mktemp("upstream")
     lines = []

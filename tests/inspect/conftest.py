@@ -28,7 +28,7 @@ def _apart(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def run(capfd: pytest.CaptureFixture[str]) -> Run:
+def run(processes, capfd: pytest.CaptureFixture[str]) -> Run:
     """Run a command in this process."""
 
     def call(*arguments: object) -> Outcome:
@@ -41,7 +41,7 @@ def run(capfd: pytest.CaptureFixture[str]) -> Run:
 
 
 @pytest.fixture
-def work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+def work(processes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The working directory."""
     folder = tmp_path / "work"
     folder.mkdir()
@@ -56,7 +56,7 @@ def up(two_versions: Monorepo, tmp_path: Path) -> Monorepo:
 
 
 @pytest.fixture(scope="session")
-def two_versions(tmp_path_factory: pytest.TempPathFactory) -> Monorepo:
+def two_versions(processes, tmp_path_factory: pytest.TempPathFactory) -> Monorepo:
     repo = Monorepo(tmp_path_factory.mktemp("upstream") / "up")
     repo.commit({"web/Kptfile": kptfile("web"), "web/app.yaml": APP, "web/run.sh": "echo\n"})
     repo.git("tag", "v1.0.0")

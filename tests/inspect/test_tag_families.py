@@ -26,7 +26,7 @@ class Catalogue(Monorepo):
 
 
 @pytest.fixture
-def up(tmp_path: Path) -> Catalogue:
+def up(processes, tmp_path: Path) -> Catalogue:
     return Catalogue(tmp_path / "up")
 
 

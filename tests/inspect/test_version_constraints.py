@@ -17,7 +17,9 @@ OF_DIRECTORY = [*(f"web/{tag}" for tag in PLAIN), "v9.0.0"]
 @pytest.fixture(
     scope="module", params=[PLAIN, OF_DIRECTORY], ids=["plain tags", "tags of the directory"]
 )
-def tagged(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Monorepo:
+def tagged(
+    processes, request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Monorepo:
     up = Monorepo(tmp_path_factory.mktemp("upstream") / "up")
     for tag in request.param:
         up.commit({"web/Kptfile": kptfile("web"), "web/tag.txt": f"{tag}\n"})

@@ -141,6 +141,7 @@ def kpt_accepts(files, folder):
     return not any(text in done.stderr for text in (b"Kptfile is invalid", b"can't be read"))
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize(
     ("function", "message"),
     [

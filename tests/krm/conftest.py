@@ -18,7 +18,7 @@ def isolated_home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(scope="session")
-def model(tmp_path_factory: pytest.TempPathFactory) -> Shop:
+def model(processes, tmp_path_factory: pytest.TempPathFactory) -> Shop:
     """The template that `shop` is copied from."""
     place = tmp_path_factory.mktemp("model")
     with pytest.MonkeyPatch.context() as patch:

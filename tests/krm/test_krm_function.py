@@ -128,6 +128,7 @@ def test_comments_and_layout_of_merged_items_stay(shop: Shop) -> None:
     assert "          # the port\n" in web
 
 
+@pytest.mark.quick
 def test_function_result_equals_the_command_result(shop: Shop) -> None:
     outcome, _ = call(with_config(listed(shop.root), update_config(ref="v2")))
     expected = shop.copy("by-command")
@@ -397,6 +398,7 @@ def test_fn_command_runs_the_function(shop: Shop) -> None:
     assert "ResourceList" in program("fn", "--help")
 
 
+@pytest.mark.usefixtures("processes")
 def test_reference_is_printed_and_documented() -> None:
     text = program("fn", "doc")
     assert text == reference_text()

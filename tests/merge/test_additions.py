@@ -154,6 +154,7 @@ def test_key_that_both_sides_add_to_a_template_warns(upstream, local, warns) -> 
     ] * warns
 
 
+@pytest.mark.usefixtures("processes")
 def test_merge_driver_warns_of_a_key_that_both_branches_add(tmp_path, monkeypatch, capsys) -> None:
     monkeypatch.chdir(tmp_path)
     form = "spec:\n{}  {{{{- if .Values.a }}}}\n  a: 1\n  {{{{- end }}}}\n  b: 1\n{}".format
@@ -371,6 +372,7 @@ def test_comment_stays_above_an_uncommented_setting(is_local: bool, comment: str
     assert merged.text == form % (comment, "url = b")
 
 
+@pytest.mark.usefixtures("processes")
 def test_warning_names_both_items_in_the_merge_driver(tmp_path, monkeypatch, capsys) -> None:
     monkeypatch.chdir(tmp_path)
     Path("base").write_text("sources:\n- path: a\n- path: b\n")
@@ -403,6 +405,7 @@ def merge_branches(style: str, *versions: str) -> tuple[int, str]:
     return driver.main(["base", "ours", "theirs", "pod.yaml"]), Path("ours").read_text()
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize("style", SETTINGS)
 def test_setting_that_both_branches_repeat_is_added_once(style, tmp_path, monkeypatch) -> None:
     monkeypatch.chdir(tmp_path)
@@ -410,6 +413,7 @@ def test_setting_that_both_branches_repeat_is_added_once(style, tmp_path, monkey
     assert merged == (driver.CLEAN, pod(style, "a1 b1 a1 c1 d1"))
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize("ours", ["a1 b1 a2 c1 d1", "a2 b1 c1 d1"], ids=["repeated", "edited"])
 @pytest.mark.parametrize("style", SETTINGS)
 def test_repeat_that_overrides_our_value_is_reported(style, ours, tmp_path, monkeypatch, capsys):

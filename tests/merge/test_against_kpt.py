@@ -8,6 +8,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from tests.merge.helpers import merge, merge_kptfile
 from tests.merge.kpt import kpt_merge, kpt_merge_kptfiles, needs_kpt, without_kpt_changes
 from tests.merge.trees import text, unordered
@@ -153,6 +155,7 @@ def case(number: int, *, collide: bool) -> tuple[str, str, str]:
     return text(original), text(upstream), text(local)
 
 
+@pytest.mark.usefixtures("processes")
 def test_merged_values_equal_those_of_kpt_without_collisions(tmp_path: Path) -> None:
     cases = [case(number, collide=False) for number in range(20)]
     for sides, expected in zip(cases, kpt_merge(tmp_path, cases), strict=True):
@@ -161,6 +164,7 @@ def test_merged_values_equal_those_of_kpt_without_collisions(tmp_path: Path) -> 
         assert unordered(without_kpt_changes(merged.data)) == unordered(expected)
 
 
+@pytest.mark.usefixtures("processes")
 def test_compatible_mode_equals_kpt_where_both_sides_changed(tmp_path: Path) -> None:
     cases = [case(number, collide=True) for number in range(100, 130)]
     for sides, expected in zip(cases, kpt_merge(tmp_path, cases), strict=True):
@@ -168,6 +172,7 @@ def test_compatible_mode_equals_kpt_where_both_sides_changed(tmp_path: Path) -> 
         assert without_kpt_changes(merged.data) == expected
 
 
+@pytest.mark.usefixtures("processes")
 def test_kpt_compat_keeps_additions_to_a_deleted_map(tmp_path: Path) -> None:
     cases = []
     for number in range(8):
@@ -210,6 +215,7 @@ LISTS: dict[str, tuple[tuple[str, str], str, str, bool]] = {
 """Kind, the text above a list, the key of its items, and whether kpt merges it by that key."""
 
 
+@pytest.mark.usefixtures("processes")
 def test_lists_merge_by_the_keys_that_kpt_knows(tmp_path: Path) -> None:
     def resource(number: int, names: str) -> str:
         (version, kind), above, key, _ = [*LISTS.values()][number]
@@ -258,6 +264,7 @@ def kptfile(number: int, mutators: Any) -> str:
     return text({**head, "pipeline": {"mutators": mutators}})
 
 
+@pytest.mark.usefixtures("processes")
 def test_pipelines_equal_those_of_kpt(tmp_path: Path) -> None:
     cases = [pipeline_case(number) for number in range(20)]
     for sides, expected in zip(cases, kpt_merge_kptfiles(tmp_path, cases), strict=True):

@@ -6,6 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 TOOL = Path(__file__).parents[2] / "tools" / "count_collisions.py"
 KPTFILE = """apiVersion: kpt.dev/v1
 kind: Kptfile
@@ -17,6 +19,7 @@ pipeline:
 """
 
 
+@pytest.mark.usefixtures("processes")
 def test_collisions_are_counted_with_and_without_each_rule(tmp_path: Path) -> None:
     def git(*words: str) -> None:
         who = ("-c", "user.name=a", "-c", "user.email=a@example.com")

@@ -87,6 +87,7 @@ def test_file_deleted_on_both_sides_stays_deleted(
     assert not (tmp_path / "out.yaml").exists()
 
 
+@pytest.mark.usefixtures("processes")
 def test_inputs_may_be_pipes_and_symlinks(sides: list[str], tmp_path: Path) -> None:
     local, link = tmp_path / "l.yaml", tmp_path / "link.yaml"
     link.symlink_to("l.yaml")
@@ -97,6 +98,7 @@ def test_inputs_may_be_pipes_and_symlinks(sides: list[str], tmp_path: Path) -> N
     assert link.is_symlink()
 
 
+@pytest.mark.usefixtures("processes")
 def test_merge_command_works_as_a_custom_merge_driver(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -199,6 +201,7 @@ def test_policy_file_of_the_local_folder_applies(run: Run, tmp_path: Path) -> No
     assert "a: l" in (tmp_path / "l" / "c.yaml").read_text()
 
 
+@pytest.mark.usefixtures("processes")
 def test_ask_needs_a_terminal(sides: list[str]) -> None:
     outcome = run_alone("merge", *sides, "--on-conflict", "ask")
     assert outcome.code == 2
@@ -288,6 +291,7 @@ def test_python_api_merges_files_and_packages() -> None:
         merge_package("/nowhere", None, None)
 
 
+@pytest.mark.usefixtures("processes")
 def test_merge_prompts_in_a_real_terminal(sides: list[str], tmp_path: Path) -> None:
     terminal, other_end = os.openpty()
     command = [sys.executable, "-m", "pkgupdate", "merge", *sides, f"--output={tmp_path / 'out'}"]
@@ -313,6 +317,7 @@ def test_special_output_file_is_written_to_not_replaced(
     assert pipe.is_fifo()
 
 
+@pytest.mark.usefixtures("processes")
 def test_piped_inputs_are_treated_as_yaml(tmp_path: Path) -> None:
     command = (
         f"{sys.executable} -m pkgupdate merge --original <(printf 'a: 1\\nb: 1\\n')"

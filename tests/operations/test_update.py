@@ -20,6 +20,7 @@ def changed(shop: Path) -> list[str]:
     return git(shop, "status", "--porcelain", ".").splitlines()
 
 
+@pytest.mark.quick
 def test_update_reports_applied_kept_and_colliding_changes(run: Run, shop: Path) -> None:
     outcome = run("update", "shop@v2")
     assert outcome.code == 0

@@ -108,6 +108,7 @@ def patched(old: Any, patch: Any) -> Any:
     return {key: value for key, value in (old | changed).items() if patch.get(key, 0) is not None}
 
 
+@pytest.mark.usefixtures("processes")
 def test_patch_apply_gives_the_oracle_result(package: Package, tmp_path: Path) -> None:
     """Compare values as RFC 7396 defines them, not bytes: a patch has no formatting."""
     folder = tmp_path / "shop"

@@ -44,6 +44,7 @@ def test_disk_tree_sees_files_and_links_only(root: Path) -> None:
     assert tree.read("odd\udcff.txt") == b"odd"
 
 
+@pytest.mark.usefixtures("processes")
 def test_blob_ids_match_git(root: Path) -> None:
     output = subprocess.run(
         ["git", "hash-object", "--no-filters", "a.yaml", "dir/run.sh"],

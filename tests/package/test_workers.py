@@ -449,7 +449,7 @@ finally:
 
 
 @pytest.fixture
-def script(tmp_path: Path) -> Iterator[tuple[subprocess.Popen[str], int]]:
+def script(processes, tmp_path: Path) -> Iterator[tuple[subprocess.Popen[str], int]]:
     """Run a program with two workers, and a pipe to which they write a byte per finished item."""
     path = tmp_path / "script.py"
     path.write_text(SCRIPT)

@@ -43,7 +43,7 @@ class Case:
 
 
 @pytest.fixture
-def case(tmp_path: Path) -> Callable[[str], Case]:
+def case(processes, tmp_path: Path) -> Callable[[str], Case]:
     return lambda name: Case(name, tmp_path)
 
 

@@ -33,7 +33,7 @@ def lines(path: Path, word: str) -> list[str]:
 
 
 @pytest.fixture
-def third(tmp_path: Path) -> Repo:
+def third(processes, tmp_path: Path) -> Repo:
     """A third-party repository with a package `queue` at v1 and v2."""
     repo = Repo(tmp_path / "third")
     repo.commit({"queue/Kptfile": kptfile("queue"), "queue/q.yaml": config_map("q", A="1")}, "v1")

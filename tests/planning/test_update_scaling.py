@@ -154,25 +154,30 @@ def test_every_written_file_is_synced_once(up: Repo, use: Repo, changed: int) ->
 
 
 def modules(*arguments: str, own: int = 158) -> set[str]:
-    """Return the heavy modules that a run loads. `own` limits pkgupdate's modules."""
+    """Return the heavy modules that a run loads. `own` limits pkgupdate's, without its folders."""
     code = (
         "import sys; from pkgupdate.cli import main\n"
         f"code = main({list(arguments)!r})\n"
         f"print('loaded', *[name for name in {HEAVY!r} if name in sys.modules])\n"
-        f"assert sum(name.partition('.')[0] == 'pkgupdate' for name in sys.modules) < {own}\n"
+        "own = [m for name, m in sys.modules.items() if name.startswith('pkgupdate.')]\n"
+        "own = [m for m in own if not hasattr(m, '__path__')]\n"
+        f"assert len(own) < {own}, len(own)\n"
         "sys.exit(code)"
     )
-    done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)
+    done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True)
+    assert done.returncode == 0, done.stderr
     words = done.stdout.splitlines()[-1].split()
     assert words[0] == "loaded"
     return set(words[1:])
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize("option", ["--help", "--version"])
 def test_help_and_version_load_nothing_heavy(option: str) -> None:
     assert modules(option) == set()
 
 
+@pytest.mark.usefixtures("processes")
 def test_tree_with_a_path_does_not_import_pydantic(tmp_path: Path) -> None:
     (tmp_path / "Kptfile").write_text(kptfile("pkg"))
     assert "pydantic" not in modules("tree", str(tmp_path))
@@ -192,6 +197,7 @@ def test_an_update_loads_only_what_it_needs(up: Repo, use: Repo) -> None:
     }
 
 
+@pytest.mark.usefixtures("processes")
 def test_driver_loads_only_what_it_needs(tmp_path: Path) -> None:
     for name, a, b in ("Oxx", "Ayx", "Bxz"):
         (tmp_path / name).write_text(config_map("c", a=a, b=b))

@@ -22,6 +22,7 @@ from tests.support.upstream_repo import Repo, config_map, git, kptfile, update_p
 pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="this system cannot fork")
 
 
+@pytest.mark.usefixtures("processes")
 def test_exiting_workers_do_not_release_the_lock(tmp_path: Path) -> None:
     code = (
         "import sys, pathlib; from pkgupdate.journal.state import lock_package\n"

@@ -244,6 +244,7 @@ def test_builtin_schema_table_stays_small() -> None:
     assert folder.joinpath("kubernetes.json").stat().st_size < 100_000
 
 
+@pytest.mark.usefixtures("processes")
 def test_import_does_not_load_the_table() -> None:
     code = (
         "import pkgupdate.schema as s\n"

@@ -47,7 +47,7 @@ def generate(folder: Path, versions: dict[int, dict[str, Any]], seed: int = 0) -
 
 
 @pytest.fixture
-def versions() -> dict[int, dict[str, Any]]:
+def versions(processes) -> dict[int, dict[str, Any]]:
     port = definition(port=TEXT, protocol=TEXT)
     return {
         9: {

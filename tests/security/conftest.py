@@ -32,13 +32,13 @@ def isolated_home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def up(tmp_path: Path) -> RawRepo:
+def up(processes, tmp_path: Path) -> RawRepo:
     """The hostile upstream."""
     return RawRepo(tmp_path / "up")
 
 
 @pytest.fixture
-def work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+def work(processes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The user's folder, which is the working directory."""
     folder = tmp_path / "work"
     folder.mkdir()
@@ -55,7 +55,7 @@ def marker(tmp_path: Path) -> Iterator[Path]:
 
 
 @pytest.fixture
-def run(capsys: pytest.CaptureFixture[str]) -> Run:
+def run(processes, capsys: pytest.CaptureFixture[str]) -> Run:
     """Run a command in this process. It must not crash, or print raw escapes or CI commands."""
 
     def call(*arguments: object) -> Outcome:

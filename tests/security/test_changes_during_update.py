@@ -144,6 +144,7 @@ def test_malformed_stored_plans_are_rejected(plan: Plan, work: Path, run: Run, t
     assert "error[plan-unreadable]" in outcome.err
 
 
+@pytest.mark.usefixtures("processes")
 def test_special_files_in_the_state_folder_are_not_read(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

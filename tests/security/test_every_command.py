@@ -177,7 +177,7 @@ def test_review_page_shows_no_secrets(
 
 
 @pytest.fixture(scope="module")
-def packages(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def packages(processes, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A repository with `dest`, changed on both sides everywhere, `old` and `new`; a fork of it."""
 
     def package(side: str, value: str) -> dict[str, Node]:

@@ -89,6 +89,7 @@ def test_no_output_shows_a_colliding_secret(fork, tmp_path, wrapper):
         assert is_hidden_entirely or "plain-new" in json.dumps(in_file), kind
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.parametrize("wrapper", WRAPPERS)
 def test_program_that_quotes_its_input_shows_no_secret(tmp_path, wrapper):
     files = package(wrapper, "ours")

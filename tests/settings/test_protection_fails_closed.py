@@ -53,6 +53,7 @@ def test_only_templates_that_may_hold_the_resource_are_withheld(name, resource, 
     assert f"a: {value}" in merged.text
 
 
+@pytest.mark.usefixtures("processes")
 def test_function_config_with_a_duplicate_key():
     text = "apiVersion: config.kubernetes.io/v1\nkind: ResourceList\nitems: []\nfunctionConfig:\n"
     text += "  kind: ConfigMap\n  data:\n    protect: a\n    protect: b\n"

@@ -117,7 +117,7 @@ MATRIX = [
 
 
 @pytest.fixture
-def web(tmp_path):
+def web(processes, tmp_path):
     with web_server(tmp_path / "web") as server:
         yield server
 

@@ -74,6 +74,7 @@ def test_check_reports_a_certificate_close_to_expiry(fork, wait):
     assert done.code and "stale-certificate" in done.out and "expires on" in done.out
 
 
+@pytest.mark.usefixtures("processes")
 def test_chain_depends_on_its_leaf_and_a_bundle_on_its_newest_authority():
     def days(text):
         certificate = certificates.deciding_certificate(text)

@@ -58,7 +58,7 @@ def zipped(files):
 
 
 @pytest.fixture
-def pipe(monkeypatch):
+def pipe(processes, monkeypatch):
     def feed(text):
         content = text.encode() if isinstance(text, str) else text
         monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(content)))
@@ -75,7 +75,7 @@ def generated(fork, pipe):
 
 
 @pytest.fixture
-def web(tmp_path):
+def web(processes, tmp_path):
     with web_server(tmp_path / "web") as server:
         yield server
 

@@ -32,7 +32,7 @@ def isolated_home(
 
 
 @pytest.fixture
-def run(capsys: pytest.CaptureFixture[str]) -> Run:
+def run(processes, capsys: pytest.CaptureFixture[str]) -> Run:
     """Run a command in this process."""
 
     def call(*arguments: object) -> Outcome:
@@ -57,7 +57,7 @@ def example(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture
-def upstream(example_cache: Path, example: Path) -> str:
+def upstream(processes, example_cache: Path, example: Path) -> str:
     """The address of the example's upstream, with the tags v1 and v2."""
     repo = example / "upstream"
     shutil.rmtree(example)

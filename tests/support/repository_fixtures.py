@@ -19,12 +19,12 @@ def own_folders(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def up(tmp_path: Path) -> Repo:
+def up(processes, tmp_path: Path) -> Repo:
     """An empty upstream repository."""
     return Repo(tmp_path / "up")
 
 
 @pytest.fixture
-def use(tmp_path: Path) -> Repo:
+def use(processes, tmp_path: Path) -> Repo:
     """An empty repository of the consumer."""
     return Repo(tmp_path / "use")

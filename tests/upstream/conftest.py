@@ -21,5 +21,5 @@ def _isolated(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
 
 
 @pytest.fixture
-def up(tmp_path: Path) -> Repo:
+def up(processes, tmp_path: Path) -> Repo:
     return Repo(tmp_path / "up")

@@ -171,6 +171,7 @@ def test_local_repositories_are_found_on_disk(up: Repo, monkeypatch: pytest.Monk
     assert parse_address("./up").directory == "/"
 
 
+@pytest.mark.usefixtures("processes")
 def test_git_suffix_is_kept_where_both_names_exist(tmp_path: Path) -> None:
     Repo(tmp_path / "up.git", "--bare")
     assert parse_address(f"{tmp_path}/up.git/d").repo == f"{tmp_path}/up"

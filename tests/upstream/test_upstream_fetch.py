@@ -29,7 +29,7 @@ def two(up: Repo) -> tuple[Repo, str, str]:
 
 
 @pytest.fixture
-def cache(tmp_path: Path) -> Path:
+def cache(processes, tmp_path: Path) -> Path:
     return tmp_path / "cache"
 
 

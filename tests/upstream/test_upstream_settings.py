@@ -21,7 +21,7 @@ SSH = '#!/bin/sh\nfor last; do :; done\nexec sh -c "$last"\n'
 
 
 @pytest.fixture
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Repo:
+def here(processes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Repo:
     """The user's own repository, in which the test runs."""
     monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(tmp_path / "gitconfig"))
     monkeypatch.setenv("GIT_TERMINAL_PROMPT", "0")

@@ -17,7 +17,7 @@ from tests.upstream.upstream_repos import Repo
 
 
 @pytest.fixture
-def proxy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Proxy]:
+def proxy(processes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Proxy]:
     """A proxy between Git and the server."""
     keys = tmp_path / "keys"
     keys.mkdir()

@@ -4,6 +4,8 @@ import random
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from pkgupdate.merge.text.diff3 import merge_lines
 
 
@@ -13,6 +15,7 @@ def test_a_block_that_ends_like_its_predecessor_collides() -> None:
     assert len(merge_lines(*texts).collisions) == 1
 
 
+@pytest.mark.usefixtures("processes")
 def test_inserted_blocks_merge_as_in_git(tmp_path: Path) -> None:
     rng = random.Random(1)
 

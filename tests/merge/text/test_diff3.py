@@ -113,6 +113,7 @@ def test_conflict_markers_follow_the_requested_style(style) -> None:
     assert merged.text == MARKED[style]
 
 
+@pytest.mark.usefixtures("processes")
 @pytest.mark.skipif(not shutil.which("git"), reason="git is not installed")
 @pytest.mark.parametrize("style", MARKED)
 @pytest.mark.parametrize(

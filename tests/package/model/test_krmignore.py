@@ -25,7 +25,7 @@ PATTERNS = [
 
 
 @pytest.fixture(scope="module")
-def repository(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def repository(processes, tmp_path_factory: pytest.TempPathFactory) -> Path:
     root = tmp_path_factory.mktemp("ignore")
     subprocess.run(["git", "init", "-q", root], check=True)
     for path in PATHS:

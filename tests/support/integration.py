@@ -1,0 +1,47 @@
+"""Separate the tests that start processes from the quick ones.
+
+A fixture or test that starts a process asks for the fixture `processes`. Every test that depends
+on it is marked `integration`, unless it is marked `quick`. Any other test that starts a process
+fails, so that the quick tests stay quick and need only Python and Git.
+"""
+
+import sys
+
+import pytest
+
+_started = []
+
+
+def _record(event, arguments):
+    if event == "subprocess.Popen":
+        _started.append(arguments[0])
+
+
+@pytest.fixture(scope="session")
+def processes():
+    """Declare that a fixture or test starts processes."""
+
+
+def pytest_configure(config):
+    config.addinivalue_line("markers", "integration: depends on the fixture `processes`")
+    config.addinivalue_line("markers", "quick: stays in the quick tests, although it does")
+    sys.addaudithook(_record)
+
+
+@pytest.hookimpl(tryfirst=True)  # before `-m` selects
+def pytest_collection_modifyitems(items):
+    for item in items:
+        if "processes" in item.fixturenames and not item.get_closest_marker("quick"):
+            item.add_marker("integration")
+
+
+def pytest_runtest_logstart():
+    _started.clear()
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call(item):
+    result = yield
+    if _started and "processes" not in item.fixturenames and not item.get_closest_marker("slow"):
+        pytest.fail(f"this test starts {_started[0]}: let it or its fixture ask for `processes`")
+    return result
