@@ -60,6 +60,8 @@ nav:
       - Pipelines: pipeline.md
       - Matching and heuristics: matching.md
       - Warnings: warnings.md
+      - The verdict: verdict.md
+      - New privileges: privileges.md
       - Compatibility with kpt: kpt-compat.md
       - Errors and exit codes: errors.md
       - Python API: api.md

@@ -22,6 +22,7 @@ LAYERS = (
     ("secrets",),
     ("matching", "references"),
     ("merge",),
+    ("verdict",),
     ("kptfile", "settings"),
     ("package",),
     ("journal", "patch", "sources"),

@@ -17,8 +17,10 @@ from pkgupdate.bot.updating import update_package
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.planning.versions.release_age import UNKNOWN_AGE
 from pkgupdate.report.markdown import render_markdown, render_verdict
-from pkgupdate.report.report import Report, with_unchecked
-from pkgupdate.report.verdict import UpdateVerdict, combine_verdicts, decide_verdict
+from pkgupdate.report.report import Report, with_reason
+from pkgupdate.report.verdict import decide_verdict
+from pkgupdate.verdict.decide import UpdateVerdict, combine_verdicts
+from pkgupdate.verdict.reasons import ReasonName
 
 _MARKER_ROOM: Final = 100
 _KEY_ROOM: Final = 13
@@ -107,10 +109,9 @@ class Job:
 
     def _with_job_reasons(self, folder: str, report: Report) -> Report:
         if self._options.minimum_age and not self._selection.has_release_dates(folder):
-            report = with_unchecked(report, UNKNOWN_AGE)
+            report = with_reason(report, ReasonName.NOT_CHECKED, UNKNOWN_AGE)
         if self._options.merge_method and self._checkout.has_other_commits:
-            # No package's policy can vouch for those commits.
-            report = with_unchecked(report, _OTHER_COMMITS)._replace(waived=())
+            report = with_reason(report, ReasonName.OTHER_COMMITS, _OTHER_COMMITS)
         return report
 
     def _submit(self, branch: str, history: BranchHistory, outcomes: Sequence[Outcome]) -> None:

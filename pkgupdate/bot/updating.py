@@ -12,6 +12,7 @@ from pkgupdate.operations.keyword_frontend import KeywordFrontend
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.operations.update import PackageUpdates
 from pkgupdate.planning.versions.version_range import KPTFILE_REF
+from pkgupdate.verdict.notes import Note
 
 if TYPE_CHECKING:
     from pkgupdate.planning.plan import Plan
@@ -28,7 +29,7 @@ class _JobFrontend(KeywordFrontend):
 
     def add_upstream_data(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
         # The commit's id differs in every run, and would rewrite the description each time.
-        notes = tuple(note for note in report.notes if not note.startswith("committed as "))
+        notes = tuple(note for note in report.notes if note.name is not Note.COMMITTED)
         return report._replace(notes=notes, changelog=read_changelog(plan.packages, options))
 
 

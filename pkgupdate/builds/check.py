@@ -19,6 +19,11 @@ from pkgupdate.builds.resources import (
     deployable_resources,
     source_resources,
 )
+from pkgupdate.builds.review_reasons import (
+    held_images,
+    structural_changes_of_build,
+    undeployed_resources,
+)
 from pkgupdate.builds.targets import RepositoryUpdate, Target, Targets
 from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
@@ -44,16 +49,18 @@ def check_builds(
     *,
     is_enabled: bool,
     builds_all: bool = False,
+    is_strict: bool = False,
 ) -> BuildReport:
     """Build the affected kustomizations among `folders`.
 
     known: the warnings about the package's files. All warnings have paths from the package.
     builds_all: also build the package's kustomizations that the repository does not use.
+    is_strict: also find the structural changes, which only a strict verdict needs.
     """
     targets = Targets(update, folders)
     findings = Findings(update.package, policy, known)
     findings.add_about_files(_unlisted_new_files(update, targets))
-    check = _BuildCheck(update, targets, policy, findings)
+    check = _BuildCheck(update, targets, policy, findings, is_strict=is_strict)
     deployed, unused = targets.select()
     if builds_all:
         deployed, unused = deployed + unused, []
@@ -77,8 +84,15 @@ class _Jobs(NamedTuple):
 
 class _BuildCheck:
     def __init__(
-        self, update: RepositoryUpdate, targets: Targets, policy: Policy, findings: Findings
+        self,
+        update: RepositoryUpdate,
+        targets: Targets,
+        policy: Policy,
+        findings: Findings,
+        *,
+        is_strict: bool,
     ) -> None:
+        self._is_strict = is_strict
         self._update, self._targets = update, targets
         self._policy, self._findings = policy, findings
         self.builder = Builder()
@@ -233,11 +247,19 @@ class _BuildCheck:
             base = self._without_local_overlays(target, before)
             warnings += comparison.resource_warnings(base, self._changed_crds, self._policy)
         self._findings.add_about_build(warnings, target)
-        if comparison.changed_resource_count:
-            # Only the output shows a privilege that a JSON patch or a newly listed file adds.
-            privileges = new_privileges(before.built, after.built, lambda: after.built)
-            self._findings.add_privileges(privileges, target)
+        self._findings.add_review_reasons(self._review_reasons(comparison), target)
         return comparison.changed_resource_count
+
+    def _review_reasons(self, comparison: BuildComparison) -> Iterator[MergeWarning]:
+        yield from held_images(comparison)
+        if not comparison.changed_resource_count:
+            return
+        before, after = comparison.before.built, comparison.after.built
+        # Only the output shows a privilege that a JSON patch or a newly listed file adds.
+        yield from new_privileges(before, after, lambda: after)
+        yield from undeployed_resources(comparison)
+        if self._is_strict:
+            yield from structural_changes_of_build(comparison)
 
     def _is_overlay_edited(self, target: Target) -> bool:
         """A Git merge can also edit an overlay. The change of an override is then deliberate."""

@@ -12,10 +12,12 @@ from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.targets import Target
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, is_waived, not_checked
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.references.files import relative_path
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.rules import VerdictRules
 
 _MAX_NAMED: Final = 3
 """How many builds or fields a note names."""
@@ -32,7 +34,7 @@ class BuildReport:
 
     warnings: list[MergeWarning]
     builds: list[Build] = field(default_factory=list)
-    notes: list[str] = field(default_factory=list)
+    notes: list[NamedNote] = field(default_factory=list)
     review_reasons: list[MergeWarning] = field(default_factory=list)
 
 
@@ -58,7 +60,7 @@ class Findings:
     def __init__(self, package: str, policy: Policy, known: Sequence[MergeWarning]) -> None:
         self._package, self._policy, self._known = package, policy, known
         self._warnings = list(known)
-        self._notes: list[str] = []
+        self._notes: list[NamedNote] = []
         self._review_reasons: list[MergeWarning] = []
         # The builds that have each finding. The list is empty for a finding about the files.
         self._builds_by_subject: dict[_Subject, list[Target]] = {_subject(w): [] for w in known}
@@ -86,34 +88,33 @@ class Findings:
         self._drop_predictions(target, new)
         if hidden:
             fields = [warning.text.removesuffix(f": {warning.message}") for warning in hidden]
-            self.add_note(f"{target.name} hides upstream's change to {_names(fields)}")
+            text = f"{target.name} hides upstream's change to {_names(fields)}"
+            self.add_note(Note.OVERLAY_HIDES_CHANGE, text)
 
-    def add_note(self, note: str) -> None:
+    def add_note(self, name: Note, text: str) -> None:
         """Add a note, which may contain any file name."""
-        self._notes.append(printable(note))
+        self._notes.append(NamedNote(name, printable(text)))
 
-    def add_privileges(self, privileges: Iterable[MergeWarning], target: Target) -> None:
-        """Add the new privileges in a build's output, unless an earlier build had them."""
-        known = {reason.file for reason in self._review_reasons}
-        for reason in self._placed(privileges, target.after.kustomization):
-            if is_waived(reason.check, self._policy, reason.resource, reason.file):
-                continue
-            if reason.file not in known:
+    def add_review_reasons(self, findings: Iterable[MergeWarning], target: Target) -> None:
+        """Add what a build's output means for the verdict, unless an earlier build showed it."""
+        known = {(reason.check, reason.file) for reason in self._review_reasons}
+        placed = self._placed(findings, target.after.kustomization)
+        for reason in VerdictRules(waivers=self._policy.warning_rules).without_waived(placed):
+            if (reason.check, reason.file) not in known:
                 self._review_reasons.append(reason)
 
     def note_nothing_built(self, why: str) -> None:
         """Record that no build ran, although the update affects some."""
-        message = f"builds were skipped: {why}"
-        self.add_note(message)
-        self._review_reasons.append(not_checked(message))
+        self.add_note(Note.NOTHING_BUILT, f"builds were skipped: {why}")
 
     def note_unused(self, targets: Sequence[Target]) -> None:
         """Say which kustomizations were left out on purpose."""
         if targets:
             names = _names([target.name for target in targets])
             self.add_note(
+                Note.UNUSED_BUILDS,
                 f"not built, since this repository does not use them: {names}; "
-                "--build-all builds them"
+                "--build-all builds them",
             )
 
     def report(self, builds: Iterable[Build]) -> BuildReport:
@@ -125,7 +126,7 @@ class Findings:
                 skipped[build.message].append(build.path)
         if skipped:
             reasons = [f"{_names(paths)} ({reason})" for reason, paths in skipped.items()]
-            self.add_note(f"builds were skipped: {'; '.join(reasons)}")
+            self.add_note(Note.BUILDS_SKIPPED, f"builds were skipped: {'; '.join(reasons)}")
         warnings = list(map(self._with_other_builds, self._warnings))
         return BuildReport(warnings, builds, self._notes, self._review_reasons)
 

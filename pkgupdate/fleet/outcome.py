@@ -17,9 +17,9 @@ from pkgupdate.report.report import NAMES
 if TYPE_CHECKING:
     from pkgupdate.fleet.inventory import Member
     from pkgupdate.fleet.survey import Fork
-    from pkgupdate.report.verdict import UpdateVerdict
     from pkgupdate.review.page import PackagePage
     from pkgupdate.upstream.refs import ResolvedRef
+    from pkgupdate.verdict.decide import UpdateVerdict
 
 _COUNT_KEYS = NAMES | {Kind.APPLIED: "arrived"}
 """The keys of `counts` in a FleetReport, which must stay stable."""

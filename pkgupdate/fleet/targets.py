@@ -13,9 +13,9 @@ from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches_directory
 from pkgupdate.fleet.survey import Fork, Survey, parent_directories
 from pkgupdate.kptfile.kptfile import normalized_source
 from pkgupdate.planning.package_walk import retargets_subpackage
-from pkgupdate.planning.planner import is_downgrade
 from pkgupdate.planning.tracking.selected_files import is_earlier_commit
 from pkgupdate.planning.trees import CommitTree
+from pkgupdate.planning.versions.locks import is_downgrade
 from pkgupdate.planning.versions.release_age import AgedTarget, old_enough_target
 from pkgupdate.planning.versions.version_range import newer_in_range, range_to_constraint
 from pkgupdate.settings.config import load_config

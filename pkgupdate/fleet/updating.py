@@ -42,7 +42,7 @@ from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update import UpdateResult
 from pkgupdate.planning.update_options import SourceInput, UpdateOptions
 from pkgupdate.planning.versions.release_age import UNKNOWN_AGE
-from pkgupdate.report.report import Changelog, PackageReport, Report, report_plan, with_unchecked
+from pkgupdate.report.report import Changelog, PackageReport, Report, report_plan, with_reason
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import (
@@ -52,6 +52,7 @@ from pkgupdate.settings.policy_file import (
     parse_policy,
 )
 from pkgupdate.upstream.downstream import CommitDraft, Downstream, FileEdit
+from pkgupdate.verdict.reasons import ReasonName
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -172,7 +173,11 @@ def _prepare_update(
 
 def _report_of_order(report: Report, order: Order) -> Report:
     report = report._replace(directory=order.fork.directory)
-    return with_unchecked(report, UNKNOWN_AGE) if order.has_unknown_age else report
+    return (
+        with_reason(report, ReasonName.NOT_CHECKED, UNKNOWN_AGE)
+        if order.has_unknown_age
+        else report
+    )
 
 
 def _read_helm_values(repository: Downstream, tip: str, package: str, name: str) -> bytes:
@@ -243,6 +248,7 @@ def _prepare_stepwise_update(
         whole = plan_whole()
         report = report._replace(
             builds=tuple(whole.builds),
+            notes=tuple(dict.fromkeys((*report.notes, *(n for n in whole.notes if n.name.reason)))),
             warnings=tuple(dict.fromkeys((*report.warnings, *whole.warnings))),
             review_reasons=tuple(dict.fromkeys((*report.review_reasons, *whole.review_reasons))),
         )

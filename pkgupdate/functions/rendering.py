@@ -20,6 +20,7 @@ from pkgupdate.functions.steps import PipelineStep, mutator_steps_in_order
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, Tree, read_file_state
 from pkgupdate.util.regex import regex
+from pkgupdate.verdict.notes import NamedNote, Note
 
 _CANNOT_RUN: Final = ("function-unknown", "render-failed")
 """Error codes for functions that never started."""
@@ -36,11 +37,14 @@ class Rendering:
     left_out: list[str] = field(default_factory=list)
 
     @property
-    def notes(self) -> list[str]:
+    def notes(self) -> list[NamedNote]:
         """Notes for the report."""
         ran = ", ".join(dict.fromkeys(self.ran))
-        notes = [f"rendered by {ran}"] if self.changes else []
-        return notes + [f"skipped {name}: it cannot run on this machine" for name in self.left_out]
+        notes = [NamedNote(Note.RENDERED, f"rendered by {ran}")] if self.changes else []
+        for name in self.left_out:
+            text = f"skipped {name}: it cannot run on this machine"
+            notes.append(NamedNote(Note.FUNCTION_SKIPPED, text))
+        return notes
 
 
 def render(

@@ -36,7 +36,7 @@ from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
-    from pkgupdate.planning.planner import PackagePlan
+    from pkgupdate.planning.package_plan import PackagePlan
     from pkgupdate.planning.update_options import UpdateOptions
     from pkgupdate.upstream.commits import Commit
 

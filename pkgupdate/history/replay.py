@@ -37,6 +37,7 @@ from pkgupdate.planning.refusals import check_package, require_clean_work_tree
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.repository import path_in_repository
+from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -51,7 +52,7 @@ class Replay:
 
     changes: list[FileChange] = field(default_factory=list)
     decisions: list[Decision] = field(default_factory=list)
-    notes: list[str] = field(default_factory=list)
+    notes: list[NamedNote] = field(default_factory=list)
     warnings: list[MergeWarning] = field(default_factory=list, kw_only=True)
 
 
@@ -149,7 +150,7 @@ class _Replayer:
         return merge_trees(sides, policy=policy, schema_entries=self.options.schema_entries)
 
     def _add_note(self, text: str) -> None:
-        self.result.notes.append(printable(text))
+        self.result.notes.append(NamedNote(Note.REPLAYED, printable(text)))
 
 
 def _cherry_pick_base(pick: _Pick, current: Tree) -> Tree:

@@ -56,6 +56,7 @@ from pkgupdate.report.report import (
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.repository import path_in_repository
+from pkgupdate.verdict.notes import NamedNote
 
 if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
@@ -223,7 +224,7 @@ class Walk:
         if not self.dry_run:
             save_walk_progress(self.root, self.state)
 
-    def report(self, notes: Sequence[str], next_steps: Iterable[str]) -> Report:
+    def report(self, notes: Sequence[NamedNote], next_steps: Iterable[str]) -> Report:
         """Combine the reports of all steps."""
         first, last = self.reports[0], self.reports[-1]
         done = [
@@ -250,7 +251,7 @@ class Walk:
             notes=(*dict.fromkeys(n for report in self.reports for n in report.notes), *notes),
             warnings=tuple(dict.fromkeys(w for report in self.reports for w in report.warnings)),
             review_reasons=tuple(dict.fromkeys(r for one in done for r in one.review_reasons)),
-            waived=(done or [first])[-1].waived,
+            subpackage_steps=tuple(step for one in done for step in one.subpackage_steps),
             builds=final_build_results(report.builds for report in self.reports),
             next_steps=tuple(next_steps),
             dry_run=self.dry_run,

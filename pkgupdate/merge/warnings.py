@@ -45,12 +45,6 @@ HINTS: Final = {
 }
 """The name of every check, with its default remedy. Reports list warnings in this order."""
 
-NEW_PRIVILEGES: Final = "new-privileges"
-MAJOR_VERSION: Final = "major-version"
-NOT_CHECKED: Final = "not-checked"
-REVIEW_REASONS: Final = (NEW_PRIVILEGES, MAJOR_VERSION, NOT_CHECKED)
-"""Reasons for a review that are not warnings. A policy can waive them, but only by name."""
-
 
 class MergeWarning(NamedTuple):
     """One finding of a check. It never holds a value of a Secret.
@@ -92,19 +86,6 @@ def apply_warning_rules(warnings: Iterable[MergeWarning], policy: Policy) -> lis
             message, hint = redact(warning.message), warning.hint or HINTS.get(warning.check, "")
             kept.append(warning._replace(message=message, hint=hint, is_fatal=then == "fail"))
     return kept
-
-
-def not_checked(message: str) -> MergeWarning:
-    """Return the reason that some part of an update could not be checked."""
-    return MergeWarning(NOT_CHECKED, "", "", (), message)
-
-
-def is_waived(reason: str, policy: Policy, resource: str = "", file: str = "") -> bool:
-    """Return whether the policy waives a reason for a review. `check: "*"` does not."""
-    for rule in policy.warning_rules:
-        if rule.check == reason and rule.target.names(resource, file):
-            return rule.then == "ignore"
-    return False
 
 
 def is_ignored_everywhere(check: str, policy: Policy) -> bool:

@@ -24,6 +24,7 @@ from pkgupdate.planning.update import Merge, run_update
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.write_file import store_schema
 from pkgupdate.report.report import PackageReport, Report, report_plan
+from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.review.deciding import Review
@@ -71,7 +72,9 @@ def plan_packages(
         plan, error, protected = run_update(
             root, config, plan_with_choices, ask=prompt_for_plan, dry_run=True
         )
-        plan.notes += (f"the plan protects {place}" for place in protected)
+        plan.notes += (
+            NamedNote(Note.PROTECTION_ADDED, f"the plan protects {place}") for place in protected
+        )
         steps = [apply_plan_command(output)] if plan.changes and not targets.are_many else []
         report = ui.add_upstream_data(
             report_plan("plan", plan, dry_run=True, next_steps=steps), plan, update_options()
@@ -121,7 +124,7 @@ def _incremental_merger(
 
 def apply_stored_plan(
     folder: Path, report: Report, commits: UpdateOptions | None
-) -> tuple[str, ...]:
+) -> tuple[NamedNote, ...]:
     """Write a stored plan and return notes. With `commits`, also commit it."""
     if commits:
         from pkgupdate.git.commit import (
@@ -146,7 +149,8 @@ def apply_stored_plan(
         return ()
     done = report._replace(command="update", dry_run=False)
     message = commit_message([done], [read_changelog(report.packages, commits)])
-    return (f"committed as {commit_updates({folder: report.changes}, message)[:12]}",)
+    commit = commit_updates({folder: report.changes}, message)
+    return (NamedNote(Note.COMMITTED, f"committed as {commit[:12]}"),)
 
 
 def _adds_markers(change: FileChange) -> bool:

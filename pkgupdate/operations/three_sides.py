@@ -22,6 +22,7 @@ from pkgupdate.package.tree import (
 )
 from pkgupdate.planning.write_file import write_file
 from pkgupdate.util.limits import read_limited
+from pkgupdate.verdict.notes import NamedNote, Note
 
 STDOUT = "-"
 _PIPED = "stdin.yaml"
@@ -48,7 +49,7 @@ class ThreeSides:
             lambda path: path if path and path.exists() and not _is_null_path(path) else None
         )
         self.notes = [
-            f"{path} does not exist and is treated as empty"
+            NamedNote(Note.MISSING_SIDE, f"{path} does not exist and is treated as empty")
             for path, found in zip(given, here, strict=True)
             if path and found is None and not _is_null_path(path)
         ]

@@ -23,6 +23,7 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.report.report import Item, PackageReport, Report, report_plan
 from pkgupdate.settings.config import Config
 from pkgupdate.util.repository import find_repository
+from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.operations.frontend import Frontend
@@ -125,13 +126,16 @@ class PackageUpdates:
         def commit_result(result: UpdateResult) -> None:
             nonlocal items
             plan = result.plan
-            plan.notes += (f"now protected: {place}" for place in result.protected)
+            plan.notes += (
+                NamedNote(Note.PROTECTION_ADDED, f"now protected: {place}")
+                for place in result.protected
+            )
             save_walk_progress(root, None)
             if self.commit and plan.changes and not (self.one_commit and self.targets.are_many):
                 committed = report_plan("update", plan)
                 items = committed.items
                 commit = _commit_written_updates([(plan, options)], [committed])
-                plan.notes.append(f"committed as {commit}")
+                plan.notes.append(NamedNote(Note.COMMITTED, f"committed as {commit}"))
 
         if self.commit:
             _check_commit(root, options)

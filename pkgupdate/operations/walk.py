@@ -40,6 +40,7 @@ from pkgupdate.report.report import PackageReport
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import Config
 from pkgupdate.upstream.refs import ResolvedRef
+from pkgupdate.verdict.notes import NamedNote, Note
 
 
 def targets_with_stopped_walk(targets: Targets) -> Targets:
@@ -136,7 +137,7 @@ def update_stepwise(
             hint="use either --walk or --conflict-markers",
         )
     error: PkgUpdateError | None = None
-    notes: list[str] = []
+    notes: list[NamedNote] = []
     with (
         Repositories.borrow_or_open(repositories, options) as opened,
         nullcontext(notes) if dry_run else lock_and_recover(root) as notes,
@@ -174,7 +175,7 @@ def update_stepwise(
         try:
             is_finished = walk.merge_all_steps()
             if is_finished and walk.has_commits and not dry_run:
-                notes += _squash_notes(walk)
+                notes += (NamedNote(Note.DIFFERS_FROM_SQUASH, text) for text in _squash_notes(walk))
         except PkgUpdateError as failure:
             if not walk.reports:
                 raise

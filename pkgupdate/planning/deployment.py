@@ -104,6 +104,7 @@ def check_in_repository(
         planned.warnings,
         is_enabled=bool(options.build),
         builds_all=options.build_all,
+        is_strict=options.is_strict,
     )
 
 

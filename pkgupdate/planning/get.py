@@ -11,7 +11,6 @@ from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING
 
-from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import ApplyError, DocumentError, PackageError, PolicyError, UpstreamError
 from pkgupdate.journal import system_calls
 from pkgupdate.journal.folder import Folder, Found, open_directory
@@ -27,9 +26,10 @@ from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.customizing.package_rules import record_rules
+from pkgupdate.planning.package_plan import PackagePlan
 from pkgupdate.planning.package_walk import NestedPackages
 from pkgupdate.planning.plan import Plan, lfs_notes
-from pkgupdate.planning.planner import PackagePlan, Planner, ref_to_record
+from pkgupdate.planning.planner import Planner
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, find_strategy
@@ -37,11 +37,13 @@ from pkgupdate.planning.tracking.linked_files import with_linked_files
 from pkgupdate.planning.tracking.views import record_git_upstream, upstream_view
 from pkgupdate.planning.trees import CommitTree, Workspace
 from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.versions.locks import ref_to_record
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization, inherited_rules
 from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY, is_policy_file, read_policy_files
 from pkgupdate.upstream.address import Address, move_path_prefix_into_ref
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -75,7 +77,7 @@ def get_package(
         _check_checkout(root)
         with Repositories(options) as repositories:
             plan = _plan_new_package(address, root, workspace, repositories, options, where)
-        _drop_upstream_rules(workspace, plan)
+        _drop_upstream_settings(workspace, plan)
         _check_filter(workspace, where)
         if for_deployment:
             _set_package_context_name(workspace, root.name)
@@ -84,7 +86,8 @@ def get_package(
     plan.notes.extend(lfs_notes(plan.changes))
     is_inside = dest and root != dest.absolute() and not (dest / KPTFILE).exists()
     if is_inside and any(file.suffix in MANIFEST_SUFFIXES for file in root.parent.iterdir()):
-        plan.notes.append(f"{dest} already has manifests; {_adopt_hint(root.parent, address)}")
+        text = f"{dest} already has manifests; {_adopt_hint(root.parent, address)}"
+        plan.notes.append(NamedNote(Note.DESTINATION, text))
     return plan
 
 
@@ -111,11 +114,12 @@ def get_snapshot(
         _check_checkout(root)
         planner = Planner(workspace, repositories, options)
         plan = Plan(root, [planner.plan_package("", ref=ref)], workspace.changes(), planner.notes)
-        _drop_upstream_rules(workspace, plan)
+        _drop_upstream_settings(workspace, plan)
         _check_filter(workspace, where)
         _write_new_package(root, plan.changes)
     if address.userinfo:
-        plan.notes.append("the credentials are not stored; for updates, put them in ~/.netrc")
+        text = "the credentials are not stored; for updates, put them in ~/.netrc"
+        plan.notes.append(NamedNote(Note.CREDENTIALS_NOT_STORED, text))
     return plan
 
 
@@ -125,21 +129,26 @@ def _with_inherited_rules(options: UpdateOptions, root: Path) -> UpdateOptions:
     return options._replace(customize=rules)
 
 
-def _drop_upstream_rules(workspace: Workspace, plan: Plan) -> None:
-    """Remove `customize` from fetched policy files: it could override the repository's mirror."""
+def _drop_upstream_settings(workspace: Workspace, plan: Plan) -> None:
+    """Keep only those settings of fetched policy files that make updates stricter."""
     for path in list(filter(is_policy_file, workspace)):
-        content = workspace.read(path)
-        if not workspace.entry(path).kind.is_file or "customize" not in decode_lenient(content):
+        if not workspace.entry(path).kind.is_file:
             continue
-        from pkgupdate.settings.customization_edit import without_rules
+        from pkgupdate.settings.customization_edit import without_keys
+        from pkgupdate.settings.strictness import lenient_keys
 
+        content = workspace.read(path)
         with suppress(DocumentError, PolicyError):  # an unreadable policy has no effect
-            if (rest := without_rules(content, path)) != content:
-                workspace.rewrite_file(path, rest)
+            if keys := lenient_keys(content, path):
+                workspace.rewrite_file(path, without_keys(content, path, keys))
                 plan.changes[:] = workspace.changes()
-                plan.notes.append(
-                    f"upstream's `customize` rules in {printable(path)} were left out"
+                what = (
+                    "`customize` rules"
+                    if keys == ["customize"]
+                    else f"settings ({', '.join(keys)})"
                 )
+                text = printable(f"upstream's {what} in {path} were left out")
+                plan.notes.append(NamedNote(Note.UPSTREAM_SETTINGS_LEFT_OUT, text))
 
 
 def _check_filter(workspace: Workspace, where: str) -> None:
@@ -295,13 +304,15 @@ def _plan_new_package(
 
         planner.notes += unfiltered_notes(sides.upstream, sides.upstream.entries.keys())
     if repo != address.repo:
-        planner.notes.append(
+        planner.note(
+            Note.CREDENTIALS_NOT_STORED,
             "the credentials in the address are not stored; "
-            "for updates, use a Git credential helper"
+            "for updates, use a Git credential helper",
         )
     if (root.parent / KPTFILE).is_file():
-        planner.notes.append(
-            f"{root.parent.name} is also a package, so {root.name} is now its subpackage"
+        planner.note(
+            Note.DESTINATION,
+            f"{root.parent.name} is also a package, so {root.name} is now its subpackage",
         )
     walk = NestedPackages(planner, strategy=options.strategy, recurse=options.recurse)
     if options.recurse:
@@ -311,7 +322,7 @@ def _plan_new_package(
 
 def _copy_with_rules(
     sides: Sides[Tree], settings: MergeSettings, rules: Customization | None
-) -> tuple[PackageMerge, list[str], list[MergeWarning]]:
+) -> tuple[PackageMerge, list[NamedNote], list[MergeWarning]]:
     """Merge upstream into an empty package. Returns notes and warnings about the rules too."""
     if not rules:
         return resource_merge(sides, settings), [], []
@@ -321,7 +332,8 @@ def _copy_with_rules(
     merged = resource_merge(sides._replace(upstream=customized.upstream), settings)
     merged.changes = customized.finish(merged.changes)
     warnings = apply_warning_rules(customized.warnings(merged), settings.policy)
-    notes = [f"rule now applied: {printable(rule)}" for rule in rules.describe()]
+    texts = (f"rule now applied: {printable(rule)}" for rule in rules.describe())
+    notes = [NamedNote(Note.RULES_CHANGED, text) for text in texts]
     return merged, [*notes, *customized.notes(merged.changes)], warnings
 
 

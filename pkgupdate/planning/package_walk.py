@@ -29,10 +29,12 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.model.subpackages import kptfile_dirs, package_dirs
 from pkgupdate.package.tree import Tree
-from pkgupdate.planning.planner import PackagePlan, Planner
+from pkgupdate.planning.package_plan import PackagePlan
+from pkgupdate.planning.planner import Planner
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.remote import parse_remote, same_repo
+from pkgupdate.verdict.notes import Note
 
 MAX_PACKAGES: Final = 1000
 """The limit per run, which guards against endlessly nested packages."""
@@ -138,7 +140,8 @@ class NestedPackages:
             self._note_skipped(directory, e.why or e.what)
             return
         if kptfile.stores_base:
-            self._note_skipped(directory, "its source is not Git, so it is updated separately")
+            why = "its source is not Git, so it is updated separately"
+            self._note_skipped(directory, why, Note.SUBPACKAGE_IS_INDEPENDENT)
         elif kptfile.lock is None and any(outer.is_same_package(follows) for outer in around):
             self._note_skipped(directory, "it would contain itself")
         elif _introduces_local_path(follows, around[-1].follows, on_disk):
@@ -153,8 +156,10 @@ class NestedPackages:
             ref, strategy = (leader.new_ref, self._strategy) if leader else (None, None)
             self._plan_package(directory, ref, strategy, around)
 
-    def _note_skipped(self, directory: str, why: str) -> None:
-        self._planner.notes.append(f"{printable(directory)} is not fetched: {why}")
+    def _note_skipped(
+        self, directory: str, why: str, name: Note = Note.SUBPACKAGE_NOT_FETCHED
+    ) -> None:
+        self._planner.note(name, f"{printable(directory)} is not fetched: {why}")
 
     def _find_subpackages(self, directory: str) -> dict[str, bool]:
         return package_dirs(self._planner.workspace.tree(directory))
@@ -173,9 +178,10 @@ class NestedPackages:
         )
         for sub in found:
             if (folder := sub.rpartition("/")[0]) in gone:
-                self._planner.notes.append(
+                self._planner.note(
+                    Note.SUBPACKAGE_LEFT_BEHIND,
                     f"{printable(path_in(directory, sub))} stays where it is; "
-                    f"upstream has nothing in {printable(path_in(directory, folder))} any more"
+                    f"upstream has nothing in {printable(path_in(directory, folder))} any more",
                 )
             here, there = (_upstream_and_lock(tree, sub) for tree in (sides.local, sides.upstream))
             if sub in changed and here and here[0]:
@@ -183,9 +189,10 @@ class NestedPackages:
                 if there:
                     other = format_upstream(there[0]) if there[0] else "a dependent subpackage"
                     end = f"which has {other} there"
-                self._planner.notes.append(
+                self._planner.note(
+                    Note.SUBPACKAGE_IS_INDEPENDENT,
                     f"{printable(path_in(directory, sub))} follows {format_upstream(here[0])}; "
-                    f"it was not merged with its parent package, {end}"
+                    f"it was not merged with its parent package, {end}",
                 )
         return found
 

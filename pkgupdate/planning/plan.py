@@ -16,7 +16,7 @@ from pkgupdate.journal.state import (
     require_no_unfinished_change,
 )
 from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error, not_checked
+from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
 from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
@@ -27,17 +27,23 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import is_policy_file
 from pkgupdate.util.preload import preload
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.reasons import WAIVABLE, ReasonName
+from pkgupdate.verdict.rules import VerdictRules
+from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
     from pkgupdate.builds.outcome import Build
     from pkgupdate.document.values import MaybeValue
+    from pkgupdate.functions.kpt_render import RenderSettings
     from pkgupdate.kptfile.kptfile import Kptfile
     from pkgupdate.merge.decisions import Decision, DecisionKey
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
     from pkgupdate.planning.deployment import PlannedFiles
-    from pkgupdate.planning.planner import Narrow, PackagePlan
+    from pkgupdate.planning.merging import Narrow
+    from pkgupdate.planning.package_plan import PackagePlan
     from pkgupdate.planning.repositories import Repositories
 
 
@@ -51,19 +57,25 @@ class Plan:
     notes: messages for the user that are not merge decisions.
     is_rendered: whether any pipeline function ran.
     builds: the kustomizations that the update affects.
-    review_reasons: new privileges, and what could not be checked. They are not warnings.
-    waived: the names of the reasons for a review that the policy waives for the whole package.
+    review_reasons: the findings that only matter to the verdict, such as new privileges.
+    subpackage_steps: the subpackages whose lock changes, also if only their parent moves them.
     """
 
     root: Path
     packages: list[PackagePlan] = field(default_factory=list)
     changes: list[FileChange] = field(default_factory=list)
-    notes: list[str] = field(default_factory=list)
+    notes: list[NamedNote] = field(default_factory=list)
     is_rendered: bool = False
     skipped_functions: list[str] = field(default_factory=list, kw_only=True)
     builds: list[Build] = field(default_factory=list, kw_only=True)
     review_reasons: list[MergeWarning] = field(default_factory=list, kw_only=True)
-    waived: tuple[str, ...] = field(default=(), kw_only=True)
+    subpackage_steps: list[VersionStep] = field(default_factory=list, kw_only=True)
+    verdict_rules: VerdictRules = field(default_factory=VerdictRules, kw_only=True)
+
+    @property
+    def waived(self) -> tuple[str, ...]:
+        """The names of the reasons for a review that the policy waives for the whole package."""
+        return tuple(filter(self.verdict_rules.waives, WAIVABLE))
 
     @property
     def decisions(self) -> list[Decision]:
@@ -216,57 +228,53 @@ def plan_tree(
         planner = Planner(workspace, opened, options, narrow)
         walk = NestedPackages(planner, strategy=options.strategy, recurse=options.recurse)
         walk.plan_update(options.ref or ref_in_range(planner.kptfile(""), options, opened))
-        plan = Plan(Path(), walk.plans, [], planner.notes)
+        plan = Plan(Path(), walk.plans, [], planner.notes, verdict_rules=options.verdict_rules)
         if options.render:
-            from pkgupdate.functions.kpt_render import run_pipelines
-
-            rendering = run_pipelines(workspace.tree(""), options.render)
-            workspace.add_changes("", rendering.changes)
-            plan.notes += rendering.notes
-            plan.is_rendered = bool(rendering.ran)
-            plan.skipped_functions = rendering.left_out
-            if rendering.ran and not rendering.left_out:
-                for package in plan.packages:
-                    package.warnings = [w for w in package.warnings if w.check != "render-pending"]
+            _run_pipelines(plan, workspace, options.render)
         plan.changes = workspace.changes()
         _withhold_policy_changes(plan, tree, has_policy=options.has_policy)
         _store_remembered_rules(plan, tree)
-        plan.notes += lfs_notes(plan.changes)
         if plan.changes:
-            _check_policy(plan, tree, options)
-        if _changes_content(plan):
-            from pkgupdate.planning.deployment import render_warnings
-
-            plan.packages[0].warnings += render_warnings(workspace, tree, plan.warnings, options)
-        if any(positional_segments(target.path) for target in options.policy.protected):
-            from pkgupdate.planning.policy.protected_positions import displaced_protection_notes
-
-            plan.notes += displaced_protection_notes(options.policy.protected, plan.changes)
-        if plan.changes:
-            _add_review_reasons(plan, workspace, options)
+            _check_changes(plan, workspace, tree, options)
         return plan
 
 
-def _check_policy(plan: Plan, local: Tree, options: UpdateOptions) -> None:
+def _run_pipelines(plan: Plan, workspace: Workspace, settings: RenderSettings) -> None:
+    from pkgupdate.functions.kpt_render import run_pipelines
+
+    rendering = run_pipelines(workspace.tree(""), settings)
+    workspace.add_changes("", rendering.changes)
+    plan.notes += rendering.notes
+    plan.is_rendered = bool(rendering.ran)
+    plan.skipped_functions = rendering.left_out
+    if rendering.ran and not rendering.left_out:
+        for package in plan.packages:
+            package.warnings = [w for w in package.warnings if w.check != "render-pending"]
+
+
+def _check_changes(plan: Plan, workspace: Workspace, local: Tree, options: UpdateOptions) -> None:
+    """Add the notes, warnings and findings that concern the update as a whole."""
     from pkgupdate.planning.policy.policy_notes import ineffective_policy_notes
+    from pkgupdate.planning.review_reasons import findings_of_changes, subpackage_steps
 
-    inputs = local, plan.changes, plan.decisions, options
-    notes = list(ineffective_policy_notes(*inputs))
-    plan.notes += notes
-    # Nobody reads the notes of an update that is merged automatically.
-    if notes and any(ineffective_policy_notes(*inputs, only_mistakes=True)):
-        plan.review_reasons.append(not_checked("a protection or policy has no effect"))
+    plan.notes += lfs_notes(plan.changes)
+    plan.notes += ineffective_policy_notes(local, plan.changes, plan.decisions, options)
+    if _changes_content(plan):
+        from pkgupdate.planning.deployment import render_warnings
 
+        plan.packages[0].warnings += render_warnings(workspace, local, plan.warnings, options)
+    if any(positional_segments(target.path) for target in options.policy.protected):
+        from pkgupdate.planning.policy.protected_positions import displaced_protection_notes
 
-def _add_review_reasons(plan: Plan, workspace: Workspace, options: UpdateOptions) -> None:
-    from pkgupdate.planning import review_reasons
-
-    reasons = review_reasons.privileges_of_changes(plan.changes, lambda: workspace.tree(""))
-    for function in plan.skipped_functions:
-        reasons.append(not_checked(f"the function {function} did not run"))
-    reasons += plan.review_reasons
-    plan.review_reasons = review_reasons.without_waived(reasons, options.policy)
-    plan.waived = review_reasons.waived_everywhere(options.policy)
+        plan.notes += displaced_protection_notes(options.policy.protected, plan.changes)
+    from_upstream = plan.packages[0].upstream_settings
+    if from_upstream.waives_itself:
+        plan.verdict_rules = plan.verdict_rules.without_waivers_of(ReasonName.UPSTREAM_POLICY)
+    findings = findings_of_changes(
+        plan.changes, lambda: workspace.tree(""), is_strict=options.is_strict
+    )
+    plan.review_reasons = plan.verdict_rules.without_waived([*findings, *from_upstream.findings])
+    plan.subpackage_steps = list(subpackage_steps(plan.changes, plan.packages))
 
 
 def plan_in_checkout(
@@ -320,9 +328,11 @@ def plan_and_build(
             plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
             plan.builds = report.builds
             plan.notes += report.notes
-            # A build repeats the privileges that its files already showed.
-            known = {reason.file for reason in plan.review_reasons if reason.file}
-            plan.review_reasons += [r for r in report.review_reasons if r.file not in known]
+            # A build repeats what its files already showed.
+            known = {(reason.check, reason.file) for reason in plan.review_reasons}
+            plan.review_reasons += [
+                r for r in report.review_reasons if (r.check, r.file) not in known
+            ]
     return plan
 
 
@@ -336,11 +346,12 @@ def ref_in_range(kptfile: Kptfile, options: UpdateOptions, opened: Repositories)
     return newer_in_range(options.range, *sections, opened, prereleases=options.prereleases)
 
 
-def lfs_notes(changes: list[FileChange]) -> Iterator[str]:
+def lfs_notes(changes: list[FileChange]) -> Iterator[NamedNote]:
     """Name the Git LFS pointers among the written files."""
     for change in changes:
         if change.after and is_lfs_pointer(change.after.content):
-            yield f"{printable(change.path)} is a Git LFS pointer; its content is not fetched"
+            text = f"{printable(change.path)} is a Git LFS pointer; its content is not fetched"
+            yield NamedNote(Note.LFS_POINTER, text)
 
 
 def _withhold_policy_changes(plan: Plan, local: Tree, *, has_policy: bool) -> None:
@@ -393,7 +404,7 @@ def apply_plan(plan: Plan, *, is_step: bool = False) -> None:
 
 
 @contextmanager
-def lock_and_recover(root: Path) -> Iterator[list[str]]:
+def lock_and_recover(root: Path) -> Iterator[list[NamedNote]]:
     """Lock the package, recover any interrupted update, and yield notes about the recovery.
 
     Raises ApplyError `package-locked`, and what `journal.recover` raises.
@@ -405,7 +416,8 @@ def lock_and_recover(root: Path) -> Iterator[list[str]]:
             from pkgupdate.journal.journal import recover
 
             recovered = recover(root)
-        yield [f"an earlier update was interrupted; it was {recovered} first"] if recovered else []
+        text = f"an earlier update was interrupted; it was {recovered} first"
+        yield [NamedNote(Note.RECOVERED, text)] if recovered else []
 
 
 def _changes_content(plan: Plan) -> bool:

@@ -26,6 +26,7 @@ from pkgupdate.sources.source import Download, Files, bad_content_error
 from pkgupdate.upstream.address import check_ref
 from pkgupdate.upstream.versions import LATEST, higher_version
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.notes import NamedNote, Note
 
 UNVERSIONED: Final = "unversioned"
 _LISTED: Final = 8
@@ -39,7 +40,7 @@ class Snapshot(NamedTuple):
     old: Base
     new: Base
     tracking: dict[str, str]
-    notes: list[str]
+    notes: list[NamedNote]
     warnings: Sequence[MergeWarning] = ()
 
 
@@ -71,9 +72,8 @@ def fetch_non_git_versions(
         and ref in (None, LATEST, old.version)
     ):
         same = MemoryTree(masker.restore_secrets(old.files, local))
-        return Snapshot(
-            same, same, old, old, tracking, ["this package is generated; update it with --from"]
-        )
+        note = NamedNote(Note.NEEDS_GENERATOR, "this package is generated; update it with --from")
+        return Snapshot(same, same, old, old, tracking, [note])
     version = follows.ref
     if ref:
         check_ref(ref)
@@ -116,7 +116,7 @@ def fetch_non_git_versions(
 
 
 class _Findings(NamedTuple):
-    notes: list[str]
+    notes: list[NamedNote]
     warnings: list[MergeWarning]
 
 
@@ -150,23 +150,26 @@ def _upstream_files(
         files, second, previous, own, download.passwords
     )
     if kept:
-        notes.append(
-            f"generated values were kept (--rotate replaces them): {_abbreviate_names(kept)}"
-        )
-    if new:
-        caveat = "; if they depend on kept ones, as a certificate does on its CA, use --rotate"
-        notes.append(f"newly generated values: {_abbreviate_names(new)}{caveat if kept else ''}")
+        text = f"generated values were kept (--rotate replaces them): {_abbreviate_names(kept)}"
+        notes.append(NamedNote(Note.GENERATED_VALUES_KEPT, text))
+    text = f"newly generated values: {_abbreviate_names(new)}"
+    if new and kept:
+        caveat = "if they depend on kept ones, as a certificate does on its CA, use --rotate"
+        notes.append(NamedNote(Note.GENERATED_VALUES_MIXED, f"{text}; {caveat}"))
+    elif new:
+        notes.append(NamedNote(Note.GENERATED_VALUES_ADDED, text))
     is_first_fetch = not old.files and own.keys() <= {KPTFILE}
     if new and is_first_fetch and download.helm:
-        notes.append(
+        text = (
             "applying this over a live Helm release replaces its generated values. To keep them, "
             "save `helm get manifest RELEASE` in the folder, and run `pkgupdate adopt --chart`"
         )
+        notes.append(NamedNote(Note.LIVE_RELEASE_HAS_OTHER_VALUES, text))
     return files, _Findings(notes, warnings)
 
 
 def _check_unused_helm_values(
-    download: Download, locked: str, fetch: Callable[[str], Download], notes: list[str]
+    download: Download, locked: str, fetch: Callable[[str], Download], notes: list[NamedNote]
 ) -> list[MergeWarning]:
     """Warn about the unused values that the locked chart read, and add a note about the rest."""
     from pkgupdate.sources.helm_findings import dropped_value_warning, unused_value_names
@@ -178,9 +181,8 @@ def _check_unused_helm_values(
             unread = {value.keys for value in fetch(locked).unused}
         dropped = [value for value in download.unused if value.keys not in unread]
     if others := [value for value in download.unused if value not in dropped]:
-        notes.append(
-            f"these values have no effect: {_abbreviate_names(unused_value_names(others))}"
-        )
+        text = f"these values have no effect: {_abbreviate_names(unused_value_names(others))}"
+        notes.append(NamedNote(Note.VALUES_WITHOUT_EFFECT, text))
     return [dropped_value_warning(value, download.version) for value in dropped]
 
 
@@ -262,13 +264,15 @@ def _abbreviate_names(names: Iterable[str]) -> str:
     return abbreviate_names(list(dict.fromkeys(names)), most=_LISTED)
 
 
-def _version_warnings(old: Base, new: Base, given: SourceInput) -> Iterator[str]:
+def _version_warnings(old: Base, new: Base, given: SourceInput) -> Iterator[NamedNote]:
     if len(given.paths) == 1 and not given.rotate:
         before, now = find_placeholders(old.files), find_placeholders(new.files)
         if before - now and now - before:
-            yield (
+            yield NamedNote(
+                Note.SECRET_VALUES_CHANGED,
                 "secret values changed. If the generator makes them at random, "
-                "pass two runs (--from A --from B) to keep the current ones"
+                "pass two runs (--from A --from B) to keep the current ones",
             )
     if higher_version(new.version, old.version) == old.version:
-        yield f"this downgrades from {printable(old.version)} to {printable(new.version)}"
+        text = f"this downgrades from {printable(old.version)} to {printable(new.version)}"
+        yield NamedNote(Note.DOWNGRADE, text)

@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import encode_like_previous
 from pkgupdate.errors import UpstreamError
-from pkgupdate.kptfile import is_kptfile
+from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import (
@@ -169,6 +170,11 @@ class Workspace:
         """All paths."""
         yield from (path for path in self._base.entries if path not in self._planned)
         yield from (path for path, state in self._planned.items() if state is not None)
+
+    def kptfile(self, directory: str) -> Kptfile:
+        """Read the planned Kptfile in a directory. Raises PackageError `kptfile-broken`."""
+        path = path_in(directory, KPTFILE)
+        return read_kptfile(self.read(path), path)
 
     def read_from_disk(self, path: str) -> bytes | None:
         """Return a file's content before any planned change; None if it did not exist."""

@@ -19,6 +19,7 @@ from pkgupdate.planning.plan import Plan, apply_plan, lock_and_recover
 from pkgupdate.planning.policy.policies import add_protection_changes
 from pkgupdate.planning.refusals import collisions_error
 from pkgupdate.settings.config import Config
+from pkgupdate.verdict.notes import NamedNote
 
 Merge = Callable[[Choices], Plan]
 """Plans the update with the given answers to collisions."""
@@ -47,7 +48,7 @@ def run_update(
     dry_run: bool = False,
 ) -> UpdateResult:
     """Update one package atomically. A refusal or a failed commit is returned, not raised."""
-    with nullcontext(list[str]()) if dry_run else lock_and_recover(root) as notes:
+    with nullcontext(list[NamedNote]()) if dry_run else lock_and_recover(root) as notes:
         result = plan_and_ask(root, config, merge, ask, on_collisions)
         result.plan.notes[:0] = notes
         if dry_run or result.error:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pkgupdate.errors import UsageError
 from pkgupdate.merge.policy import Policy
+from pkgupdate.verdict.rules import VerdictRules
 
 if TYPE_CHECKING:
     from pkgupdate.functions.kpt_render import RenderSettings
@@ -81,6 +82,7 @@ class UpdateOptions(NamedTuple):
     remember: infer further rules from the copy, and store them in its policy file.
     policy_files: where the protections come from, for notes about those that match nothing.
     is_one_of_several: the run has other packages, to which a protection may belong.
+    is_strict: the setting `verdict` is `strict`.
     """
 
     ref: str | None = None
@@ -123,6 +125,12 @@ class UpdateOptions(NamedTuple):
     policy_files: Sequence[SettingsFile] = ()
     is_one_of_several: bool = False
     build_all: bool = False
+    is_strict: bool = False
+
+    @property
+    def verdict_rules(self) -> VerdictRules:
+        """What the team has asked of the verdict."""
+        return VerdictRules(self.is_strict, self.policy.warning_rules)
 
     @classmethod
     def from_config(
@@ -157,6 +165,7 @@ class UpdateOptions(NamedTuple):
             build=config["build"],
             build_all=config["build_all"],
             customize=config.customize,
+            is_strict=config["verdict"] == "strict",
         )
 
 

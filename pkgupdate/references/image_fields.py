@@ -14,6 +14,7 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MaybeValue, Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.references.image_ref import (
+    ImageRef,
     full_name,
     has_registry,
     image_name,
@@ -25,6 +26,7 @@ from pkgupdate.util.regex import regex
 REGISTRY: Final = "registry"
 REPOSITORY: Final = "repository"
 _HAS_REPOSITORY: Final = regex(rf"{REPOSITORY}[\"']?: *[\"']?\w")
+_WORD_WITH_TAG: Final = regex(r"(?<![^\s\"'\[,])[\w.=-]++(?::\d++)?/[\w./-]++:[\w.@:-]++")
 _PROSE: Final = regex(
     r"(?m)^([ \t]*)(?:#.*|description:[ \t]+\S.*(?:\n(?:\1[ \t]+\S.*|[ \t\r]*$))*+)"
 )
@@ -72,6 +74,15 @@ def container_images(texts: Iterable[str]) -> set[str]:
     return {
         image_name(image) for text in texts for image in _scan_images(_PROSE.sub("", text), keys)
     }
+
+
+def tagged_images(text: str) -> list[ImageRef]:
+    """Return the images with a tag in a YAML text, also those in flags and variables."""
+    text = _PROSE.sub("", text)
+    in_fields = _scan_images(text, profiles.names("images", "reference"))
+    elsewhere = (split_prefixed_image(word)[1] for word in _WORD_WITH_TAG.findall(text))
+    images = map(parse_image, dict.fromkeys((*in_fields, *elsewhere)))
+    return [image for image in images if image and image.tag]
 
 
 def referenced_images(text: str) -> set[str]:

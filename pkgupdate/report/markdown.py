@@ -42,12 +42,13 @@ from pkgupdate.report.report import (
     package_line,
     step_text,
 )
-from pkgupdate.report.verdict import UpdateVerdict, decide_verdict, shows_verdict
+from pkgupdate.report.verdict import decide_verdict, shows_verdict
 from pkgupdate.report.warnings import group_warnings
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.remote import Remote, parse_remote
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.regex import regex
+from pkgupdate.verdict.decide import UpdateVerdict
 
 _VALUES_WIDTH: Final = 120
 """The character budget for the two values of a change."""

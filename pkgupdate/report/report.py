@@ -11,13 +11,16 @@ from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import MergeWarning, not_checked
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.report.display import WHOLE, count, one_line
 from pkgupdate.report.message import DOCUMENT, decision_message, is_breaking_crd_change, winner_name
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import printable, redact
 from pkgupdate.upstream.refs import is_commit_id
 from pkgupdate.util.repository import path_in_repository
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.reasons import ReasonName, review_finding
+from pkgupdate.verdict.rules import VerdictRules
 
 if TYPE_CHECKING:
     from pkgupdate.builds.outcome import Build
@@ -28,6 +31,8 @@ if TYPE_CHECKING:
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.plan import Plan
     from pkgupdate.upstream.commits import Commit
+    from pkgupdate.verdict.decide import UpdateVerdict
+    from pkgupdate.verdict.versions import VersionStep
 
 Changelog: TypeAlias = "Mapping[str, Sequence[Commit]]"
 """Upstream's commits, newest first, by the directory of the package."""
@@ -52,7 +57,7 @@ class PackageLine(NamedTuple):
     directory: relative to the root package, empty for that one.
     from_ref, from_commit: what was last fetched (empty: never fetched).
     newer: a later version, if the package is up to date. has_new_values: its Helm values changed.
-    may_be_outdated: its tag cannot be compared with the others.
+    may_be_outdated: its tag cannot be compared with the others. from_version: as in `PackagePlan`.
     """
 
     directory: str
@@ -67,6 +72,7 @@ class PackageLine(NamedTuple):
     newer: str = ""
     has_new_values: bool = False
     may_be_outdated: bool = False
+    from_version: str = ""
 
 
 class ReplayLine(NamedTuple):
@@ -135,14 +141,15 @@ class Report(NamedTuple):
     steps: the steps of a walk, oldest first.
     versions: upstream's trees for the HTML format, and the local tree if it is not on disk.
     totals: replaces `items` in a report that is made only for its counts.
-    review_reasons, waived: as in `Plan`. `verdict.py` reads them.
+    review_reasons, subpackage_steps, verdict_rules: as in `Plan`. `verdict.py` reads them.
+    stored_verdict: that of a saved plan, which no longer has the facts behind it.
     """
 
     command: str
     packages: tuple[PackageLine, ...] = ()
     items: tuple[Item, ...] = ()
     changes: tuple[FileChange, ...] = ()
-    notes: tuple[str, ...] = ()
+    notes: tuple[NamedNote, ...] = ()
     next_steps: tuple[str, ...] = ()
     dry_run: bool = False
     changelog: Changelog = MappingProxyType({})
@@ -154,7 +161,9 @@ class Report(NamedTuple):
     builds: tuple[Build, ...] = ()
     totals: Counter[Kind] | None = None
     review_reasons: tuple[MergeWarning, ...] = ()
-    waived: tuple[str, ...] = ()
+    subpackage_steps: tuple[VersionStep, ...] = ()
+    verdict_rules: VerdictRules = VerdictRules()
+    stored_verdict: UpdateVerdict | None = None
 
     @property
     def counts(self) -> Counter[Kind]:
@@ -399,7 +408,7 @@ def _redact_text_part(item: Item, whole: Decision, shown: Decision) -> Item:
     )
 
 
-def _images_to_mirror_note(items: Iterable[Item]) -> Iterator[str]:
+def _images_to_mirror_note(items: Iterable[Item]) -> Iterator[NamedNote]:
     """Yield a note about images that combine a local registry with a new upstream tag."""
     images: dict[str, None] = {}
     for decision in (item.decision for item in items):
@@ -408,7 +417,8 @@ def _images_to_mirror_note(items: Iterable[Item]) -> Iterator[str]:
         if is_new and isinstance(decision.result, str):
             images[decision.result] = None
     if images:
-        yield f"make sure that your registry has {', '.join(images)}"
+        text = f"make sure that your registry has {', '.join(images)}"
+        yield NamedNote(Note.IMAGES_TO_MIRROR, text)
 
 
 def make_report(
@@ -417,7 +427,7 @@ def make_report(
     changes: Iterable[FileChange],
     *,
     packages: Sequence[PackageLine] = (),
-    notes: Iterable[str] = (),
+    notes: Iterable[NamedNote] = (),
     next_steps: Sequence[str] = (),
     dry_run: bool = False,
     changelog: Changelog | None = None,
@@ -447,7 +457,7 @@ def make_report(
         tuple(p._replace(repo=redact(p.repo)) for p in packages),
         items,
         changes,
-        tuple(redact(note) for note in (*notes, *_images_to_mirror_note(items))),
+        tuple(note.with_text(redact(note)) for note in (*notes, *_images_to_mirror_note(items))),
         tuple(next_steps),
         dry_run,
         changelog or {},
@@ -474,6 +484,7 @@ def package_lines(plan: Plan) -> list[PackageLine]:
             package.newer or "",
             package.has_new_values,
             may_be_outdated=package.newer is None,
+            from_version=package.from_version,
         )
         for package in plan.packages
     ]
@@ -506,13 +517,16 @@ def report_plan(
         items=items,
     )
     return report._replace(
-        builds=tuple(plan.builds), review_reasons=tuple(plan.review_reasons), waived=plan.waived
+        builds=tuple(plan.builds),
+        review_reasons=tuple(plan.review_reasons),
+        subpackage_steps=tuple(plan.subpackage_steps),
+        verdict_rules=plan.verdict_rules,
     )
 
 
-def with_unchecked(report: Report, message: str) -> Report:
-    """Return the report with one more thing that could not be checked."""
-    return report._replace(review_reasons=(*report.review_reasons, not_checked(message)))
+def with_reason(report: Report, name: ReasonName, message: str) -> Report:
+    """Return the report with one more fact for its verdict."""
+    return report._replace(review_reasons=(*report.review_reasons, review_finding(name, message)))
 
 
 def _describe_up_to_date(plan: Plan) -> str:

@@ -38,8 +38,9 @@ from pkgupdate.report.report import (
 )
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import BY_VERBOSE, render_text_details
-from pkgupdate.report.verdict import UpdateVerdict, review_lines, shows_verdict, verdict_of_run
+from pkgupdate.report.verdict import review_lines, shows_verdict, verdict_of_run
 from pkgupdate.secrets.printable import printable, sanitize_lines
+from pkgupdate.verdict.decide import UpdateVerdict
 
 KIND: Final = "ReportList"
 _NONE: Final = "-"
@@ -86,7 +87,7 @@ def render_text(
         "\n".join([*filter(None, [page.title(head)]), *rows]),
         "\n".join(f"build {b.report_line}" for p in packages if p.report for b in p.report.builds),
         "\n".join(f"note: {note}" for note in _package_notes(packages)),
-        "\n".join(review_lines(verdict_of_run(packages) or UpdateVerdict())),
+        "\n".join(line for p in packages if p.report for line in review_lines(p.report, p.folder)),
         page.title(summary_line(packages)),
         "\n".join(f"next: {step}" for step in next_steps),
     ]

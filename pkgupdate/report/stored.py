@@ -14,12 +14,13 @@ from pkgupdate.merge.decisions import Kind, MatchedBy, Place, Rule, Ruling, Subj
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.warnings import REVIEW_REASONS, MergeWarning, not_checked
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.report.as_json import SIDES
 from pkgupdate.report.report import Item, PackageLine, Report
-from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.report.warnings import read_warning
+from pkgupdate.verdict.decide import Reason, UpdateVerdict
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.reasons import not_checked
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -39,7 +40,7 @@ def read_report(
         tuple(map(_read_package, data["packages"])),
         tuple(map(_read_item, data["decisions"])),
         tuple(changes),
-        tuple(data["notes"]),
+        tuple(NamedNote(Note.STORED, text) for text in data["notes"]),
         dry_run=True,
         directory=directory,
         warnings=tuple(map(read_warning, data.get("warnings", ()))),
@@ -49,17 +50,8 @@ def read_report(
 
 
 def _with_stored_verdict(report: Report, verdict: Mapping[str, Any]) -> Report:
-    """Restore what the verdict depends on. A reason that it lacks did not apply, or was waived."""
-    stored = [
-        MergeWarning(reason["name"], reason["file"], reason["resource"], (), reason["message"])
-        for reason in verdict["reasons"]
-    ]
-    derived = {(reason.name, reason.message) for reason in decide_verdict(report).reasons}
-    names = {reason.check for reason in stored}
-    return report._replace(
-        review_reasons=tuple(r for r in stored if (r.check, r.message) not in derived),
-        waived=tuple(name for name in REVIEW_REASONS if name not in names),
-    )
+    reasons = (Reason(*(reason[key] for key in Reason._fields)) for reason in verdict["reasons"])
+    return report._replace(stored_verdict=UpdateVerdict(tuple(reasons)))
 
 
 def _migrated(report: Report) -> Report:

@@ -100,7 +100,7 @@ def render_text(
         *render_text_details(report, page, verbose=verbose),
         _wrap_lines((f"build {build.report_line}" for build in report.builds), "", page),
         _wrap_lines((f"note: {printable(note)}" for note in report.notes), "yellow", page),
-        _wrap_lines(review_lines(decide_verdict(report)), "yellow", page),
+        _wrap_lines(review_lines(report), "yellow", page),
         _wrap_lines(_summary_lines(report, page), "bold", page),
         [Text(f"next: {step}") for step in report.next_steps],
     ]

@@ -1,14 +1,12 @@
-"""The verdict: whether an update is clean or needs a review. Every front end asks this module."""
+"""Give `verdict/` the facts of a report, and word its answer."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.warnings import MAJOR_VERSION, NEW_PRIVILEGES, NOT_CHECKED
-from pkgupdate.report.display import count
 from pkgupdate.report.report import (
     PackageLine,
     PackageReport,
@@ -16,76 +14,24 @@ from pkgupdate.report.report import (
     counts_line,
     has_nothing_to_do,
 )
-from pkgupdate.secrets.printable import printable
-from pkgupdate.upstream.refs import is_commit_id
-from pkgupdate.upstream.versions import parse_version
+from pkgupdate.verdict.decide import Facts, Reason, UpdateVerdict, combine_verdicts, decide
+from pkgupdate.verdict.reasons import ReasonName
+from pkgupdate.verdict.versions import VersionStep, version_of
 
 if TYPE_CHECKING:
     from pkgupdate.errors import PkgUpdateError
 
-CLEAN: Final = "clean"
-REVIEW: Final = "review"
-COLLISION: Final = "collision"
-WARNING: Final = "warning"
-ERROR: Final = "error"
 _UPDATE_COMMANDS: Final = ("update", "plan", "apply", "fn")
-_UNVERIFIED_BUILDS: Final = ("skipped", "broken")
-
-
-class Reason(NamedTuple):
-    """One reason for a review.
-
-    package: the directory of the package; empty for the root of the report.
-    file, resource: as in a warning; empty if the reason is about the whole package.
-    """
-
-    name: str
-    message: str
-    package: str = ""
-    file: str = ""
-    resource: str = ""
-
-    @property
-    def text(self) -> str:
-        """The location and the message on one line."""
-        where = self.resource or self.file
-        return printable(": ".join(filter(None, (self.package, where, self.message))))
-
-
-class UpdateVerdict(NamedTuple):
-    """An update is clean if there is no reason to review it."""
-
-    reasons: tuple[Reason, ...] = ()
-
-    @property
-    def status(self) -> str:
-        """`clean` or `review`."""
-        return REVIEW if self.reasons else CLEAN
-
-    @property
-    def names(self) -> list[str]:
-        """The distinct names of the reasons."""
-        return list(dict.fromkeys(reason.name for reason in self.reasons))
-
-    @property
-    def text(self) -> str:
-        """``clean``, or ``review (collision, major-version)``."""
-        return f"{REVIEW} ({', '.join(self.names)})" if self.reasons else CLEAN
-
-    @property
-    def sentence(self) -> str:
-        """The end of a summary line."""
-        return f"Verdict: {self.text}."
-
-    def of_package(self, directory: str) -> UpdateVerdict:
-        """Return the verdict of one package, without its subpackages."""
-        return UpdateVerdict(
-            tuple(reason for reason in self.reasons if reason.package == directory)
-        )
-
-    def to_json(self) -> dict[str, Any]:
-        """Return the verdict as plain data."""
-        return {"status": self.status, "reasons": [reason._asdict() for reason in self.reasons]}
+_ONLY_IN_VERDICT: Final = (
+    ReasonName.NEW_PRIVILEGES,
+    ReasonName.STRUCTURAL_CHANGE,
+    ReasonName.UNDEPLOYED,
+    ReasonName.HELD_IMAGE,
+    ReasonName.TOOL_FILE,
+    ReasonName.UPSTREAM_POLICY,
+)
+"""A text report shows the other reasons as its heading, collisions, warnings, builds and notes."""
+_ABOUT_VERSIONS: Final = (ReasonName.MAJOR_VERSION, ReasonName.MINOR_VERSION)
 
 
 def has_verdict(report: Report) -> bool:
@@ -95,31 +41,30 @@ def has_verdict(report: Report) -> bool:
 
 def decide_verdict(report: Report) -> UpdateVerdict:
     """Return the verdict of an update. It depends on nothing but the report."""
-    reasons = [*_collision_reasons(report), *_warning_reasons(report)]
-    for finding in report.review_reasons:
-        package = _owning_package(finding.file, report.packages)
-        reasons.append(
-            Reason(finding.check, finding.message, package, finding.file, finding.resource)
-        )
-    # If the policy ignores the warning, a failed build has still checked nothing.
-    warns_of_failure = any(warning.check == "build-failed" for warning in report.warnings)
-    for build in report.builds:
-        is_silent_failure = build.status == "failed" and not warns_of_failure
-        if build.status in _UNVERIFIED_BUILDS or is_silent_failure:
-            reasons.append(Reason(NOT_CHECKED, f"build {build.report_line}"))
-    for line in filter(_changes_major_version, report.packages):
-        reasons.append(Reason(MAJOR_VERSION, f"{line.from_ref} → {line.to_ref}", line.directory))
-    for line in filter(_may_change_major_version, report.packages):
-        message = f"{line.to_ref} may be a major version, since the package was at a commit"
-        reasons.append(Reason(MAJOR_VERSION, message, line.directory))
-    return UpdateVerdict(tuple(reason for reason in reasons if reason.name not in report.waived))
+    if report.stored_verdict is not None:
+        return report.stored_verdict
+    collisions = Counter(item.decision.file for item in report.items_of_kind(Kind.COLLISION))
+    if report.totals and report.totals[Kind.COLLISION]:  # such a report has no items
+        collisions[""] = report.totals[Kind.COLLISION]
+    facts = Facts(
+        packages=[line.directory for line in report.packages],
+        collisions=collisions,
+        warnings=report.warnings,
+        notes=report.notes,
+        findings=report.review_reasons,
+        builds=[(build.status, build.report_line) for build in report.builds],
+        steps=[*_version_steps(report.packages), *report.subpackage_steps],
+        delivered=[change.path for change in report.changes],
+        directory=report.directory,
+    )
+    return decide(facts, report.verdict_rules)
 
 
 def verdict_of_outcome(report: Report | None, error: PkgUpdateError | None) -> UpdateVerdict:
     """Return the verdict of an update that may have failed. A failure is never clean."""
     reasons = decide_verdict(report).reasons if report else ()
     if error:
-        reasons += (Reason(ERROR, f"error[{error.code}]"),)
+        reasons += (Reason(ReasonName.ERROR.value, f"error[{error.code}]"),)
     return UpdateVerdict(reasons)
 
 
@@ -130,16 +75,6 @@ def verdict_of_run(packages: Sequence[PackageReport]) -> UpdateVerdict | None:
     return combine_verdicts(
         (package.folder, verdict_of_outcome(package.report, package.error)) for package in packages
     )
-
-
-def combine_verdicts(verdicts: Iterable[tuple[str, UpdateVerdict]]) -> UpdateVerdict:
-    """Combine the verdicts of packages, each given with its folder."""
-    reasons = []
-    for folder, verdict in verdicts:
-        for reason in verdict.reasons:
-            package = f"{folder}/{reason.package}" if reason.package else folder
-            reasons.append(reason._replace(package=package))
-    return UpdateVerdict(tuple(reasons))
 
 
 def summary_line(report: Report) -> str:
@@ -154,51 +89,30 @@ def shows_verdict(report: Report) -> bool:
     return has_verdict(report) and not has_nothing_to_do(report)
 
 
-def review_lines(verdict: UpdateVerdict) -> Iterator[str]:
-    """Yield the new privileges. A text report shows every other reason elsewhere."""
-    for reason in verdict.reasons:
-        if reason.name == NEW_PRIVILEGES:
-            yield f"new privileges: {reason.text}"
+def review_lines(report: Report, folder: str = "") -> Iterator[str]:
+    """Yield the reasons that a text report shows nowhere else.
+
+    folder: that of the package, in a report on several.
+    """
+    in_headings = {f"{p.from_ref} → {p.to_ref}" for p in report.packages}
+    for reason in decide_verdict(report).reasons if has_verdict(report) else ():
+        is_unseen_step = reason.name in _ABOUT_VERSIONS and reason.message not in in_headings
+        if reason.name in _ONLY_IN_VERDICT or is_unseen_step:
+            placed = reason._replace(package="/".join(filter(None, (folder, reason.package))))
+            yield f"{reason.name.replace('-', ' ')}: {placed.text}"
 
 
-def _collision_reasons(report: Report) -> Iterator[Reason]:
-    collisions = Counter(
-        _owning_package(item.decision.file, report.packages)
-        for item in report.items_of_kind(Kind.COLLISION)
-    )
-    if report.totals and report.totals[Kind.COLLISION]:  # such a report has no items
-        collisions[""] = report.totals[Kind.COLLISION]
-    for package, number in collisions.items():
-        yield Reason(COLLISION, count(number, "collision"), package)
+def _version_steps(packages: Iterable[PackageLine]) -> Iterator[VersionStep]:
+    for line in packages:
+        old = line.from_version or line.from_ref
+        # With other Helm values, the same chart gives other content.
+        is_same_release = line.has_new_values and old == line.to_ref
+        is_same_release |= line.to_commit.startswith(line.from_commit) and not _is_renumbered(line)
+        if line.from_commit and not is_same_release:
+            yield VersionStep(line.directory, old, line.to_ref)
 
 
-def _warning_reasons(report: Report) -> Iterator[Reason]:
-    warnings = Counter(
-        (_owning_package(warning.file, report.packages), warning.check)
-        for warning in report.warnings
-    )
-    for (package, check), number in warnings.items():
-        yield Reason(WARNING, f"{check} ({number})" if number > 1 else check, package)
-
-
-def _owning_package(file: str, packages: Sequence[PackageLine]) -> str:
-    around = [line.directory for line in packages if file.startswith(f"{line.directory}/")]
-    return max(around, key=len, default="")
-
-
-def _may_change_major_version(package: PackageLine) -> bool:
-    """Return whether it moves from a commit, whose version is unknown, to a later release."""
-    if package.from_commit == package.to_commit or is_commit_id(package.to_ref):
-        return False
-    new = parse_version(package.to_ref)
-    return is_commit_id(package.from_ref) and new is not None and not new.is_date
-
-
-def _changes_major_version(package: PackageLine) -> bool:
-    """Return whether the first number changes. In a date, that number promises nothing."""
-    if is_commit_id(package.from_ref) or is_commit_id(package.to_ref):
-        return False
-    old, new = parse_version(package.from_ref), parse_version(package.to_ref)
-    if old is None or new is None or (old.is_date and new.is_date):
-        return False
-    return old.numbers[0] != new.numbers[0]
+def _is_renumbered(line: PackageLine) -> bool:
+    """Return whether the same files have a new version, which may still come with new software."""
+    is_release = version_of(line.from_ref) and version_of(line.to_ref)
+    return bool(is_release) and line.from_ref != line.to_ref

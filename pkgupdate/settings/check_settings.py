@@ -7,10 +7,11 @@ from typing import Any, Final
 from pkgupdate.document.nodes import Node
 from pkgupdate.field_paths import parse_pattern, positional_segments
 from pkgupdate.merge.policy import Target, WarningRule
-from pkgupdate.merge.warnings import HINTS, REVIEW_REASONS
+from pkgupdate.merge.warnings import HINTS
 from pkgupdate.profiles import Row
 from pkgupdate.settings.field_reader import FieldReader
 from pkgupdate.settings.table import did_you_mean
+from pkgupdate.verdict.reasons import WAIVABLE
 
 FINDINGS: Final = (
     "conflict-markers",
@@ -37,9 +38,9 @@ def read_warning_rule(reader: FieldReader, node: Node) -> WarningRule:
     fields = {"check": "*", "resource": "*"} | reader.plain_fields(
         node, ("check", "resource", "then")
     )
-    checks = ("*", *HINTS, *FINDINGS, *REVIEW_REASONS)
+    checks = ("*", *HINTS, *FINDINGS, *WAIVABLE)
     # A reason for a review never stops an update.
-    is_reason = fields["check"] in REVIEW_REASONS
+    is_reason = fields["check"] in WAIVABLE
     actions = ("ignore", "warn") if is_reason else ("ignore", "warn", "fail")
     for key, allowed in (("check", checks), ("then", actions)):
         if fields.get(key) not in allowed:

@@ -1,8 +1,8 @@
-"""Add and remove `customize` rules in a policy file, preserving all other bytes."""
+"""Add `customize` rules to a policy file and remove keys from it, preserving all other bytes."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import detect_encoding, encode
@@ -39,11 +39,11 @@ def _addition_edits(node: Mapping, additions: Value) -> Iterator[Edit]:
             yield SetValue(node, node.index(key), FromData(value))
 
 
-def without_rules(content: bytes, name: str) -> bytes:
-    """Return a policy file without its `customize` section."""
+def without_keys(content: bytes, name: str, keys: Iterable[str]) -> bytes:
+    """Return a policy file without some of its top-level keys."""
     document = Document(settings_text(content, name), name=name)
     root = document.root
-    if not isinstance(root, Mapping) or root.index("customize") < 0:
+    if not isinstance(root, Mapping):
         return content
-    text = apply_edits(document, [DeleteEntry(root, root.index("customize"))])
-    return encode(text, detect_encoding(content))
+    edits = [DeleteEntry(root, root.index(key)) for key in keys if root.index(key) >= 0]
+    return encode(apply_edits(document, edits), detect_encoding(content))

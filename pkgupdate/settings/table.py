@@ -22,6 +22,7 @@ class Setting(NamedTuple):
     has_flag: whether there is a command-line flag.
     where: `policy` allows policy files and the user's file. `user` allows only the user's file, for
         settings that a third-party package must not control.
+    strictest: the only value that a policy from upstream may give it; None if there is none.
     """
 
     name: str
@@ -30,6 +31,7 @@ class Setting(NamedTuple):
     choices: tuple[str, ...] = ()
     where: Where = "policy"
     has_flag: bool = True
+    strictest: Any = None
 
     @property
     def key(self) -> str:
@@ -55,16 +57,25 @@ _RANGES: Final = ("latest", "minor", "patch", "kptfile")
 _UNITS: Final = {"": 0, "k": 10, "m": 20, "g": 30}
 
 SETTINGS: Final = (
-    Setting("on_conflict", "choice", "rules", ("rules", "upstream", "local", "fail", "ask")),
+    Setting(
+        "on_conflict",
+        "choice",
+        "rules",
+        ("rules", "upstream", "local", "fail", "ask"),
+        strictest="fail",
+    ),
     Setting("pipeline_fallback", "choice", "replace", ("replace", "align")),
-    Setting("matching", "choice", "heuristic", ("heuristic", "exact")),
+    Setting("matching", "choice", "heuristic", ("heuristic", "exact"), strictest="exact"),
     Setting("kpt_compat", "bool", False),
     Setting("keep_secrets", "bool", None),
     Setting("prefer_newer", "bool", False),
     Setting("conflict_markers", "bool", False),
-    Setting("fail_on_warning", "bool", False),
-    Setting("build", "bool", True),
-    Setting("build_all", "bool", False),
+    Setting("fail_on_warning", "bool", False, strictest=True),
+    Setting(
+        "verdict", "choice", "standard", ("standard", "strict"), has_flag=False, strictest="strict"
+    ),
+    Setting("build", "bool", True, strictest=True),
+    Setting("build_all", "bool", False, strictest=True),
     Setting("merge_comments", "bool", True),
     Setting("recurse", "bool", True),
     Setting(
@@ -77,7 +88,7 @@ SETTINGS: Final = (
     Setting("save_strategy", "bool", None),
     Setting("range", "range", None, has_flag=False),
     Setting("prereleases", "bool", False),
-    Setting("require_signed", "bool", False),
+    Setting("require_signed", "bool", False, strictest=True),
     Setting("allow_outside_links", "bool", False, where="user"),
     Setting("render", "choice", "false", ("false", "true", "best-effort"), where="user"),
     Setting("allow_exec", "bool", False, where="user"),

@@ -26,6 +26,7 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.source import Download, Files, bad_content_error
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.limits import LIMITS, check_size_limit, read_limited
+from pkgupdate.verdict.notes import NamedNote, Note
 
 DEFAULT_NAME: Final = "manifests.yaml"
 _HTML = re.compile(r"\s*<(?:!doctype|!--|html|head|body|\?xml)", re.IGNORECASE)
@@ -63,10 +64,11 @@ def unpack_download(content: bytes, name: str, folder: str = "") -> Download:
     is_old_tar = plain is not content and plain.endswith(bytes(tarfile.BLOCKSIZE))
     if plain.startswith(b"PK\x03\x04") or plain[257:262] == b"ustar" or is_old_tar:
         return Download(select_folder(read_archive(plain, name), folder, name, strip_top=True))
-    notes: tuple[str, ...] = ()
+    notes: tuple[NamedNote, ...] = ()
     if (log := _LOG_LINES.match(plain)) and _RESOURCE.search(decode(plain) or ""):
         plain, count = plain[log.end() :], log[0].count(b"\n")
-        notes = (f"dropped log output before the manifests, up to line {count}",)
+        text = f"dropped log output before the manifests, up to line {count}"
+        notes = (NamedNote(Note.LOG_OUTPUT_DROPPED, text),)
     check_manifest(plain, name)
     file = name.removesuffix(".gz").rpartition("/")[2]
     state = FileState.whole(FileKind.FILE, plain)

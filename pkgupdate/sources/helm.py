@@ -31,6 +31,7 @@ from pkgupdate.sources.helm_effects import (
     values_with_source_file,
 )
 from pkgupdate.sources.helm_hooks import is_never_deployed, is_one_time_hook, is_teardown_hook
+from pkgupdate.sources.helm_notes import chart_notes
 from pkgupdate.sources.helm_upgrade import UpgradeDifferences, upgrade_differences
 from pkgupdate.sources.oci import OciSource
 from pkgupdate.sources.programs import run_program
@@ -45,15 +46,14 @@ from pkgupdate.sources.source import (
 from pkgupdate.upstream.remote import raise_bad_address
 from pkgupdate.util.file_names import INSTALL_SUFFIX, YAML_SUFFIXES
 from pkgupdate.util.limits import check_size_limit
-from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.scratch import scratch_folder
+from pkgupdate.verdict.notes import NamedNote, Note
 
 _ADDRESS = re.compile(r"(\w+://[^@/]+(?:/[^@]*)?|\w[^@/:]*)/([^@/]+)(?:@([^/]*))?")
 _EXACT = re.compile(r"sha\d+:|v?\d+\.\d+\.\d")
 _SOURCE = re.compile(r"\A\s*# Source: [^/\n]+/(.+)")
 _CONTENT = re.compile(r"^[ \t]*[^#\s]", re.MULTILINE)
 _HOOK = re.compile(rb"""helm\.sh/hook["']?:""")
-_LISTED: Final = 8
 _OPTIONS: Final = {
     "releaseName": str,
     "namespace": str,
@@ -176,32 +176,27 @@ class HelmSource:
         one_time = [path for path in first if path.endswith(INSTALL_SUFFIX)]
         hooks = [p for p, state in first.items() if _HOOK.search(state.content)]
         hooks = [path for path in hooks if path not in one_time]
-        notes = {
-            "this chart is deprecated": chart.metadata.get("deprecated") == "true",
-            f"Helm hooks become ordinary resources: {', '.join(hooks)}": hooks,
-            "hooks that Helm runs only on install are in files that kubectl skips; apply them "
-            f"once to a new cluster: {abbreviate_names(one_time, most=_LISTED)}": one_time,
-            "`helm upgrade` would change or delete these, which are rendered as for an install: "
-            f"{abbreviate_names(on_upgrade.changed, most=_LISTED)}": on_upgrade.changed,
-            f"left out hooks that Helm runs only on delete or rollback: {', '.join(omitted)}": (
-                omitted
-            ),
-            "the chart renders differently if the cluster has other APIs; name those that yours "
-            f"has: {' '.join(f'--api-versions {api}' for api in apis)}": apis,
-            f"not every value was checked for its effect in {MAX_TRIALS} trial renders": (
-                trials.count >= MAX_TRIALS
-            ),
-            "the base was rendered by another major version of helm; blank lines may differ": (
-                self.options.get("helmVersion") not in (None, options["helmVersion"])
-            ),
-        }
+        notes = chart_notes(
+            is_deprecated=chart.metadata.get("deprecated") == "true",
+            hooks=hooks,
+            install_hooks=one_time,
+            omitted_hooks=omitted,
+            changed_on_upgrade=on_upgrade.changed,
+            apis=apis,
+        )
+        if trials.count >= MAX_TRIALS:
+            text = f"not every value was checked for its effect in {MAX_TRIALS} trial renders"
+            notes.append(NamedNote(Note.VALUES_NOT_CHECKED, text))
+        if self.options.get("helmVersion") not in (None, options["helmVersion"]):
+            text = "the base was rendered by another major version of helm; blank lines may differ"
+            notes.append(NamedNote(Note.OTHER_HELM_VERSION, text))
         # A digest pins the chart, and a registry's tag need not equal the version in the chart.
         is_exact = self.source.startswith("oci://") and _EXACT.match(version)
         return Download(
             first,
             oci_digest(content),
             second=second,
-            notes=tuple(printable(note) for note, applies in notes.items() if applies),
+            notes=tuple(notes),
             helm=json.dumps(options, sort_keys=True),
             version=version if is_exact else str(chart.metadata.get("version", version)),
             unused=unused,

@@ -12,6 +12,7 @@ from pkgupdate.errors import UpstreamError
 from pkgupdate.package.tree import FileState
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.remote import raise_bad_address
+from pkgupdate.verdict.notes import NamedNote
 
 Files = dict[str, FileState]
 
@@ -39,7 +40,7 @@ class Download(NamedTuple):
     digest: str = ""
     is_file: bool = False
     second: Files | None = None
-    notes: tuple[str, ...] = ()
+    notes: tuple[NamedNote, ...] = ()
     helm: str = ""
     version: str = ""
     unused: tuple[UnusedValue, ...] = ()

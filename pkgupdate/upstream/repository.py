@@ -223,6 +223,25 @@ class Upstream(CachedRepository):
         except UpstreamError:
             return True
 
+    def only_loses_changes(self, commit: str, other: str, directory: str) -> bool:
+        """Return whether `commit` lacks changes in `other` and has none of its own.
+
+        An ancestor is older than its descendant, so most steps need no history. Among commits
+        of the same second, only the parent is recognised.
+        """
+        dates = self._commit_dates((commit, other))
+        if not all(dates.values()) or dates[commit] > dates[other]:
+            return False
+        if dates[commit] == dates[other] and f"\nparent {commit}".encode() not in self._header(
+            other
+        ):
+            return False
+        try:
+            ahead, behind = self._ahead_behind(commit, other, directory)
+        except UpstreamError:
+            return False
+        return behind > 0 and ahead == 0
+
     def _ahead_behind(self, commit: str, other: str, directory: str) -> tuple[int, int]:
         """Count the commits to a directory by which `commit` is ahead of and behind `other`."""
         new, old = self._full_id(commit), self._full_id(other)
@@ -257,10 +276,13 @@ class Upstream(CachedRepository):
                     raise
                 found[commit] = 0
             else:
-                data = self._reader.read_one(self._peel(full)).data.partition(b"\n\n")[0]
-                committer = data.partition(b"\ncommitter ")[2].partition(b"\n")[0]
+                committer = self._header(full).partition(b"\ncommitter ")[2].partition(b"\n")[0]
                 found[commit] = int(committer.split()[-2])
         return found
+
+    def _header(self, commit: str) -> bytes:
+        """Return a cached commit object without its message."""
+        return self._reader.read_one(self._peel(self._full_id(commit))).data.partition(b"\n\n")[0]
 
     def cache_commits(self, commits: Iterable[str], directory: str) -> None:
         """Cache the commits, their trees and all blobs below `directory`.

@@ -76,7 +76,7 @@ def test_a_reverted_version_is_not_merged_again(runner, host):
     runner.publish("v1.1.0")
     runner.job(AUTO)
     host.change(0, state="merged")
-    assert "| in review | verdict: review (not-checked) |" in runner.job(AUTO)
+    assert "| in review | verdict: review (reverted) |" in runner.job(AUTO)
     assert not host.requests[1].may_auto_merge
 
 
@@ -147,7 +147,7 @@ def test_a_second_step_targets_the_branch_of_the_job(runner, host):
 def test_commits_of_an_earlier_step_are_never_merged_automatically(runner, host):
     runner.publish("v1.1.0")
     runner.edit({"../made-by-the-job": "x"})
-    assert "review (not-checked)" in runner.job(AUTO)
+    assert "review (other-commits)" in runner.job(AUTO)
     assert "squash" not in host.calls
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final, Literal, NamedTuple, Protocol
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.report.verdict import CLEAN, REVIEW
+from pkgupdate.verdict.decide import CLEAN, REVIEW
 
 HOSTS: Final = ("github", "gitlab", "gitea")
 MERGE_METHODS: Final = ("merge", "squash", "rebase")

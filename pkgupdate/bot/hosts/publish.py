@@ -14,8 +14,9 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from pkgupdate.bot.hosts.host import LABELS, Description, Host, PullRequest
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.commit import commit_title
-from pkgupdate.report.report import Report, with_unchecked
-from pkgupdate.report.verdict import CLEAN, REVIEW, UpdateVerdict
+from pkgupdate.report.report import Report, with_reason
+from pkgupdate.verdict.decide import CLEAN, REVIEW, UpdateVerdict
+from pkgupdate.verdict.reasons import ReasonName
 
 if TYPE_CHECKING:
     from pkgupdate.settings.config import Config
@@ -69,8 +70,9 @@ class BranchHistory(NamedTuple):
         """Ask for a review of a version that was merged before, or it would undo its own revert."""
         if not any(r.state == "merged" and _proposes(r, report) for r in self.requests):
             return report
-        reverted = with_unchecked(report, "this version was merged before, and then reverted")
-        return reverted._replace(waived=())
+        return with_reason(
+            report, ReasonName.REVERTED, "this version was merged before, and then reverted"
+        )
 
     def has_finished_at(self, commit: str) -> bool:
         """Return whether a commit is the head of a finished pull request, which preserves it."""

@@ -28,6 +28,7 @@ from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.plan import lock_and_recover
 from pkgupdate.report.report import make_report
 from pkgupdate.review.answers import edit_value_from_result
+from pkgupdate.verdict.notes import NamedNote, Note
 
 
 def choose(
@@ -80,7 +81,9 @@ def choose(
         steps = suggest_commit_commands(root, last)
     elif changes:
         steps = next_steps({root: [*plan.changes, *changes]}, has_undo=can_undo(root))
-    notes = [f"now protected: {place}" for place in protected.values()]
+    notes = [
+        NamedNote(Note.PROTECTION_ADDED, f"now protected: {place}") for place in protected.values()
+    ]
     report = make_report("choose", plan.decisions, changes, notes=notes, next_steps=steps)
     chosen = tuple(item for item in report.items if item.decision.key in answers)
     output.print_report(report._replace(items=chosen), form)

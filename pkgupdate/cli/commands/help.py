@@ -17,7 +17,7 @@ from pkgupdate.util.regex import regex
 if TYPE_CHECKING:
     from rich.console import RenderableType
 
-_PAGES: Final = ("errors.md", "merge-rules.md", "warnings.md")
+_PAGES: Final = ("errors.md", "merge-rules.md", "warnings.md", "verdict.md")
 _FORMER_NAMES: Final = dict.fromkeys(
     ("blob-too-large", "directory-too-large", "yaml-too-deep", "yaml-too-large"), "too-large"
 )
@@ -58,7 +58,7 @@ def explain(
         ),
     ],
 ) -> None:
-    """Explain a term, an error, a warning or a merge rule.
+    """Explain a term, an error, a warning, a reason for a review or a merge rule.
 
     `pkgupdate explain glossary` lists all terms.
     """
@@ -67,7 +67,7 @@ def explain(
     from pkgupdate.settings.table import did_you_mean
 
     sections = _read_help_sections()
-    name = _slugify(name).removeprefix("error").strip("[]:")
+    name = _slugify(name).removeprefix("error[").strip("[]:")
     name = _FORMER_NAMES.get(name, name)
     if name not in sections:
         hint = did_you_mean(name, tuple(sections)) or "use the NAME from error[NAME], or `glossary`"

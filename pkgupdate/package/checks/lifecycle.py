@@ -19,6 +19,7 @@ from pkgupdate.schema.quantity import parse_quantity
 
 MAX_EXPIRED_TTL: Final = 3600
 """Heuristic: a Job with at most this `ttlSecondsAfterFinished` is gone by the next update."""
+_MIGRATE_STORAGE: Final = "Migrate stored objects, and remove the version from that status first."
 
 
 def changed_immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
@@ -159,16 +160,27 @@ def destructive_removals(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def dropped_crd_versions(ctx: CheckContext) -> Iterator[Finding]:
-    """Report CRD versions that are no longer served."""
+    """Report CRD versions that are no longer served, or no longer listed."""
     hint = "Migrate stored objects, manifests and clients to a served version first."
     for old, new in ctx.changed_resources.edited:
         if new.kind != "CustomResourceDefinition":
             continue
         if excerpt_at_path(old.text, "spec") == excerpt_at_path(new.text, "spec") or not new.data:
             continue
-        for version in sorted(_served_versions(old.data) - _served_versions(new.data)):
+        unserved = _served_versions(old.data) - _served_versions(new.data)
+        for version in sorted(unserved):
             message = f"version {version} is no longer served"
             yield Finding(place_of(new), message, ("spec", "versions"), hint=hint)
+        for version in sorted(_listed_versions(old.data) - _listed_versions(new.data) - unserved):
+            message = (
+                f"version {version} is deleted; the API server refuses this while "
+                "status.storedVersions lists it"
+            )
+            yield Finding(place_of(new), message, ("spec", "versions"), hint=_MIGRATE_STORAGE)
+
+
+def _listed_versions(crd: Any) -> set[str]:
+    return set(map(str, field_values(crd, "spec.versions.*.name", "spec.version")))
 
 
 def _served_versions(crd: Any) -> set[str]:

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.field_paths import Keyed
-from pkgupdate.merge.warnings import NEW_PRIVILEGES, MergeWarning
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.permissions import RbacPermission, added_rbac_permissions
 from pkgupdate.package.model.excerpts import without_routine_fields
 from pkgupdate.package.model.resource_changes import resource_changes
@@ -17,6 +17,7 @@ from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import redact
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.reasons import ReasonName
 
 _ROLES: Final = ("Role", "ClusterRole")
 _BINDINGS: Final = ("RoleBinding", "ClusterRoleBinding")
@@ -79,7 +80,9 @@ def _findings(file: str, resource: str, gained: Iterable[Privilege]) -> Iterator
         details_by_class[privilege.what].append(privilege.detail)
     for what, details in details_by_class.items():
         named = abbreviate_names(details, most=_MAX_NAMED)
-        yield MergeWarning(NEW_PRIVILEGES, file, resource, (), redact(f"{what} ({named})"))
+        yield MergeWarning(
+            ReasonName.NEW_PRIVILEGES.value, file, resource, (), redact(f"{what} ({named})")
+        )
 
 
 def _role_privileges(earlier: Sequence[Manifest], role: Manifest) -> list[Privilege]:

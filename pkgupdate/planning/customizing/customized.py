@@ -27,6 +27,7 @@ from pkgupdate.planning.rendered import use_upstream_identities
 from pkgupdate.planning.trees import changed_paths
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.settings.customization import Customization
+from pkgupdate.verdict.notes import NamedNote, Note
 
 
 @dataclass(slots=True)
@@ -71,19 +72,20 @@ class CustomizedSides:
             warnings += self._unmirrored_images(merged.changes)
         return (warning for warning in warnings if (warning.check, warning.file) not in reported)
 
-    def notes(self, changes: Sequence[FileChange]) -> Iterator[str]:
+    def notes(self, changes: Sequence[FileChange]) -> Iterator[NamedNote]:
         """List the images that the mirror needs, and the namespaces that need a rule."""
         yield from mirror_notes(self._new_mirror_images(changes))
         if self.rules.namespaces and not self.departures:
             yield from self._namespace_exceptions()
         for old, new in self.departures.items():
             local = self.rules.namespaces[old] or '""'
-            yield (
+            yield NamedNote(
+                Note.NAMESPACE_WITHOUT_RULE,
                 f"upstream moved resources from namespace {old} to {new}, which has no rule; "
-                f"to keep them together, add `{new}: {local}` to customize.namespaces"
+                f"to keep them together, add `{new}: {local}` to customize.namespaces",
             )
 
-    def _namespace_exceptions(self) -> Iterator[str]:
+    def _namespace_exceptions(self) -> Iterator[NamedNote]:
         """Name the fetched resources that are not where the rules put them.
 
         That may be deliberate, or another branch added them while this one changed the rule.
@@ -99,7 +101,8 @@ class CustomizedSides:
                 if identity and identity.namespace != wanted:
                     exceptions.append(f"{identity.kind} {identity.name} in `{identity.namespace}`")
         if exceptions:
-            yield f"these are exceptions to the namespace rules: {', '.join(exceptions)}"
+            text = f"these are exceptions to the namespace rules: {', '.join(exceptions)}"
+            yield NamedNote(Note.NAMESPACE_EXCEPTIONS, text)
 
     def _new_mirror_images(self, changes: Sequence[FileChange]) -> set[str]:
         """Return the images that the update takes from a mirror for the first time."""
@@ -174,9 +177,10 @@ def _departures(sides: CustomizedSides) -> dict[str, str]:
     return departures
 
 
-def mirror_notes(images: set[str]) -> list[str]:
+def mirror_notes(images: set[str]) -> list[NamedNote]:
     """Return the note that lists the images which a mirror has to serve from now on."""
-    return [f"new to the mirror: {', '.join(sorted(images))}"] if images else []
+    text = f"new to the mirror: {', '.join(sorted(images))}"
+    return [NamedNote(Note.IMAGES_TO_MIRROR, text)] if images else []
 
 
 def stale_namespace_warnings(

@@ -15,9 +15,10 @@ from pkgupdate.settings.policy_file import (
     declares_policy,
     find_policy_file,
 )
+from pkgupdate.verdict.notes import NamedNote, Note
 
 
-def store_rules(workspace: Workspace, directory: str, rules: Customization) -> list[str]:
+def store_rules(workspace: Workspace, directory: str, rules: Customization) -> list[NamedNote]:
     """Add rules to the policy file of the package in a directory. Returns notes for the user."""
     path = find_policy_file(workspace.tree("").entries, directory)
     if path:
@@ -26,4 +27,5 @@ def store_rules(workspace: Workspace, directory: str, rules: Customization) -> l
         is_declared = declares_policy(workspace.read(path_in(directory, KPTFILE)))
         path = path_in(directory, UNDEPLOYED_POLICY if is_declared else POLICY_FILE)
         workspace.set_file(path, FileState.whole(FileKind.FILE, with_rules(b"", path, rules)))
-    return [printable(f"remembered in {path}: {rule}") for rule in rules.describe()]
+    texts = (printable(f"remembered in {path}: {rule}") for rule in rules.describe())
+    return [NamedNote(Note.RULES_REMEMBERED, text) for text in texts]

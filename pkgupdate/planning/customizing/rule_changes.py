@@ -22,6 +22,7 @@ from pkgupdate.planning.customizing.customized import mirror_notes, stale_namesp
 from pkgupdate.planning.customizing.package_rules import PackageRules
 from pkgupdate.planning.trees import changed_paths, changed_tree
 from pkgupdate.settings.customization import Customization
+from pkgupdate.verdict.notes import NamedNote, Note
 
 
 class RuleChange(NamedTuple):
@@ -33,7 +34,7 @@ class RuleChange(NamedTuple):
     changes: list[FileChange]
     decisions: list[Decision]
     warnings: list[MergeWarning]
-    notes: list[str]
+    notes: list[NamedNote]
 
 
 def apply_rule_change(
@@ -62,7 +63,7 @@ def apply_rule_change(
     merge = merge_trees(Sides(moved_base, sides.upstream, moved_local), policy=keeping_edits)
     result = changed_tree(moved_local, merge.changes)
     changes = list(_differences(sides.local, result))
-    notes = list(_change_notes(rules, len(changes)))
+    notes = [NamedNote(Note.RULES_CHANGED, text) for text in _change_notes(rules, len(changes))]
     if not changes:
         return RuleChange([], [], [], notes)
     paths = [change.path for change in changes]

@@ -1,7 +1,8 @@
 """Keep upstream from replacing, weakening or disabling the local policy.
 
 The guard runs on the result of a merge, so no strategy, rule or answer can overrule it. Upstream
-may add protections and list rules. Any other change to a policy file is withheld.
+may add protections and list rules. A package's first policy may also make updates stricter. Any
+other change to a policy file is withheld.
 """
 
 from __future__ import annotations
@@ -30,8 +31,8 @@ from pkgupdate.settings.policy_file import (
     is_policy_file,
     parse_policy,
 )
+from pkgupdate.settings.strictness import HARMLESS_KEYS, lenient_settings
 
-_HARMLESS: Final = ("apiVersion", "kind", "metadata", "schema", "protect")
 _WEAKENS: Final = "upstream may only add protections to a policy; copy other changes by hand"
 
 
@@ -114,15 +115,18 @@ def _why_change_is_refused(change: FileChange, may_override: bool) -> str:
         return f"the policy would be invalid: {error.what}"
     if new.customize != old.customize:
         return "upstream may not add or change `customize` rules; copy them by hand"
-    is_kept = {*old.protected} <= {*new.protected} and _security_relevant_settings(
-        before
-    ) == _security_relevant_settings(after)
-    return "" if is_kept or not (before or may_override) else _WEAKENS
+    if not (before or may_override):
+        return _WEAKENS if lenient_settings(after.content, path) else ""
+    keeps_protections = {*old.protected} <= {*new.protected}
+    keeps_settings = _security_relevant_settings(before) == _security_relevant_settings(after)
+    return "" if keeps_protections and keeps_settings else _WEAKENS
 
 
 def _security_relevant_settings(state: FileState | None) -> dict[Value, Value]:
     data = Document(settings_text(state.content, "")).data if state else None
-    return {k: v for k, v in data.items() if k not in _HARMLESS} if isinstance(data, dict) else {}
+    return (
+        {k: v for k, v in data.items() if k not in HARMLESS_KEYS} if isinstance(data, dict) else {}
+    )
 
 
 def _withheld_decision(change: FileChange, why: str) -> Decision:

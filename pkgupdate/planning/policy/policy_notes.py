@@ -16,6 +16,7 @@ from pkgupdate.util.limits import read_limited
 from pkgupdate.util.locks import open_file
 from pkgupdate.util.regex import regex
 from pkgupdate.util.repository import find_repository
+from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -35,33 +36,29 @@ def ineffective_policy_notes(
     changes: Sequence[FileChange],
     decisions: Sequence[Decision],
     options: UpdateOptions,
-    *,
-    only_mistakes: bool = False,
-) -> Iterator[str]:
-    """Yield a note for each policy that is not read, and each protection that matches nothing.
-
-    only_mistakes: see `unused_protection_notes`.
-    """
-    yield from _misnamed_policies_in_package(local)
+) -> Iterator[NamedNote]:
+    """Yield a note for each policy that is not read, and each protection that matches nothing."""
+    misnamed = list(_misnamed_policies_in_package(local))
     if options.root:
         _, *parents = (folder for folder, _ in folder_and_parents(options.root))
-        yield from misnamed_policies_on_disk(parents)
-    if options.policy.protected:
-        from pkgupdate.planning.policy.unused_protections import unused_protection_notes
-        from pkgupdate.planning.trees import changed_tree
+        misnamed += misnamed_policies_on_disk(parents)
+    yield from (NamedNote(Note.POLICY_HAS_NO_EFFECT, text) for text in misnamed)
+    if not options.policy.protected:
+        return
+    from pkgupdate.planning.policy.unused_protections import unused_protection_notes
+    from pkgupdate.planning.trees import changed_tree
 
-        yield from unused_protection_notes(
-            options.policy.protected,
-            options.policy_files,
-            changed_tree(local, changes),
-            decisions,
-            is_on_disk=options.root is not None,
-            is_one_of_several=options.is_one_of_several,
-            only_mistakes=only_mistakes,
-        )
+    yield from unused_protection_notes(
+        options.policy.protected,
+        options.policy_files,
+        changed_tree(local, changes),
+        decisions,
+        is_on_disk=options.root is not None,
+        is_one_of_several=options.is_one_of_several,
+    )
 
 
-def merge_policy_notes(local: Tree, merge: PackageMerge, config: Config) -> list[str]:
+def merge_policy_notes(local: Tree, merge: PackageMerge, config: Config) -> list[NamedNote]:
     """Return the `ineffective_policy_notes` of a merge of three given trees."""
     from pkgupdate.planning.update_options import UpdateOptions
 

@@ -21,11 +21,12 @@ from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.tree import FileState
 from pkgupdate.provenance.marks import origins_at_path
+from pkgupdate.verdict.notes import NamedNote, Note
 
 
 def displaced_protection_notes(
     protected: Iterable[Target], changes: Iterable[FileChange]
-) -> Iterator[str]:
+) -> Iterator[NamedNote]:
     """Yield a note for each protection that these changes shift to a different item."""
     targets = [target for target in protected if positional_segments(target.path)]
     for change in changes if targets else ():
@@ -37,9 +38,10 @@ def displaced_protection_notes(
                 if not target.names(resource, change.path):
                     continue
                 if path := _keyed_path(target.path, before[resource], after[resource]):
-                    yield (
+                    yield NamedNote(
+                        Note.PROTECTION_DISPLACED,
                         f"{target} is protected by its position, which holds another item after "
-                        f"this update; to protect the original item, use the path {path}"
+                        f"this update; to protect the original item, use the path {path}",
                     )
 
 

@@ -14,6 +14,7 @@ from pkgupdate.planning.packages import find_updatable_packages
 from pkgupdate.planning.policy.package_places import PackagePlaces
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import SettingsFile, find_policy_file, parse_policy, read_policy
+from pkgupdate.verdict.notes import NamedNote, Note
 
 
 def unused_protection_notes(
@@ -24,43 +25,41 @@ def unused_protection_notes(
     *,
     is_on_disk: bool = False,
     is_one_of_several: bool = False,
-    only_mistakes: bool = False,
-) -> Iterator[str]:
+) -> Iterator[NamedNote]:
     """Yield a note for each protection without effect in a merged package.
 
     policies: the files that the protections come from; the others come from `--protect`.
     is_on_disk: the other packages that a parent's policy applies to can be read.
     is_one_of_several: a target of `--protect` may belong to a different package.
-    only_mistakes: skip the protections that may be meant to keep a field absent.
     """
     own_name = find_policy_file(result.entries)
     own = parse_policy(result.read(own_name), own_name) if own_name else None
     places = PackagePlaces(Path(), result, own.schema if own else ())
     withheld = [decision for decision in decisions if decision.rule is Rule.PROTECTED]
-    inherited: list[SettingsFile] = []
+    inherited: dict[Path, Note] = {}
     for target in dict.fromkeys(protected):
-        is_deliberate = only_mistakes and places.may_keep_field_absent(target)
-        is_effective = is_deliberate or _has_withheld_addition(target, withheld)
-        if is_effective or not (why := places.explain_no_match(target)):
+        if _has_withheld_addition(target, withheld) or not (why := places.explain_no_match(target)):
             continue
+        is_deliberate = places.may_keep_field_absent(target)
+        name = Note.PROTECTED_FIELD_IS_ABSENT if is_deliberate else Note.POLICY_HAS_NO_EFFECT
         policy = next((policy for policy in policies if target in policy.protected), None)
         if target.directory:
-            yield _note(f"the policy of {target.directory}", why)
+            yield NamedNote(name, _note(f"the policy of {target.directory}", why))
         elif own and target in own.protected:
-            yield _note((policy or own).path, why)
+            yield NamedNote(name, _note((policy or own).path, why))
         elif policy is None:
             if not is_one_of_several or places.has_impossible_path(target):
-                yield f"--protect has no effect: {why}"
+                yield NamedNote(name, f"--protect has no effect: {why}")
         elif is_one_of_several or not is_on_disk:
             if places.has_impossible_path(target):
-                yield _note(policy.path, why)
-        elif places.is_near_miss(target) and policy not in inherited:
-            inherited.append(policy)
+                yield NamedNote(name, _note(policy.path, why))
+        elif places.is_near_miss(target) and not (is_deliberate and policy.path in inherited):
+            inherited[policy.path] = name
     # Reading every package below a parent's policy is slow, so only a likely typo causes it.
-    for policy in inherited:
+    for policy in (policy for policy in policies if policy.path in inherited):
         stored = read_policy(policy.path) or policy
         for why in unmatched_protection_notes(stored):
-            yield _note(policy.path, why)
+            yield NamedNote(inherited[policy.path], _note(policy.path, why))
 
 
 def file_protection_notes(

@@ -37,6 +37,7 @@ from pkgupdate.references.files import find_file_references
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.conditions import resource_condition
 from pkgupdate.settings.policy_file import is_policy_file
+from pkgupdate.verdict.notes import NamedNote, Note
 
 _Edit = Callable[[str, Document], str | None]
 """Given a file path and a document, returns the document's new text, or None to drop it."""
@@ -71,14 +72,15 @@ def require_filter_match(tree: Tree, where: str) -> None:
         )
 
 
-def unfiltered_notes(tree: Tree, written: Set[str]) -> Iterator[str]:
+def unfiltered_notes(tree: Tree, written: Set[str]) -> Iterator[NamedNote]:
     """Name the written files whose resources bypassed the filter because they cannot be parsed."""
     paths = (p for p in _files_to_filter(tree) if p in written and tree.entries[p].kind.is_file)
     if invalid := sorted(
         path for path in paths if _has_unparsable_resources(decode(tree.read(path)) or "")
     ):
         names = printable(", ".join(invalid))
-        yield f"--where cannot filter templates or invalid YAML, so these are included: {names}"
+        text = f"--where cannot filter templates or invalid YAML, so these are included: {names}"
+        yield NamedNote(Note.FILTER_BYPASSED, text)
 
 
 def _has_unparsable_resources(text: str) -> bool:

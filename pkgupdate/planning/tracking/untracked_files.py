@@ -24,6 +24,7 @@ from pkgupdate.package.tree import Tree
 from pkgupdate.references.index import find_references
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.notes import NamedNote, Note
 
 MAX_LISTED: Final = 20
 _CRD = "CustomResourceDefinition"
@@ -35,7 +36,7 @@ class UntrackedFiles(NamedTuple):
 
     added: list[str]
     warnings: list[MergeWarning]
-    notes: list[str]
+    notes: list[NamedNote]
 
 
 class _Need(NamedTuple):
@@ -79,7 +80,8 @@ def untracked_files(
             found.warnings.append(warning)
     if skipped := [name for name in fresh if name not in found.added]:
         names = printable(abbreviate_names(skipped, most=MAX_LISTED))
-        found.notes.append(f"upstream has new files, which were not added: {names}")
+        text = f"upstream has new files, which were not added: {names}"
+        found.notes.append(NamedNote(Note.UNSELECTED_NEW_FILES, text))
     return found
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
@@ -22,6 +22,7 @@ from pkgupdate.planning.trees import CommitTree
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.remote import same_repo
+from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.merge.warnings import MergeWarning
@@ -35,7 +36,7 @@ class NextVersion:
 
     tree: Tree
     path: str
-    notes: list[str] = field(default_factory=list)
+    notes: list[NamedNote] = field(default_factory=list)
     warnings: list[MergeWarning] = field(default_factory=list)
     tracking: dict[str, str] = field(default_factory=dict)
 
@@ -73,7 +74,8 @@ def next_version(
             f"but the package follows a {expected}",
             hint="correct the path in the Kptfile, or remove it and run: pkgupdate adopt",
         )
-    notes = [_upstream_move_note(old_path, path)] if path != old_path else []
+    text = f"upstream moved {old_path} to {path}; the package follows it"
+    notes = [_move_note(text, path, chosen)] if path != old_path else []
     found = NextVersion(CommitTree(upstream, target.commit, path), path, notes)
     if is_file and merging and lock and same_repo(lock.repo, upstream.repo):
         from pkgupdate.planning.tracking.split_files import split_file_warnings
@@ -106,8 +108,10 @@ def followed_renames(before: Kptfile | None, after: Kptfile) -> dict[str, str]:
     return {normalize_directory(source): normalize_directory(target)} if source != target else {}
 
 
-def _upstream_move_note(old: str, new: str) -> str:
-    return printable(f"upstream moved {old} to {new}; the package follows it")
+def _move_note(text: str, new_path: str, chosen: Mapping[str, str]) -> NamedNote:
+    """A move is inferred from upstream's history, unless `--moved` gave it."""
+    is_given = new_path in chosen.values()
+    return NamedNote(Note.MOVE_GIVEN if is_given else Note.MOVE_GUESSED, printable(text))
 
 
 def _next_selected_files(
@@ -125,7 +129,7 @@ def _next_selected_files(
     if not any(file.path.startswith(f"{folder.rstrip('/')}/") for file in files):
         folder = files[0].path.rpartition("/")[0] or "/"
     found = NextVersion(selected_tree(upstream, files), folder)
-    found.notes = _selection_notes(before, files, target)
+    found.notes = list(_selection_notes(before, files, target, chosen))
     if merging:
         from pkgupdate.planning.tracking.split_files import split_file_warnings
 
@@ -145,17 +149,19 @@ def _next_selected_files(
 
 
 def _selection_notes(
-    before: Sequence[SelectedFile], files: Sequence[SelectedFile], target: ResolvedRef
-) -> list[str]:
+    before: Sequence[SelectedFile],
+    files: Sequence[SelectedFile],
+    target: ResolvedRef,
+    chosen: Mapping[str, str],
+) -> Iterator[NamedNote]:
     paths = {file.path for file in before}
-    return [
-        f"{printable(file.local)} is unchanged: it was copied at a version after "
-        f"{printable(target.ref)}"
-        if file.commit != target.commit
-        else printable(f"upstream moved the source of {file.local} to {file.path}")
-        for file in files
-        if file.commit != target.commit or file.path not in paths
-    ]
+    for file in files:
+        if file.commit != target.commit:
+            text = f"{file.local} is unchanged: it was copied at a version after {target.ref}"
+            yield NamedNote(Note.FILE_IS_AHEAD, printable(text))
+        elif file.path not in paths:
+            text = f"upstream moved the source of {file.local} to {file.path}"
+            yield _move_note(text, file.path, chosen)
 
 
 def _extra_files_to_track(

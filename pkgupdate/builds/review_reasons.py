@@ -1,0 +1,87 @@
+"""Find the reasons for a review that only the output of a build shows."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pkgupdate.builds.comparison import BuildComparison
+from pkgupdate.builds.resources import match_previous_resources
+from pkgupdate.field_paths import Path
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.resource_changes import ResourceChanges
+from pkgupdate.references.fields import find_fields
+from pkgupdate.references.image_ref import ImageRef, parse_image
+from pkgupdate.references.index import Manifest
+from pkgupdate.verdict.reasons import ReasonName, review_finding
+
+
+def undeployed_resources(build: BuildComparison) -> Iterator[MergeWarning]:
+    """Report a build that becomes empty, and locally edited resources that leave a build."""
+    if build.before.built and not build.after.built:
+        yield review_finding(ReasonName.UNDEPLOYED, f"the build of {build.name} is now empty")
+    for old in _removed_resources(build):
+        local = build.before.files.find_source_resource(old)
+        if local is None:
+            continue
+        original = match_previous_resources(build.unedited(local.file), [local]).get(local)
+        if original is None or original.data != local.data:
+            message = f"it was changed locally, and the build of {build.name} no longer has it"
+            yield review_finding(ReasonName.UNDEPLOYED, message, local.file, local.id)
+
+
+def held_images(build: BuildComparison) -> Iterator[MergeWarning]:
+    """Report images whose version changes in the files, but not in the output."""
+    for new, old in build.previous_resources.items():
+        old_source = build.before.files.find_source_resource(old)
+        new_source = build.after.files.find_source_resource(new)
+        if not (old_source and new_source) or old_source.text == new_source.text:
+            continue
+        if new.holds_arbitrary_data or "image" not in new.text:
+            continue
+        was, wanted = _images(old_source), _images(new_source)
+        deployed_before, deployed = _images(old), _images(new)
+        for place in (p for p in wanted if p in was and p in deployed_before and p in deployed):
+            is_released = was[place].version != wanted[place].version
+            is_held = deployed_before[place].version == deployed[place].version
+            if is_released and is_held and not _has_version(deployed[place], wanted[place]):
+                message = (
+                    f"the build of {build.name} keeps {''.join(deployed[place])}, "
+                    f"but the new manifests are for {''.join(wanted[place])}"
+                )
+                yield review_finding(
+                    ReasonName.HELD_IMAGE, message, new_source.file, new_source.id, place
+                )
+
+
+def structural_changes_of_build(build: BuildComparison) -> Iterator[MergeWarning]:
+    """Report the structural changes in the output, under the names that the files use."""
+    from pkgupdate.package.checks.structure import structural_findings
+
+    previous = build.previous_resources
+    changes = ResourceChanges(
+        [new for new in build.after.built if new not in previous],
+        [(old, new) for new, old in previous.items() if old.text != new.text],
+        _removed_resources(build),
+    )
+    built = {m.id: (m, side) for side in (build.before, build.after) for m in side.built}
+    for finding in structural_findings(changes):
+        resource, version = built[finding.resource]
+        source = version.files.find_source_resource(resource) or resource
+        yield finding._replace(resource=source.id)
+
+
+def _removed_resources(build: BuildComparison) -> list[Manifest]:
+    kept = set(build.previous_resources.values())
+    return [old for old in build.before.built if old not in kept]
+
+
+def _images(resource: Manifest) -> dict[Path, ImageRef]:
+    images = ((path, parse_image(value)) for path, value in find_fields(resource.data, "**.image"))
+    return {path: image for path, image in images if image}
+
+
+def _has_version(deployed: ImageRef, wanted: ImageRef) -> bool:
+    """Return whether an overlay was raised ahead of the update, perhaps to `v1.1.0-arm64`."""
+    if wanted.digest and deployed.digest == wanted.digest:
+        return True
+    return bool(wanted.tag) and f"{deployed.tag}-".startswith(f"{wanted.tag}-")

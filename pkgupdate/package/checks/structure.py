@@ -1,0 +1,98 @@
+"""Find the structural changes that a strict verdict asks about. See `profiles/verdict.toml`."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from typing import Any, Final
+
+from pkgupdate import profiles
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.resource_changes import ResourceChanges, resource_changes
+from pkgupdate.profiles import Row
+from pkgupdate.references.image_fields import tagged_images
+from pkgupdate.references.index import Manifest
+from pkgupdate.util.regex import regex
+from pkgupdate.verdict.reasons import ReasonName, review_finding
+
+_VERSION_IN_NAME: Final = regex(r"[-.]v?\d+(?:[-.]\d+)*(?=-|$)")
+_LEADING_NUMBER: Final = regex(r"v?(\d{1,3})(?:[.-]|$)")
+"""Image tags are looser than Git tags: `16-alpine`, `7.2.4-debian-12-r9`. A year is no major."""
+
+
+def structural_changes(
+    before: Iterable[Manifest], after: Iterable[Manifest]
+) -> Iterator[MergeWarning]:
+    """Yield a finding for each structural change between two sets of resources."""
+    return structural_findings(resource_changes(before, after))
+
+
+def structural_findings(changes: ResourceChanges) -> Iterator[MergeWarning]:
+    """Like `structural_changes`, for resources that are already matched."""
+    changes = _with_versioned_jobs_matched(changes)
+    for old in changes.removed:
+        yield _finding(old, "the update removes it")
+    for new in changes.added:
+        for row in profiles.rows("verdict", "structural_addition"):
+            if new.kind in row["kinds"]:
+                yield _finding(new, f"the update adds this {row['is']}")
+    for old, new in changes.edited:
+        for row in profiles.rows("verdict", "structural_field"):
+            if _changes_field(old, new, row):
+                yield _finding(new, f"the update changes its {row['is']}")
+        for message in _major_image_steps(old, new):
+            yield _finding(new, message)
+
+
+def _finding(resource: Manifest, message: str) -> MergeWarning:
+    return review_finding(ReasonName.STRUCTURAL_CHANGE, message, resource.file, resource.id)
+
+
+def _with_versioned_jobs_matched(changes: ResourceChanges) -> ResourceChanges:
+    """Treat `migrate-1-4-0` and `migrate-1-4-1` as one Job, since a Job cannot be edited."""
+
+    def job_key(resource: Manifest) -> tuple[str, str] | None:
+        name = _VERSION_IN_NAME.sub("", resource.name)
+        return (resource.namespace, name) if resource.kind == "Job" else None
+
+    added, edited, removed = list(changes.added), list(changes.edited), []
+    for old in changes.removed:
+        key = job_key(old)
+        new = next((job for job in added if job_key(job) == key), None) if key else None
+        if new:
+            added.remove(new)
+            edited.append((old, new))
+        else:
+            removed.append(old)
+    return ResourceChanges(added, edited, removed)
+
+
+def _changes_field(old: Manifest, new: Manifest, row: Row) -> bool:
+    before, after = _field_values(old, row), _field_values(new, row)
+    return bool(after - before) if row.get("only_additions") else before != after
+
+
+def _field_values(resource: Manifest, row: Row) -> set[tuple[str, ...]]:
+    maps = (value for _, value in resource.values_matching_rule(row) if isinstance(value, dict))
+    return {tuple(_with_default(value, name, row) for name in row["fields"]) for value in maps}
+
+
+def _with_default(fields: dict[str, Any], name: str, row: Row) -> str:
+    stand_in = fields.get(row.get("same_as", {}).get(name))
+    return str(fields.get(name) or stand_in or row["fields"][name])
+
+
+def _major_image_steps(old: Manifest, new: Manifest) -> Iterator[str]:
+    before, after = _image_majors(old), _image_majors(new)
+    for name in sorted(before.keys() & after.keys()):
+        if gained := after[name] - before[name]:
+            yield f"the image {name} goes from major version {max(before[name])} to {max(gained)}"
+
+
+def _image_majors(resource: Manifest) -> dict[str, set[int]]:
+    """Return the major versions by the image's final path component, which a mirror keeps."""
+    majors = defaultdict(set)
+    for image in tagged_images(resource.text):
+        if number := _LEADING_NUMBER.match(image.tag.removeprefix(":")):
+            majors[image.name.rpartition("/")[2]].add(int(number[1]))
+    return majors

@@ -1,0 +1,92 @@
+"""The steps that `customize` rules add before and after the merge of a package."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
+from pkgupdate.kptfile.kptfile import (
+    Kptfile,
+)
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import apply_warning_rules
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.customizing.package_rules import (
+    PackageRules,
+    package_rules,
+)
+from pkgupdate.planning.package_plan import PackagePlan
+from pkgupdate.planning.trees import Workspace
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.secrets.printable import printable
+from pkgupdate.verdict.notes import NamedNote, Note
+
+if TYPE_CHECKING:
+    from pkgupdate.merge.policy import Policy
+    from pkgupdate.package.changes import PackageMerge
+    from pkgupdate.planning.customizing.customized import CustomizedSides
+
+
+class Customizer:
+    """Finds and applies the rules of the packages in a workspace, and adds to `notes`."""
+
+    def __init__(
+        self, workspace: Workspace, options: UpdateOptions, notes: list[NamedNote]
+    ) -> None:
+        self._workspace = workspace
+        self._options = options
+        self._notes = notes
+
+    def _package_rules(self, directory: str, kptfile: Kptfile) -> PackageRules:
+        return package_rules(kptfile, directory, self._workspace, self._options)
+
+    def has_rules_to_settle(self, directory: str, kptfile: Kptfile) -> bool:
+        """Return whether `customize` rules may change the package although upstream did not."""
+        rules = self._package_rules(directory, kptfile)
+        return self._options.remember or rules.applied != rules.wanted or bool(rules.remembered)
+
+    def rules_for_update(self, plan: PackagePlan, sides: Sides[Tree]) -> PackageRules:
+        """Return the package's rules, with those that `--remember` finds in the local files."""
+        rules = self._package_rules(plan.directory, self._workspace.kptfile(plan.directory))
+        if self._options.remember:
+            from pkgupdate.customize.inference import infer_rules
+
+            known = rules.applied.overridden_by(rules.wanted)
+            rules = rules.remembering(infer_rules(sides.original, sides.local, known))
+            if not rules.remembered:
+                text = "the local changes follow no further rule to remember"
+                self._note(plan, NamedNote(Note.RULES_REMEMBERED, text))
+        plan.remembered = rules.remembered
+        return rules
+
+    def apply_changed_rules(
+        self,
+        plan: PackagePlan,
+        sides: Sides[Tree],
+        rules: PackageRules,
+        policy: Policy,
+        narrow: Callable[[Sides[Tree]], Sides[Tree]],
+    ) -> None:
+        """Make the existing resources follow the new rules, before upstream's changes arrive."""
+        from pkgupdate.planning.customizing.rule_changes import apply_rule_change
+
+        change = apply_rule_change(sides, rules, policy, narrow)
+        self._workspace.add_changes(plan.directory, change.changes)
+        plan.decisions += change.decisions
+        plan.warnings += change.warnings
+        plan.has_new_rules = bool(change.changes)
+        for note in change.notes:
+            self._note(plan, note)
+
+    def finish(
+        self, plan: PackagePlan, customized: CustomizedSides, merged: PackageMerge, policy: Policy
+    ) -> None:
+        """Prepare the merge's changes for writing, and report what the rules could not do."""
+        merged.changes = customized.finish(merged.changes)
+        plan.warnings += apply_warning_rules(customized.warnings(merged), policy)
+        for note in customized.notes(merged.changes):
+            self._note(plan, note)
+
+    def _note(self, plan: PackagePlan, note: NamedNote) -> None:
+        placed = note.in_package(plan.directory)
+        self._notes.append(placed.with_text(printable(placed)))

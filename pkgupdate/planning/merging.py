@@ -1,0 +1,221 @@
+"""Merge the fetched versions of one package into the workspace."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from shlex import join
+from typing import TYPE_CHECKING, TypeAlias
+
+from pkgupdate.merge.decisions import Rule, Subject, Then
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import apply_warning_rules
+from pkgupdate.package.load.links import keep_links_inside
+from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.package.model.subpackages import without_directories
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.customizing.package_rules import (
+    has_rule_steps,
+    record_rules,
+)
+from pkgupdate.planning.customizing.steps import Customizer
+from pkgupdate.planning.package_plan import PackagePlan
+from pkgupdate.planning.policy.policies import policy_for_subdirectory
+from pkgupdate.planning.policy.upstream_settings import settings_from_upstream
+from pkgupdate.planning.resource_merge import MergeSettings, parent_setter_values
+from pkgupdate.planning.strategies import DEFAULT_STRATEGY, find_strategy
+from pkgupdate.planning.trees import Workspace, changed_paths
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.customization import Customization
+from pkgupdate.upstream.remote import is_non_git_source
+from pkgupdate.verdict.notes import NamedNote, Note
+
+if TYPE_CHECKING:
+    from pkgupdate.merge.policy import Policy
+    from pkgupdate.merge.rules.setters import Setters
+    from pkgupdate.package.changes import PackageMerge
+    from pkgupdate.planning.customizing.customized import CustomizedSides
+
+
+Narrow: TypeAlias = Callable[[str, Sides[Tree]], Sides[Tree]]
+"""Given a package's directory and three trees, returns the parts to merge."""
+
+
+class PackageMerger:
+    """Customises and merges the packages of a workspace, and adds to `notes`."""
+
+    def __init__(
+        self, workspace: Workspace, options: UpdateOptions, narrow: Narrow, notes: list[NamedNote]
+    ) -> None:
+        self._workspace = workspace
+        self._options = options
+        self._narrow = narrow
+        self._notes = notes
+        self.customizer = Customizer(workspace, options, notes)
+
+    def merge_into_workspace(
+        self, plan: PackagePlan, sides: Sides[Tree], left_out: Callable[[Sides[Tree]], list[str]]
+    ) -> None:
+        """Merge the trees of one package into the workspace, and add the decisions to its plan.
+
+        sides: the fetched original and upstream, and the local files.
+        """
+        settings = self._merge_settings(plan.directory)
+        if not plan.directory:  # a subpackage's policy only adds protections to this run
+            plan.upstream_settings = settings_from_upstream(sides.original, sides.local)
+        excluded = left_out(sides)
+        tracked = self._tracked_files(plan, sides, excluded)
+
+        # Customise: afterwards all three trees follow the same rules, so no rule is a local edit.
+        rules = self.customizer.rules_for_update(plan, tracked)
+        if rules.applied != rules.wanted:
+            narrow = partial(self._narrow, plan.directory)
+            self.customizer.apply_changed_rules(plan, tracked, rules, settings.policy, narrow)
+            sides = sides._replace(local=self._workspace.tree(plan.directory))
+            tracked = self._tracked_files(plan, sides, excluded)
+        trees, customized = self._customize(plan, tracked, rules.wanted)
+
+        # Merge: load, match, combine, assemble and check.
+        trees = self._without_outside_links(plan, trees)
+        trees = self._narrow(plan.directory, trees)
+        merged = self._merge(plan, trees, settings)
+
+        # Record the result, and what the user should know about it.
+        if customized:
+            self.customizer.finish(plan, customized, merged, settings.policy)
+        plan.decisions += merged.decisions
+        plan.warnings += merged.warnings
+        self._check_untracked_files(plan, sides.local, trees, merged, settings.policy)
+        self._workspace.add_changes(plan.directory, merged.changes)
+        if rules.applied or rules.wanted:
+            record_rules(self._workspace, plan.directory, rules.wanted)
+        self._note_filtered_changes(plan)
+
+    def _merge_settings(self, directory: str) -> MergeSettings:
+        return MergeSettings(
+            policy_for_subdirectory(self._options.policy, directory),
+            self._options.schema_entries,
+            self._options.merge_comments,
+            self._parent_setters(directory),
+        )
+
+    def _tracked_files(
+        self, plan: PackagePlan, sides: Sides[Tree], excluded: list[str]
+    ) -> Sides[Tree]:
+        """Return the files that belong to this package, and not to a subpackage or a neighbour."""
+        from pkgupdate.planning.tracking.views import tracked_sides
+
+        own: Sides[Tree] = sides.map(lambda tree: without_directories(tree, excluded))
+        return tracked_sides(own, self._workspace.kptfile(plan.directory))
+
+    def _customize(
+        self, plan: PackagePlan, sides: Sides[Tree], rules: Customization
+    ) -> tuple[Sides[Tree], CustomizedSides | None]:
+        """Apply the rules to the original and to upstream."""
+        kptfile, customized = self._workspace.kptfile(plan.directory), None
+        if rules:
+            from pkgupdate.planning.customizing.customized import customize_sides
+
+            # Other strategies, and rules that revert edits, compare every file with the original.
+            is_lazy = plan.strategy == DEFAULT_STRATEGY and not self._options.policy.takes_back
+            customized = customize_sides(sides, rules, lazily=is_lazy)
+            sides = Sides(customized.original, customized.upstream, sides.local)
+        if rules or kptfile.source_type or "where" in kptfile.tracking:
+            plan.texts = _changed_files(sides)
+        return sides, customized
+
+    def _without_outside_links(self, plan: PackagePlan, sides: Sides[Tree]) -> Sides[Tree]:
+        if self._options.allow_outside_links:
+            return sides
+        sides, withheld = keep_links_inside(sides)
+        plan.decisions += withheld
+        return sides
+
+    def _merge(
+        self, plan: PackagePlan, sides: Sides[Tree], settings: MergeSettings
+    ) -> PackageMerge:
+        """Run the strategy. What the package's functions write counts as no local edit."""
+        merge, options = find_strategy(plan.strategy), self._options
+        if not options.render and (settings.policy.kpt_compat or not has_rule_steps(sides.local)):
+            return merge(sides, settings)
+        from pkgupdate.planning import rendered
+
+        if options.render:
+            sides, identities = rendered.rendered_sides(sides, options.render)
+        else:
+            unrendered = sides
+            sides, identities = rendered.sides_with_pipeline_rules(sides)
+            if sides is not unrendered:
+                plan.texts = _changed_files(sides)
+        merged = merge(sides, settings)
+        if options.render and options.after_merge and not plan.directory:
+            merged = options.after_merge(sides, merged, settings, plan.strategy)
+        merged.changes = list(rendered.use_upstream_identities(merged.changes, identities))
+        return merged
+
+    def _check_untracked_files(
+        self,
+        plan: PackagePlan,
+        folder: Tree,
+        sides: Sides[Tree],
+        merged: PackageMerge,
+        policy: Policy,
+    ) -> None:
+        """Report on the files and resources that a package with a selection does not follow."""
+        tracking = self._workspace.kptfile(plan.directory).tracking
+        if "files" in tracking:
+            from pkgupdate.planning.tracking.untracked_files import duplicate_resource_warnings
+
+            duplicates = duplicate_resource_warnings(folder, sides.local, merged.changes)
+            plan.warnings += apply_warning_rules(list(duplicates), policy)
+        if "where" in tracking:
+            from pkgupdate.planning.tracking.resource_filter import unfiltered_notes
+
+            self._notes += unfiltered_notes(sides.upstream, {c.path for c in merged.changes})
+
+    def _note_filtered_changes(self, plan: PackagePlan) -> None:
+        """Explain how to recover filtered changes: the lock moves past them."""
+        when = ""
+        for d in plan.decisions:
+            if d.rule is Rule.SCOPE or (d.ruling and d.ruling.then is Then.SKIP):
+                when = "without the filter"
+            elif d.rule is Rule.PROTECTED and d.subject is Subject.FILE and d.note:
+                when = when or "once the withheld files can be merged by field"
+        if not (plan.from_commit and when):
+            return
+        remedy = f"undo this update and repeat it {when}"
+        if not is_non_git_source(plan.repo):
+            package = self._options.root / plan.directory if self._options.root else "PKG"
+            command = join(["pkgupdate", "update", str(package), "--original", plan.from_commit])
+            remedy = f"run this {when}: {printable(command)}"
+        text = f"later updates will not offer the skipped changes again; to apply them, {remedy}"
+        self._notes.append(NamedNote(Note.CHANGES_FILTERED, text))
+
+    def _parent_setters(self, directory: str) -> Setters:
+        """Return the setter values of enclosing packages, before and after this update."""
+        from pkgupdate.merge.rules.setters import Setters
+        from pkgupdate.package.load.setters import function_config_values
+
+        before: dict[str, str] = {}
+        now: dict[str, str] = {}
+        for outer in (*ancestors(directory), "") if directory else ():
+
+            def read_planned(path: str, outer: str = outer) -> bytes | None:
+                place = path_in(outer, path)
+                return self._workspace.read(place) if place in self._workspace else None
+
+            def read_from_disk(path: str, outer: str = outer) -> bytes | None:
+                return self._workspace.read_from_disk(path_in(outer, path))
+
+            before |= function_config_values(read_from_disk)
+            now |= function_config_values(read_planned)
+        above = parent_setter_values(self._options.root)
+        return Setters({**before, **above}, {**now, **above})
+
+
+def _changed_files(sides: Sides[Tree]) -> list[dict[str, bytes]]:
+    """Return the original and the upstream content of the files that upstream changed."""
+    paths = changed_paths(sides.original, sides.upstream)
+    versions = (sides.original, sides.upstream)
+    return [{path: tree.read(path) for path in paths if path in tree.entries} for tree in versions]

@@ -1,0 +1,168 @@
+"""Compare a package's lock with upstream's refs."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pkgupdate.errors import UpstreamError
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import (
+    Kptfile,
+    LockSection,
+    UpstreamSection,
+    normalized_source,
+)
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.refs import (
+    TAGS,
+    candidate_ref_names,
+    is_commit_id,
+    is_object_id,
+    is_unversioned_tag,
+    package_versions,
+    version_order,
+)
+from pkgupdate.upstream.remote import same_repo
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.versions import is_exact_version, version_of
+
+if TYPE_CHECKING:
+    from pkgupdate.upstream.refs import ResolvedRef
+    from pkgupdate.upstream.repository import Upstream
+
+_SHORTEST_COMMIT = 7
+
+
+def locks_a_name(kptfile: Kptfile) -> bool:
+    """Return whether the lock holds a name such as `origin/main` instead of a commit."""
+    return kptfile.lock is not None and not is_object_id(kptfile.lock.commit)
+
+
+def guessed_base_warning(kptfile: Kptfile, base: LockSection) -> MergeWarning:
+    """Warn that whatever a locked branch gained since the fetch counts as reverted locally."""
+    message = (
+        f"the lock names {kptfile.require_lock().commit} instead of a commit, so the merge base is "
+        f"its current commit {base.commit[:12]}; the branch may have moved since it was fetched"
+    )
+    hint = "If it has, undo this update and give the fetched commit with --original."
+    return MergeWarning("heuristic-match", KPTFILE, "", (), message, hint)
+
+
+def _is_at_prefixed_tag(upstream: Upstream, lock: LockSection) -> bool:
+    """Return whether the lock is at `DIRECTORY/v1`, for which kpt 0.x records the ref `v1`."""
+    for name in candidate_ref_names(lock.ref, lock.directory):
+        tag = name.removeprefix(TAGS)
+        if tag not in (name, lock.ref) and upstream.current_tag_commit(tag) == lock.commit:
+            return True
+    return False
+
+
+def has_only_branch(upstream: Upstream, follows: UpstreamSection) -> bool:
+    """Return whether a package follows a branch of a repository without version tags."""
+    refs = upstream.refs()
+    return follows.ref in refs.branches and not package_versions(refs, follows.directory, "")
+
+
+def is_downgrade(upstream: Upstream, resolved: ResolvedRef, lock: LockSection) -> bool:
+    """Return whether the update is a downgrade, by version or else by commit history.
+
+    A lower version that contains all of the locked version's changes is only a renumbering. A
+    higher version is a downgrade if it was tagged on an ancestor of the locked commit.
+    """
+    if not same_repo(lock.repo, upstream.repo):
+        return False
+    order = version_order(resolved, lock)
+    if order < 0:
+        return upstream.lacks_changes(resolved.commit, lock.commit, lock.directory)
+    if order > 0:
+        return upstream.only_loses_changes(resolved.commit, lock.commit, lock.directory)
+    is_next = resolved.kind == "branch" and resolved.ref == lock.ref
+    return upstream.is_downgrade(resolved.commit, lock.commit, lock.directory, is_next=is_next)
+
+
+def is_target_already_locked(
+    follows: UpstreamSection, lock: LockSection, resolved: ResolvedRef
+) -> bool:
+    """Return whether the target is the locked commit, which kpt may have abbreviated."""
+    return (
+        len(lock.commit) >= _SHORTEST_COMMIT
+        and resolved.commit.startswith(lock.commit)
+        and normalized_source(follows) == normalized_source(lock)
+    )
+
+
+def ref_to_record(wanted: str, resolved: ResolvedRef, present: str = "") -> str:
+    """Return the new `upstream.git.ref`: the requested ref, or the tag a constraint chose.
+
+    present: the current value, which is kept if it names the same ref.
+    """
+    names = (name for name in (wanted, present) if name)
+    return next((n for n in names if f"/{resolved.ref}".endswith(f"/{n}")), resolved.ref)
+
+
+def newer_ref(
+    upstream: Upstream,
+    wanted: str,
+    directory: str,
+    lock: LockSection,
+    resolved: ResolvedRef,
+    *,
+    prereleases: bool,
+) -> str | None:
+    """Return a later version to suggest, if any; None if the tags cannot be ordered."""
+    if resolved.kind != "tag" or resolved.passed_over:
+        return ""
+    if is_unversioned_tag(resolved.ref):
+        return None
+    try:
+        newest = upstream.newest_ref(wanted, directory, fetched=lock, prereleases=prereleases)
+    except UpstreamError:
+        return ""
+    return newest.ref if newest.commit != resolved.commit else ""
+
+
+def moved_tag_commit(upstream: Upstream, lock: LockSection) -> str:
+    """Return where the locked tag is now, if that is not the locked commit."""
+    now = upstream.current_tag_commit(lock.ref.removeprefix(TAGS))
+    is_moved = now and not now.startswith(lock.commit) and not _is_at_prefixed_tag(upstream, lock)
+    return now if is_moved else ""
+
+
+def version_of_locked_commit(upstream: Upstream, lock: LockSection, target: ResolvedRef) -> str:
+    """Return the release at the locked commit, if the lock's ref does not name it.
+
+    That ref may be a branch, a commit, or a tag that Renovate or a person has already raised.
+    """
+    new = version_of(target.ref)
+    if new is None or not same_repo(lock.repo, upstream.repo):
+        return ""
+    try:
+        if version_of(lock.ref) and not moved_tag_commit(upstream, lock):
+            return ""
+        refs = upstream.refs()
+    except UpstreamError:  # offline, the step counts as unknown
+        return ""
+    releases = package_versions(refs, lock.directory, new.tag)
+    at_commit = [v.tag for v in releases if refs.tags[v.tag].startswith(lock.commit)]
+    return at_commit[-1] if at_commit else ""
+
+
+def moved_tag_note(lock: LockSection, now: str, *, has_same_content: bool) -> NamedNote:
+    """Say that the locked tag has moved to the commit `now`."""
+    name = Note.EXACT_TAG_MOVED if is_exact_version(lock.ref) else Note.FLOATING_TAG_MOVED
+    text = (
+        f"tag {printable(lock.ref)} moved since it was fetched "
+        f"({lock.commit[:12]} then, {now[:12]} now); the locked commit is used as the merge base"
+    )
+    return NamedNote(Note.TAG_MOVED_TO_SAME_CONTENT if has_same_content else name, text)
+
+
+def downgrade_note(lock: LockSection, resolved: ResolvedRef) -> NamedNote:
+    """Say that the target lacks changes of the locked version."""
+    old, new = (
+        one.commit[:12] if is_commit_id(one.ref) else printable(one.ref or one.commit[:12])
+        for one in (lock, resolved)
+    )
+    text = f"this downgrades from {old} to {new}, which lacks some of its changes"
+    return NamedNote(Note.DOWNGRADE, text)

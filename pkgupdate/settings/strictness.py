@@ -1,0 +1,42 @@
+"""Find what makes a policy more lenient. Only the team may do that, and never upstream."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from pkgupdate.document.document import Document
+from pkgupdate.document.values import to_plain
+from pkgupdate.settings.field_reader import settings_text
+from pkgupdate.settings.table import BY_KEY
+from pkgupdate.verdict.reasons import WAIVABLE
+
+HARMLESS_KEYS: Final = ("apiVersion", "kind", "metadata", "schema", "protect")
+_MORE_CHECKS: Final = ("references", "unions", "immutable")
+
+
+def lenient_keys(content: bytes, name: str) -> list[str]:
+    """Return the top-level keys that have a `lenient_settings` entry."""
+    return list(dict.fromkeys(key for key, _ in lenient_settings(content, name)))
+
+
+def lenient_settings(content: bytes, name: str) -> list[tuple[str, Any]]:
+    """Return the settings and list entries that are not known to make an update stricter.
+
+    Raises DocumentError and PolicyError for a file that cannot be read.
+    """
+    data = to_plain(Document(settings_text(content, name), name=name).data)
+    settings = []
+    for key, value in data.items() if isinstance(data, dict) else ():
+        entries = value if isinstance(value, list) else [value]
+        settings += [(str(key), entry) for entry in entries if not _is_stricter(key, entry)]
+    return settings
+
+
+def _is_stricter(key: str, value: Any) -> bool:
+    if key in (*HARMLESS_KEYS, *_MORE_CHECKS):
+        return True
+    if key == "warnings" and isinstance(value, dict):
+        # For a warning, `warn` would override a parent's `fail`. A reason cannot fail.
+        return value.get("then") == ("warn" if value.get("check") in WAIVABLE else "fail")
+    strictest = BY_KEY[key].strictest if key in BY_KEY else None
+    return strictest is not None and value == strictest

@@ -1,0 +1,55 @@
+"""Word the notes about how a rendered chart differs from a Helm release."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.notes import NamedNote, Note
+
+_LISTED: Final = 8
+
+
+def chart_notes(
+    *,
+    is_deprecated: bool,
+    hooks: Sequence[str],
+    install_hooks: Sequence[str],
+    omitted_hooks: Sequence[str],
+    changed_on_upgrade: Sequence[str],
+    apis: Sequence[str],
+) -> list[NamedNote]:
+    """Return a note for each of these properties that a chart has."""
+    notes = []
+
+    def add(name: Note, text: str) -> None:
+        notes.append(NamedNote(name, printable(text)))
+
+    if is_deprecated:
+        add(Note.CHART_DEPRECATED, "this chart is deprecated")
+    if hooks:
+        add(Note.CHART_HOOKS, f"Helm hooks become ordinary resources: {', '.join(hooks)}")
+    if install_hooks:
+        add(
+            Note.CHART_HOOKS,
+            "hooks that Helm runs only on install are in files that kubectl skips; apply them "
+            f"once to a new cluster: {abbreviate_names(install_hooks, most=_LISTED)}",
+        )
+    if changed_on_upgrade:
+        add(
+            Note.CHART_RENDERED_FOR_INSTALL,
+            "`helm upgrade` would change or delete these, which are rendered as for an install: "
+            f"{abbreviate_names(changed_on_upgrade, most=_LISTED)}",
+        )
+    if omitted_hooks:
+        names = ", ".join(omitted_hooks)
+        add(Note.CHART_HOOKS, f"left out hooks that Helm runs only on delete or rollback: {names}")
+    if apis:
+        add(
+            Note.CHART_DEPENDS_ON_APIS,
+            "the chart renders differently if the cluster has other APIs; name those that yours "
+            f"has: {' '.join(f'--api-versions {api}' for api in apis)}",
+        )
+    return notes

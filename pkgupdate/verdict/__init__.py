@@ -1,0 +1,1 @@
+"""Decide whether an update is clean, from the facts that the other folders collect."""

@@ -1,0 +1,191 @@
+"""Decide the verdict. The commands, the bot, the fleet and the walk only supply facts."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from posixpath import join
+from typing import Any, Final, NamedTuple
+
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.secrets.printable import printable
+from pkgupdate.verdict.notes import NamedNote
+from pkgupdate.verdict.reasons import ReasonName
+from pkgupdate.verdict.rules import VerdictRules
+from pkgupdate.verdict.tool_files import steered_by
+from pkgupdate.verdict.versions import VersionStep, describe_major_step, describe_minor_step
+
+CLEAN: Final = "clean"
+REVIEW: Final = "review"
+_UNVERIFIED_BUILDS: Final = ("skipped", "broken")
+_ONLY_IF_STRICT: Final = (ReasonName.MINOR_VERSION, ReasonName.STRUCTURAL_CHANGE)
+
+
+class Reason(NamedTuple):
+    """One reason for a review.
+
+    package: the directory of the package; empty for the root of the report.
+    file, resource: as in a warning; empty if the reason is about the whole package.
+    """
+
+    name: str
+    message: str
+    package: str = ""
+    file: str = ""
+    resource: str = ""
+
+    @property
+    def text(self) -> str:
+        """The location and the message on one line."""
+        where = self.resource or self.file
+        return printable(": ".join(filter(None, (self.package, where, self.message))))
+
+
+class UpdateVerdict(NamedTuple):
+    """An update is clean if there is no reason to review it."""
+
+    reasons: tuple[Reason, ...] = ()
+
+    @property
+    def status(self) -> str:
+        """`clean` or `review`."""
+        return REVIEW if self.reasons else CLEAN
+
+    @property
+    def names(self) -> list[str]:
+        """The distinct names of the reasons."""
+        return list(dict.fromkeys(reason.name for reason in self.reasons))
+
+    @property
+    def text(self) -> str:
+        """``clean``, or ``review (collision, major-version)``."""
+        return f"{REVIEW} ({', '.join(self.names)})" if self.reasons else CLEAN
+
+    @property
+    def sentence(self) -> str:
+        """The end of a summary line."""
+        return f"Verdict: {self.text}."
+
+    def of_package(self, directory: str) -> UpdateVerdict:
+        """Return the verdict of one package, without its subpackages."""
+        return UpdateVerdict(
+            tuple(reason for reason in self.reasons if reason.package == directory)
+        )
+
+    def to_json(self) -> dict[str, Any]:
+        """Return the verdict as plain data."""
+        return {"status": self.status, "reasons": [reason._asdict() for reason in self.reasons]}
+
+
+class Facts(NamedTuple):
+    """Everything that is known about an update. Paths start at the root package.
+
+    packages: the directories of the packages.
+    collisions: their number in each file.
+    findings: what the checks and the bot found that is neither a warning nor a note.
+    builds: the status and the description of each.
+    delivered: the files that the update writes for upstream.
+    directory: where the root package is in its repository.
+    """
+
+    packages: Sequence[str] = ()
+    collisions: Mapping[str, int] = {}
+    warnings: Sequence[MergeWarning] = ()
+    notes: Sequence[NamedNote] = ()
+    findings: Sequence[MergeWarning] = ()
+    builds: Sequence[tuple[str, str]] = ()
+    steps: Sequence[VersionStep] = ()
+    delivered: Sequence[str] = ()
+    directory: str = ""
+
+    def package_of(self, file: str) -> str:
+        """Return the innermost package that has a file."""
+        around = [directory for directory in self.packages if file.startswith(f"{directory}/")]
+        return max(around, key=len, default="")
+
+
+def decide(facts: Facts, rules: VerdictRules) -> UpdateVerdict:
+    """Return the reasons that the facts give, except those that the team has waived."""
+    reasons = (
+        *_collision_reasons(facts),
+        *_warning_reasons(facts),
+        *_finding_reasons(facts),
+        *_note_reasons(facts),
+        *_build_reasons(facts),
+        *_tool_file_reasons(facts),
+        *_version_reasons(facts, rules),
+    )
+    return UpdateVerdict(tuple(r for r in dict.fromkeys(reasons) if _counts(r, rules)))
+
+
+def combine_verdicts(verdicts: Iterable[tuple[str, UpdateVerdict]]) -> UpdateVerdict:
+    """Combine the verdicts of packages, each given with its folder."""
+    reasons = []
+    for folder, verdict in verdicts:
+        for reason in verdict.reasons:
+            package = f"{folder}/{reason.package}" if reason.package else folder
+            reasons.append(reason._replace(package=package))
+    return UpdateVerdict(tuple(reasons))
+
+
+def _counts(reason: Reason, rules: VerdictRules) -> bool:
+    if reason.name in _ONLY_IF_STRICT and not rules.is_strict:
+        return False
+    # A policy waives a reason about a whole subpackage by the path of its Kptfile.
+    kptfile = join(reason.package, "Kptfile") if reason.package else ""
+    return not rules.waives(reason.name, reason.resource, reason.file or kptfile)
+
+
+def _collision_reasons(facts: Facts) -> Iterator[Reason]:
+    by_package = Counter[str]()
+    for file, number in facts.collisions.items():
+        by_package[facts.package_of(file)] += number
+    for package, number in by_package.items():
+        message = "1 collision" if number == 1 else f"{number:,} collisions"
+        yield Reason(ReasonName.COLLISION.value, message, package)
+
+
+def _warning_reasons(facts: Facts) -> Iterator[Reason]:
+    warnings = Counter((facts.package_of(w.file), w.check) for w in facts.warnings)
+    for (package, check), number in warnings.items():
+        message = f"{check} ({number})" if number > 1 else check
+        yield Reason(ReasonName.WARNING.value, message, package)
+
+
+def _finding_reasons(facts: Facts) -> Iterator[Reason]:
+    for finding in facts.findings:
+        package = facts.package_of(finding.file)
+        yield Reason(finding.check, finding.message, package, finding.file, finding.resource)
+
+
+def _note_reasons(facts: Facts) -> Iterator[Reason]:
+    for note in facts.notes:
+        if name := note.name.reason:
+            yield Reason(name.value, str(note).removeprefix(f"{note.package}: "), note.package)
+
+
+def _build_reasons(facts: Facts) -> Iterator[Reason]:
+    # If the policy ignores the warning, a failed build has still checked nothing.
+    warns_of_failure = any(warning.check == "build-failed" for warning in facts.warnings)
+    for status, description in facts.builds:
+        is_silent_failure = status == "failed" and not warns_of_failure
+        if status in _UNVERIFIED_BUILDS or is_silent_failure:
+            yield Reason(ReasonName.NOT_CHECKED.value, f"build {description}")
+
+
+def _tool_file_reasons(facts: Facts) -> Iterator[Reason]:
+    for file in facts.delivered:
+        if tool := steered_by(join(facts.directory, file)):
+            message = f"this file steers {tool}"
+            yield Reason(ReasonName.TOOL_FILE.value, message, facts.package_of(file), file)
+
+
+def _version_reasons(facts: Facts, rules: VerdictRules) -> Iterator[Reason]:
+    """Yield one reason per step. A strict verdict still asks if only major steps are waived."""
+    for step in facts.steps:
+        major = Reason(ReasonName.MAJOR_VERSION.value, describe_major_step(step), step.package)
+        minor = Reason(ReasonName.MINOR_VERSION.value, describe_minor_step(step), step.package)
+        if major.message and _counts(major, rules):
+            yield major
+        elif minor.message:
+            yield minor

@@ -1,0 +1,120 @@
+"""The table of notes: everything that a report says beside its decisions and warnings.
+
+A note is a reason for a review if something was guessed or could not be checked, or if it keeps a
+change from being deployed. It is information if the team asked for it, or if it describes how the
+package was set up and would be the same in every update.
+"""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import Final
+
+from pkgupdate.verdict.reasons import ReasonName
+
+_INFORMATION: Final = None
+
+
+class Note(Enum):
+    """Each row has a note's name, and the reason for a review that it gives, if any."""
+
+    # Versions
+    DOWNGRADE = "downgrade", ReasonName.DOWNGRADE
+    EXACT_TAG_MOVED = "exact-tag-moved", ReasonName.MOVED_TAG
+    FLOATING_TAG_MOVED = "floating-tag-moved", _INFORMATION
+    TAG_MOVED_TO_SAME_CONTENT = "tag-moved-to-same-content", _INFORMATION
+    HIGHEST_VERSION_IS_OLDER = "highest-version-is-older", _INFORMATION
+
+    # Which of upstream's files the package follows
+    MOVE_GUESSED = "move-guessed", ReasonName.GUESSED
+    MOVE_GIVEN = "move-given", _INFORMATION
+    FILE_IS_AHEAD = "file-is-ahead", _INFORMATION
+    UNSELECTED_NEW_FILES = "unselected-new-files", _INFORMATION
+    FILTER_BYPASSED = "filter-bypassed", ReasonName.NOT_CHECKED
+    CHANGES_FILTERED = "changes-filtered", _INFORMATION
+    LFS_POINTER = "lfs-pointer", ReasonName.NOT_APPLIED
+
+    # Subpackages
+    SUBPACKAGE_NOT_FETCHED = "subpackage-not-fetched", ReasonName.NOT_APPLIED
+    SUBPACKAGE_LEFT_BEHIND = "subpackage-left-behind", ReasonName.NOT_APPLIED
+    SUBPACKAGE_IS_INDEPENDENT = "subpackage-is-independent", _INFORMATION
+
+    # Charts, URLs and generators
+    NEEDS_GENERATOR = "needs-generator", _INFORMATION
+    LOG_OUTPUT_DROPPED = "log-output-dropped", ReasonName.GUESSED
+    GENERATED_VALUES_KEPT = "generated-values-kept", _INFORMATION
+    GENERATED_VALUES_ADDED = "generated-values-added", _INFORMATION
+    GENERATED_VALUES_MIXED = "generated-values-mixed", ReasonName.NOT_CHECKED
+    SECRET_VALUES_CHANGED = "secret-values-changed", ReasonName.NOT_CHECKED
+    LIVE_RELEASE_HAS_OTHER_VALUES = "live-release-has-other-values", _INFORMATION
+    VALUES_WITHOUT_EFFECT = "values-without-effect", _INFORMATION
+    VALUES_NOT_CHECKED = "values-not-checked", ReasonName.NOT_CHECKED
+    CHART_DEPRECATED = "chart-deprecated", _INFORMATION
+    CHART_HOOKS = "chart-hooks", _INFORMATION
+    CHART_RENDERED_FOR_INSTALL = "chart-rendered-for-install", _INFORMATION
+    CHART_DEPENDS_ON_APIS = "chart-depends-on-apis", _INFORMATION
+    OTHER_HELM_VERSION = "other-helm-version", _INFORMATION
+
+    # `customize` rules
+    RULES_CHANGED = "rules-changed", _INFORMATION
+    RULES_REMEMBERED = "rules-remembered", _INFORMATION
+    IMAGES_TO_MIRROR = "images-to-mirror", _INFORMATION
+    NAMESPACE_WITHOUT_RULE = "namespace-without-rule", ReasonName.NOT_APPLIED
+    NAMESPACE_EXCEPTIONS = "namespace-exceptions", _INFORMATION
+
+    # Policies
+    POLICY_HAS_NO_EFFECT = "policy-has-no-effect", ReasonName.NOT_CHECKED
+    PROTECTED_FIELD_IS_ABSENT = "protected-field-is-absent", _INFORMATION
+    PROTECTION_DISPLACED = "protection-displaced", ReasonName.NOT_CHECKED
+    PROTECTION_ADDED = "protection-added", _INFORMATION
+    UPSTREAM_SETTINGS_LEFT_OUT = "upstream-settings-left-out", _INFORMATION
+
+    # Functions and builds
+    RENDERED = "rendered", _INFORMATION
+    FUNCTION_SKIPPED = "function-skipped", ReasonName.NOT_CHECKED
+    NOTHING_BUILT = "nothing-built", ReasonName.NOT_CHECKED
+    BUILDS_SKIPPED = "builds-skipped", _INFORMATION  # each of those builds gives its own reason
+    UNUSED_BUILDS = "unused-builds", _INFORMATION
+    OVERLAY_HIDES_CHANGE = "overlay-hides-change", _INFORMATION
+
+    # The command itself
+    STRATEGY_NOT_SAVED = "strategy-not-saved", _INFORMATION
+    CREDENTIALS_NOT_STORED = "credentials-not-stored", _INFORMATION
+    DESTINATION = "destination", _INFORMATION
+    MISSING_SIDE = "missing-side", _INFORMATION
+    RECOVERED = "recovered", _INFORMATION
+    COMMITTED = "committed", _INFORMATION
+    REPLAYED = "replayed", _INFORMATION
+    DIFFERS_FROM_SQUASH = "differs-from-squash", _INFORMATION
+    STORED = "stored", _INFORMATION  # read from a plan, which has its verdict too
+
+    def __init__(self, _: str, reason: ReasonName | None) -> None:
+        self.reason = reason
+
+
+class NamedNote(str):
+    """The text of a note, with its row in the table. The API has always offered notes as strings.
+
+    package: the directory of the subpackage that it is about.
+    """
+
+    name: Note
+    package: str
+
+    def __new__(cls, name: Note, text: str, package: str = "") -> NamedNote:
+        """Name a text."""
+        note = super().__new__(cls, text)
+        note.name, note.package = name, package
+        return note
+
+    def __reduce__(self) -> tuple[type[NamedNote], tuple[Note, str, str]]:
+        # Workers send their plans and reports as pickles.
+        return NamedNote, (self.name, str(self), self.package)
+
+    def with_text(self, text: str) -> NamedNote:
+        """Return the same note in other words."""
+        return NamedNote(self.name, text, self.package)
+
+    def in_package(self, directory: str) -> NamedNote:
+        """Return the note about a subpackage, whose directory then starts the text."""
+        return NamedNote(self.name, f"{directory}: {self}", directory) if directory else self

@@ -1,0 +1,32 @@
+"""What the team has asked of the verdict."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from pkgupdate.merge.policy import WarningRule
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.verdict.reasons import WAIVABLE
+
+
+class VerdictRules(NamedTuple):
+    """is_strict: the setting `verdict` is `strict`. waivers: the policy's `warnings` list."""
+
+    is_strict: bool = False
+    waivers: tuple[WarningRule, ...] = ()
+
+    def waives(self, name: str, resource: str = "", file: str = "") -> bool:
+        """Return whether the first entry for a reason ignores it. `check: "*"` is no such entry."""
+        for rule in self.waivers if name in WAIVABLE else ():
+            if rule.check == name and rule.target.names(resource, file):
+                return rule.then == "ignore"
+        return False
+
+    def without_waived(self, findings: Iterable[MergeWarning]) -> list[MergeWarning]:
+        """Drop the findings that are waived for their resource or file."""
+        return [f for f in findings if not self.waives(f.check, f.resource, f.file)]
+
+    def without_waivers_of(self, name: str) -> VerdictRules:
+        """Return rules that cannot waive this reason."""
+        return self._replace(waivers=tuple(rule for rule in self.waivers if rule.check != name))

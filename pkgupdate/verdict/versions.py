@@ -1,0 +1,80 @@
+"""Classify the step from one version of a package to another."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+from pkgupdate.upstream.refs import TAGS, is_commit_id, is_short_id
+from pkgupdate.upstream.versions import Version, parse_version
+
+_SHORTEST_COMMIT: Final = 7
+_FULL_VERSION: Final = 3
+"""The numbers in `v1.2.3`. By convention, `v1` and `v1.2` move with the releases."""
+
+
+class VersionStep(NamedTuple):
+    """A package that moves to other content.
+
+    old, new: tags, versions, branches or commits. `old` is what the locked commit really is.
+    """
+
+    package: str
+    old: str
+    new: str
+
+
+def version_of(ref: str) -> Version | None:
+    """Parse a ref as a version. An abbreviated commit may consist of digits alone."""
+    version = None if is_commit_id(ref) else parse_version(ref.removeprefix(TAGS))
+    if version and is_short_id(ref) and len(ref) >= _SHORTEST_COMMIT and not _is_day(ref):
+        return None
+    return version
+
+
+def _is_day(ref: str) -> bool:
+    return len(ref) == len("20260131") and ref.startswith("20")
+
+
+def is_exact_version(ref: str) -> bool:
+    """Return whether a ref names one release, whose content should never change."""
+    version = version_of(ref)
+    if version is None:
+        return False
+    return len(version.numbers) == _FULL_VERSION or version.is_prerelease or version.is_date
+
+
+def describe_major_step(step: VersionStep) -> str:
+    """Describe a step that changes the first number, or may do so; empty for any other.
+
+    A new year in a dated version promises nothing, so it is not major.
+    """
+    old, new = version_of(step.old), version_of(step.new)
+    if new is None:
+        return ""
+    if old is None:
+        place = "a commit" if is_short_id(step.old) or is_commit_id(step.old) else step.old
+        message = f"{step.new} may be a major version, since the package was at {place}"
+        return "" if new.is_date else message
+    if old.numbers[0] == new.numbers[0] or (old.is_date and new.is_date):
+        return ""
+    return f"{step.old} → {step.new}"
+
+
+def describe_minor_step(step: VersionStep) -> str:
+    """Describe a step that is not known to be a patch; empty for a patch."""
+    old, new = version_of(step.old), version_of(step.new)
+    if not (old and new and _are_comparable(old, new)):
+        return f"{_short(step.old)} and {_short(step.new)} cannot be compared as versions"
+    return "" if old.numbers[:2] == new.numbers[:2] else f"{step.old} → {step.new}"
+
+
+def _are_comparable(old: Version, new: Version) -> bool:
+    """A moving `v1` has no second number, and `db-v1.2.0` says nothing about `web-v1.2.1`."""
+    has_second_numbers = min(len(old.numbers), len(new.numbers)) > 1
+    # kpt 0.x locks the tag `DIRECTORY/v1` as `v1`.
+    families = {version.family.rpartition("/")[2] for version in (old, new)}
+    return (has_second_numbers or old.numbers[0] != new.numbers[0]) and len(families) == 1
+
+
+def _short(ref: str) -> str:
+    return ref[:_SHORTEST_COMMIT] if is_commit_id(ref) else ref

@@ -1,0 +1,199 @@
+"""Updates that no check objects to, and that still need a review."""
+
+import json
+import pickle
+from pathlib import Path
+
+import pytest
+
+from pkgupdate import profiles
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.reasons import ReasonName
+from pkgupdate.verdict.tool_files import steered_by
+from tests.support.example import git
+from tests.support.forks import POLICY, config_map
+
+ONE, TWO = ({"a.yaml": config_map(a=value)} for value in (1, 2))
+WAIVER = "warnings:\n- {check: major-version, then: ignore}\n"
+
+
+def report(fork, target="p@latest", *words):
+    return json.loads(fork.ok("update", target, "--dry-run", "--format=json", *words))
+
+
+def names(fork, *words):
+    return [reason["name"] for reason in report(fork, *words)["verdict"]["reasons"]]
+
+
+def start(fork, files=ONE, tag="v1.0.0", edits=()):
+    commit = fork.release(files, tag)
+    fork.get(tag, edits)
+    return commit
+
+
+def test_a_downgrade_needs_a_review_unless_it_is_waived(fork):
+    fork.release(ONE, "v1.0.0")
+    start(fork, TWO, "v1.0.1")
+    assert names(fork, "p@v1.0.0") == ["downgrade"]
+    fork.edit({"pkgupdate.yaml": POLICY + "warnings: [{check: downgrade, then: ignore}]\n"})
+    assert names(fork, "p@v1.0.0") == []
+
+
+def test_a_higher_version_on_an_ancestor_is_a_downgrade(fork):
+    fork.release(ONE, "v1.0.1")
+    start(fork, TWO, "v1.0.0")
+    assert names(fork, "p@v1.0.1") == ["downgrade"]
+
+
+@pytest.mark.parametrize(
+    ("tag", "files", "expected"),
+    [("v1.0.0", TWO, ["moved-tag"]), ("v1.0.0", {}, []), ("v1", TWO, []), ("stable", TWO, [])],
+)
+def test_only_other_content_under_an_exact_tag_needs_a_review(fork, tag, files, expected):
+    start(fork, tag=tag)
+    fork.release(files)
+    git(fork.upstream, "tag", "--force", tag)
+    assert names(fork, "p") == expected
+
+
+def test_the_old_version_is_that_of_the_locked_commit(fork):
+    commit = fork.release(ONE, "v1.0.0")
+    fork.release(TWO, "v2.0.0")
+    kptfile = (
+        "apiVersion: kpt.dev/v1alpha1\nkind: Kptfile\nmetadata:\n  name: p\nupstream:\n"
+        f"  type: git\n  git:\n    commit: {commit}\n    repo: file://{fork.upstream}\n"
+        "    directory: /p\n    ref: v2.0.0\n"
+    )
+    fork.edit(ONE | {"Kptfile": kptfile})
+    assert names(fork, "p") == ["major-version"]
+    assert "major version: v1.0.0 → v2.0.0" in fork.ok("update", "p")
+
+
+@pytest.mark.parametrize(("tags", "expected"), [(["v1.0.0"], []), ([], ["major-version"])])
+def test_a_branch_has_a_version_only_at_a_tagged_commit(fork, tags, expected):
+    fork.release(ONE, *tags)
+    fork.get("main")
+    fork.release(TWO, "v1.0.1")
+    assert names(fork, "p@v1.0.1") == expected
+
+
+@pytest.mark.parametrize("words", [(), ("--walk",)])
+def test_a_subpackage_that_its_parent_raises_is_judged(fork, words):
+    def pin(version):
+        commit = fork.release({"../db/db.yaml": config_map("db", a=version)}, f"db/v{version}.0.0")
+        source = f"repo: 'file://{fork.upstream}', directory: /db, ref: db/v{version}.0.0"
+        kptfile = (
+            "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: db}\n"
+            f"upstream:\n  type: git\n  git: {{{source}}}\n"
+            f"upstreamLock:\n  type: git\n  git: {{{source}, commit: '{commit}'}}\n"
+        )
+        return {"db/Kptfile": kptfile, "db/db.yaml": config_map("db", a=version)}
+
+    start(fork, ONE | pin(1))
+    fork.release(pin(2), "v1.1.0")
+    [reason] = report(fork, "p@v1.1.0", *words)["verdict"]["reasons"]
+    assert (reason["name"], reason["package"]) == ("major-version", "db")
+    waiver = "warnings: [{check: major-version, resource: db/Kptfile, then: ignore}]\n"
+    fork.edit({"pkgupdate.yaml": POLICY + waiver})
+    assert names(fork, "p@v1.1.0", *words) == []
+
+
+@pytest.mark.parametrize(
+    ("rest", "expected"), [({}, ["undeployed"]), ({"b.yaml": config_map("b", a=1)}, [])]
+)
+def test_removing_every_resource_needs_a_review(fork, rest, expected):
+    start(fork, ONE | rest | {"README.md": "Apply this.\n"}, edits={"pkgupdate.yaml": POLICY})
+    fork.release({"a.yaml": None}, "v1.0.1")
+    assert names(fork) == expected
+
+
+def test_a_resource_that_becomes_an_install_hook_is_undeployed(fork):
+    hook = config_map("hook", a=1)
+    start(fork, ONE | {"hook.yaml": hook})
+    fork.release({"hook.yaml": None, "hook.yaml.install": hook}, "v1.0.1")
+    assert names(fork) == ["undeployed"]
+
+
+def test_deleting_an_unserved_crd_version_warns(fork):
+    crd = (
+        "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\n"
+        "metadata:\n  name: pots.tea.example.com\nspec:\n  versions:\n"
+        "  - {name: v1, served: true, storage: true}\n"
+    )
+    start(fork, {"crd.yaml": crd + "  - {name: v1alpha1, served: false, storage: false}\n"})
+    fork.release({"crd.yaml": crd}, "v1.0.1")
+    [warning] = report(fork)["warnings"]
+    assert "v1alpha1 is deleted" in warning["message"]
+
+
+def test_an_inferred_move_is_a_guess(fork):
+    start(fork)
+    git(fork.upstream, "mv", "p", "q")
+    fork.release({}, "v1.0.1")
+    assert names(fork) == ["guessed"]
+    assert names(fork, "p@latest", "--moved", "/p=/q") == []
+
+
+def test_a_workflow_counts_only_at_the_top_of_the_repository(fork):
+    start(fork)
+    fork.release({".github/workflows/publish.yaml": "on: push\n"}, "v1.0.1")
+    assert names(fork) == []
+    git(fork.local, "mv", "p/Kptfile", "p/a.yaml", ".")
+    fork.edit({})
+    assert names(fork, ".@latest") == ["tool-file"]
+
+
+@pytest.mark.parametrize(
+    "row", profiles.rows("verdict", "tool_file"), ids=lambda row: row["steers"]
+)
+def test_every_listed_tool_file_is_recognised(row):
+    at_top = [pattern.replace("*", "x") for pattern in row["from_top"]]
+    nested = [f"apps/shop/{name}" for name in row.get("anywhere", ())]
+    assert {steered_by(path) for path in at_top + nested} == {row["steers"]}
+
+
+@pytest.mark.parametrize(
+    ("settings", "arrives"),
+    [
+        (WAIVER, False),
+        ("verdict: standard\n", False),
+        ("warnings: [{check: removed-api, then: warn}]\n", False),
+        ("rules: [{when: 'true', then: upstream}]\n", False),
+        ("verdict: strict\nwarnings: [{check: removed-api, then: fail}]\n", True),
+    ],
+)
+def test_upstreams_first_policy_arrives_only_if_it_is_stricter(fork, settings, arrives):
+    start(fork)
+    fork.release({"pkgupdate.yaml": POLICY + settings}, "v1.0.1")
+    fork.ok("update", "p@latest")
+    assert Path("p/pkgupdate.yaml").exists() is arrives
+
+
+def test_get_leaves_out_upstreams_lenient_settings(fork):
+    kept = POLICY + "protect:\n- resource: ConfigMap/cm\nrequireSigned: true\n"
+    fork.release(ONE | {"pkgupdate.yaml": kept + "onConflict: upstream\n" + WAIVER}, "v1.0.0")
+    output = " ".join(fork.ok("get", f"{fork.address}@v1.0.0", "p").split())
+    assert "settings (onConflict, warnings) in pkgupdate.yaml were left out" in output
+    assert fork.read("pkgupdate.yaml").endswith("resource: ConfigMap/cm\nrequireSigned: true\n")
+
+
+@pytest.mark.parametrize(("by_upstream", "expected"), [(False, []), (True, ["upstream-policy"])])
+def test_only_the_team_can_accept_waivers_that_came_from_upstream(fork, by_upstream, expected):
+    policy = POLICY + WAIVER
+    accepted = policy + "- {check: upstream-policy, then: ignore}\n"
+    shipped = {"pkgupdate.yaml": accepted if by_upstream else policy}
+    start(fork, ONE | shipped, edits=shipped)  # as an earlier release fetched it
+    fork.release(TWO, "v2.0.0")
+    assert names(fork) == ["upstream-policy"]
+    fork.edit({"pkgupdate.yaml": accepted})
+    assert names(fork) == expected
+
+
+@pytest.mark.parametrize("name", ["verdict", "clean", *ReasonName])
+def test_explain_knows_the_words_of_the_verdict(run, name):
+    assert run("explain", name).code == 0
+
+
+def test_a_note_keeps_its_name_in_a_worker():
+    note = pickle.loads(pickle.dumps(NamedNote(Note.DOWNGRADE, "older").in_package("db")))
+    assert (note, note.name, note.package) == ("db: older", Note.DOWNGRADE, "db")
