@@ -3,14 +3,19 @@
 import pytest
 
 from pkgupdate.adoption.features import kind_and_name, split_documents
+from pkgupdate.customize.documents import Customizer
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING
 from pkgupdate.field_paths import parse_pattern
 from pkgupdate.merge.match.two_way import match_plain_positions
 from pkgupdate.merge.versions import compare_versions
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.resource_changes import is_deployed
 from pkgupdate.patch.ignore_options import without_paths
+from pkgupdate.patch.kubernetes_data import parse_resources
 from pkgupdate.references.fields import field_values
 from pkgupdate.schema import schema_of_data
+from pkgupdate.settings.customization import Customization
 from pkgupdate.upstream.versions import higher_version
 
 POD = schema_of_data({"apiVersion": "v1", "kind": "Pod"})
@@ -59,3 +64,44 @@ def test_tags_and_values_agree_on_prereleases(word, release):
     prerelease = f"v1.2.0-{word}.1"
     assert higher_version(prerelease, release) == release
     assert compare_versions(prerelease, release) == -1
+
+
+ROLE = "apiVersion: v1, kind: Role, metadata: {name: r}"
+
+
+@pytest.mark.parametrize(
+    ("kind", "rest", "expected"),
+    [
+        ("List", "items:\n- apiVersion: v1\n  kind: Role\n  metadata:\n    name: r\n", "Role"),
+        ("List", f"items: [{{{ROLE}}}]\n", "Role"),
+        ("List", f"metadata: {{name: all}}\nitems: [{{{ROLE}}}]\n", "Role"),
+        ("List", f"items:\n- apiVersion: v1\n  kind: List\n  items: [{{{ROLE}}}]\n", "Role"),
+        ("RoleList", "items:\n- metadata:\n    name: r\n", "Role"),
+        ("RoleList", "metadata: {}\nitems: [{metadata: {name: r}}]\n", "Role"),
+        ("AllowList", "metadata:\n  name: r\nspec: {}\n", "AllowList"),
+        ("AllowList", f"metadata:\n  name: r\nitems: [{{{ROLE}}}]\n", "AllowList"),
+    ],
+)
+def test_checks_patches_and_rules_find_the_same_resources_in_a_list(kind, rest, expected):
+    text = f"apiVersion: v1\nkind: {kind}\n{rest}"
+    assert [m.id for m in split_manifests("a.yaml", text) if is_deployed(m)] == [f"{expected}/r"]
+    customizer = Customizer(Customization(labels={"team": "web"}))
+    labelled, _ = customizer.customize_file("a.yaml", text.encode())
+    [resource] = parse_resources(labelled.decode())
+    assert (resource["kind"], resource["metadata"]["labels"]) == (expected, {"team": "web"})
+
+
+@pytest.mark.parametrize(
+    ("rest", "expected"),
+    [
+        ("  annotations:\n    KEY: 'true'\n", False),
+        ("  annotations: {KEY: 'false'}\n", True),
+        ("  # KEY: 'true'\n", True),
+        ("spec:\n  template:\n    metadata:\n      annotations:\n        KEY: 'true'\n", True),
+        ("data:\n  help: |\n    KEY: 'true'\n", True),
+    ],
+)
+def test_only_the_annotation_itself_makes_a_resource_local_config(rest, expected):
+    text = f"apiVersion: v1\nkind: Thing\nmetadata:\n  name: a\n{rest}"
+    [manifest] = split_manifests("a.yaml", text.replace("KEY", "config.kubernetes.io/local-config"))
+    assert is_deployed(manifest) is expected

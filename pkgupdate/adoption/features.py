@@ -105,7 +105,7 @@ def resource_keys_in(content: bytes) -> set[Key]:
 
 def deployed_resource_keys(content: bytes) -> set[Key]:
     """Leave out function configs, which unrelated kpt packages have in common."""
-    from pkgupdate.package.model.resource_changes import says_local_config
+    from pkgupdate.package.model.local_config import says_local_config
 
     deployed = (text for text in split_documents(content) if not says_local_config(text))
     keys = set(filter(all, map(kind_and_name, deployed)))

@@ -32,9 +32,10 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
 from pkgupdate.package.model.identity import document_identity
-from pkgupdate.patch.kubernetes_data import is_local_config
+from pkgupdate.package.model.local_config import is_local_config
 from pkgupdate.references.image_fields import image_keys
 from pkgupdate.references.image_ref import ImageRef, full_name
+from pkgupdate.schema.lists import LIST_KIND, resources_in
 from pkgupdate.settings.customization import Customization
 from pkgupdate.util.regex import regex
 
@@ -109,7 +110,7 @@ class Customizer:
         """Return the offset of the last word that a rule may concern; negative without any."""
         offsets = [-1]
         if kind and (self.rules.labels or self.rules.annotations):
-            offsets.append(text.rfind("items") if kind.endswith("List") else 0)
+            offsets.append(len(text) if LIST_KIND.search(text) else 0)
         if kind and self.rules.namespaces:
             # The descriptions in a CRD mention every common word, and can fill megabytes.
             mention = self._namespace_field if kind == _CRD else self._namespace_mention
@@ -204,15 +205,10 @@ def _collections_by_data(root: nodes.Node) -> dict[int, nodes.Collection]:
 
 def _resources(data: Any, kind: str) -> Iterator[tuple[Any, str]]:
     """Yield a document's resources with their kinds, except those that only configure tools."""
-    if not isinstance(data, dict):
-        return
-    items = data.get("items")
-    if kind.endswith("List") and isinstance(items, list):
-        for item in items:
-            if isinstance(item, dict):
-                yield from _resources(item, str(item.get("kind", kind.removesuffix("List"))))
-    elif kind == "Kustomization" or not is_local_config(data):
-        yield data, kind
+    for resource, omitted in resources_in(data):
+        own_kind = kind if resource is data else str(resource.get("kind", omitted.get("kind", "")))
+        if own_kind == "Kustomization" or not is_local_config(resource):
+            yield resource, own_kind
 
 
 def _has_name(resource: Any) -> bool:

@@ -10,13 +10,13 @@ from pkgupdate import profiles
 from pkgupdate.customize.fields import mirrored_name
 from pkgupdate.customize.trees import all_images, moved_identity
 from pkgupdate.document.encoding import decode
-from pkgupdate.document.stream import Stream
-from pkgupdate.package.model.excerpts import abridge_manifest, list_items
+from pkgupdate.package.model.excerpts import abridge_manifest
 from pkgupdate.package.model.file_types import Route, file_type
-from pkgupdate.package.model.identity import Identity, document_identity
+from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.local_config import is_local_config
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import Tree
-from pkgupdate.patch.kubernetes_data import is_local_config
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.image_ref import image_name, repository_path
 from pkgupdate.references.index import Manifest
@@ -57,13 +57,9 @@ def _resources(tree: Tree) -> dict[Identity, Manifest]:
         is_data = entry.kind.is_file and file_type(path) in (Route.RESOURCES, Route.JSON)
         if not is_data or ignore.is_ignored(path):
             continue
-        parts = Stream(abridge_manifest(decode(tree.read(path)) or ""), name=path).parts
-        for part in parts:  # the items of a List are appended while this runs
-            identity = document_identity(part)
-            if identity and identity.is_named:
-                resources[identity] = Manifest(part, identity)
-            elif identity and identity.kind.endswith("List"):
-                parts += (Stream(item, name=path).parts[0] for item in list_items(part.text) or ())
+        for manifest in split_manifests(path, abridge_manifest(decode(tree.read(path)) or "")):
+            if manifest.name and not manifest.is_list:
+                resources[Identity(*manifest.key)] = manifest
     return resources
 
 

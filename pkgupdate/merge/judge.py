@@ -132,27 +132,63 @@ def pick_winner(
     An upstream change to a locally deleted file or resource, or to a value that local setters
     supply, is `withheld`: worth reporting, but with nothing to decide.
     """
+    for decide in (_by_choice, _by_path_rule, _by_protection, _by_policy_rule, _by_newer_version):
+        if verdict := decide(outcome, policy, case, at):
+            return verdict
+    return _by_default(outcome, policy, case)
+
+
+def _by_choice(
+    outcome: Outcome, policy: Policy, case: Case, _: Restriction | None
+) -> Verdict | None:
     choice = user_choice(policy, case)
-    if choice is not None:
-        choice = "local" if choice == "protect" else choice
-        kind, rule, winner = _kind_after_choice(outcome.kind, choice), Rule.CHOICE, choice
-    elif ruling := at.ruling if at else None:
-        return _verdict_from_rule(outcome, policy, case, ruling)
-    elif withheld_by := _withholding_rule(outcome, policy, case, at):
-        return Verdict(case, Kind.WITHHELD, withheld_by, "local")
-    elif not (at and at.is_asked) and (ruling := matching_policy_rule(outcome, policy, case)):
-        return _verdict_from_rule(outcome, policy, case, ruling)
-    elif newer := newer_side(outcome, policy, case):
-        return Verdict(case, Kind.COLLISION, Rule.NEWER_VERSION, newer)
-    else:
-        kind, rule, winner = outcome.kind, outcome.rule, default_winner(outcome, policy, case)
-        is_kept = policy.ends_collision(in_secret=case.is_secret) is not policy.on_conflict
-        rule = Rule.SECRET if is_kept and rule is Rule.EDIT_EDIT else rule
-    is_gone = outcome.rule is Rule.EDIT_DELETE and case.is_whole_object
-    is_of_setters = outcome.kind is Kind.KEPT and outcome.rule is Rule.DERIVED
-    if winner == "local" and (is_gone or is_of_setters):
-        kind = Kind.WITHHELD
-    return Verdict(case, kind, rule, winner)
+    if choice is None:
+        return None
+    winner = "local" if choice == "protect" else choice
+    return _verdict(outcome, case, _kind_after_choice(outcome.kind, winner), Rule.CHOICE, winner)
+
+
+def _by_path_rule(
+    outcome: Outcome, policy: Policy, case: Case, at: Restriction | None
+) -> Verdict | None:
+    """Apply the policy rule that already matched on the way to this value."""
+    return _verdict_from_rule(outcome, policy, case, at.ruling) if at and at.ruling else None
+
+
+def _by_protection(
+    outcome: Outcome, policy: Policy, case: Case, at: Restriction | None
+) -> Verdict | None:
+    rule = _withholding_rule(outcome, policy, case, at)
+    return Verdict(case, Kind.WITHHELD, rule, "local") if rule else None
+
+
+def _by_policy_rule(
+    outcome: Outcome, policy: Policy, case: Case, at: Restriction | None
+) -> Verdict | None:
+    ruling = None if at and at.is_asked else matching_policy_rule(outcome, policy, case)
+    return _verdict_from_rule(outcome, policy, case, ruling) if ruling else None
+
+
+def _by_newer_version(
+    outcome: Outcome, policy: Policy, case: Case, _: Restriction | None
+) -> Verdict | None:
+    newer = newer_side(outcome, policy, case)
+    return Verdict(case, Kind.COLLISION, Rule.NEWER_VERSION, newer) if newer else None
+
+
+def _by_default(outcome: Outcome, policy: Policy, case: Case) -> Verdict:
+    keeps_secret = policy.ends_collision(in_secret=case.is_secret) is not policy.on_conflict
+    rule = Rule.SECRET if keeps_secret and outcome.rule is Rule.EDIT_EDIT else outcome.rule
+    return _verdict(outcome, case, outcome.kind, rule, default_winner(outcome, policy, case))
+
+
+def _verdict(
+    outcome: Outcome, case: Case, kind: Kind, rule: Rule, winner: Winner | FreeValue
+) -> Verdict:
+    is_deleted_locally = outcome.rule is Rule.EDIT_DELETE and case.is_whole_object
+    is_from_setters = outcome.kind is Kind.KEPT and outcome.rule is Rule.DERIVED
+    is_withheld = winner == "local" and (is_deleted_locally or is_from_setters)
+    return Verdict(case, Kind.WITHHELD if is_withheld else kind, rule, winner)
 
 
 def pick_config_key_winner(outcome: Outcome, policy: Policy, case: Case) -> Verdict:

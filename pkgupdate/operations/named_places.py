@@ -18,6 +18,7 @@ from pkgupdate.planning.policy.package_places import NEAR, NamedEntry, PackagePl
 from pkgupdate.report.brief import kind_and_name, resource_location, short_field_name, short_name
 from pkgupdate.report.message import pipeline_location
 from pkgupdate.review.answers import protection_target
+from pkgupdate.schema.lists import is_list
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import parse_target
 
@@ -138,7 +139,9 @@ class NamedPlaces(PackagePlaces):
         """Yield each file and resource with its report names and its path within a `List`."""
         for entry in self._entries:
             yield entry, _entry_names(entry), ()
-            for place in self._list_values(entry) if entry.name.endswith("List") else ():
+            # A List has no name, so its report name ends with its kind.
+            holds_items = is_list(entry.name.rpartition("/")[2])
+            for place in self._list_values(entry) if holds_items else ():
                 _, name, path = resource_location(place.about)
                 if path == ("kind",) and name != entry.name:  # once per resource
                     yield entry, _entry_names(NamedEntry(entry.file, name)), place.about.path[:2]

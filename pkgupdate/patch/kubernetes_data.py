@@ -10,11 +10,11 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value, from_plain, to_plain
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity, parse_identity
+from pkgupdate.package.model.local_config import is_local_config as is_local_config
 from pkgupdate.patch.json_values import Map
+from pkgupdate.schema import lists
 
 Item = TypeVar("Item")
-
-_LOCAL_CONFIG = "config.kubernetes.io/local-config"
 
 
 def resource_data(value: Value, path: str) -> Any:
@@ -36,14 +36,9 @@ def parse_resources(text: str, *, name: str = "") -> Iterator[Map]:
 
 def expand_list(data: Any) -> Iterator[Map]:
     """Yield a resource, or the items of a `List`."""
-    if not isinstance(data, dict) or not isinstance(data.get("kind"), str):
-        return
-    items = data.get("items")
-    if data["kind"].endswith("List") and isinstance(items, list):
-        for item in items:
-            yield from expand_list(_with_item_type(item, data))
-    elif isinstance(data.get("apiVersion"), str):
-        yield data
+    for resource in lists.expand_list(data):
+        if isinstance(resource.get("kind"), str) and isinstance(resource.get("apiVersion"), str):
+            yield resource
 
 
 def resource_identity(resource: Map) -> Identity | None:
@@ -53,21 +48,6 @@ def resource_identity(resource: Map) -> Identity | None:
     named = metadata if isinstance(metadata, dict) else {}
     names = {key: named[key] for key in ("name", "generateName", "namespace") if key in named}
     return parse_identity(from_plain({**fields, "metadata": names}))
-
-
-def is_local_config(resource: Map) -> bool:
-    """Return whether the resource is only for tools and never applied to a cluster."""
-    metadata = resource.get("metadata")
-    annotations = metadata.get("annotations") if isinstance(metadata, dict) else None
-    value = annotations.get(_LOCAL_CONFIG) if isinstance(annotations, dict) else None
-    return value is not None and value != "false"
-
-
-def _with_item_type(item: Any, of: Map) -> Any:
-    """Add the type that items of a typed list, such as a DeploymentList, may omit."""
-    if not isinstance(item, dict) or "kind" in item or of["kind"] == "List":
-        return item
-    return {"apiVersion": of.get("apiVersion"), "kind": of["kind"].removesuffix("List"), **item}
 
 
 class ByIdentity(Generic[Item]):

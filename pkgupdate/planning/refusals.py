@@ -29,11 +29,7 @@ def check_package(root: Path) -> None:
     """
     if not root.is_dir():
         if Checkout(root).is_hidden_by_sparse_checkout:
-            raise PackageError(
-                "sparse-checkout",
-                f"a sparse checkout hides {root}",
-                hint=f"check it out first: git sparse-checkout add {root}",
-            )
+            raise _sparse_checkout_error(str(root), str(root))
         raise PackageError(
             "package-missing",
             f"{root} is a file, not a folder" if root.exists() else f"there is no folder {root}",
@@ -53,12 +49,7 @@ def check_package(root: Path) -> None:
     if not kptfile.is_file():
         near = [str(path) for path in _nearby_packages(root)]
         if not near and Checkout(root).is_hidden_by_sparse_checkout:
-            raise PackageError(
-                "sparse-checkout",
-                f"a sparse checkout hides the packages in {root}",
-                hint="check them out first: git sparse-checkout add FOLDER, "
-                "or git sparse-checkout disable",
-            )
+            raise _sparse_checkout_error(f"the packages in {root}", "FOLDER")
         raise PackageError(
             "kptfile-missing",
             f"{root} is not a package: it has no Kptfile",
@@ -153,4 +144,12 @@ def collisions_error(collisions: Sequence[Decision]) -> PkgUpdateError:
         hint=f"{', '.join(rulings)} requires a manual decision: pkgupdate plan --edit"
         if rulings
         else "decide them with --on-conflict upstream, local or ask",
+    )
+
+
+def _sparse_checkout_error(hidden: str, folder: str) -> PackageError:
+    return PackageError(
+        "sparse-checkout",
+        f"a sparse checkout hides {hidden}",
+        hint=f"check it out first: git sparse-checkout add {folder}",
     )

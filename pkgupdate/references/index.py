@@ -27,6 +27,7 @@ from pkgupdate.references.fields import (
     value_at_path,
 )
 from pkgupdate.references.mentions import scalar_tokens
+from pkgupdate.schema.lists import is_list
 
 _YAML = (".yaml", ".yml", "Kustomization")
 Labels: TypeAlias = frozenset[tuple[str, str]]
@@ -101,10 +102,15 @@ class Manifest:
         return "" if self.is_built_in else self.group, self.kind, self.namespace, self.name
 
     @property
+    def is_list(self) -> bool:
+        """Whether this is a List of resources."""
+        return is_list(self.kind, self.name)
+
+    @property
     def holds_arbitrary_data(self) -> bool:
         """Whether the kind holds arbitrary data, in which field names have no meaning."""
-        is_list = self.kind.endswith("List") and not self.name  # its items are indexed instead
-        return is_list or self.kind in profiles.names("references", "opaque")
+        # The items of a List are indexed instead.
+        return self.is_list or self.kind in profiles.names("references", "opaque")
 
 
 class Reference(NamedTuple):

@@ -23,6 +23,7 @@ from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
+from pkgupdate.schema.lists import is_list, item_kind
 from pkgupdate.secrets.documents import Mask
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
@@ -168,10 +169,11 @@ class _VersionTexts:
             text = self._read_text(path)
             found = self._texts[path] = []
             for part in Stream(text).parts if text else ():
-                name = str(document_identity(part) or "")
-                found.append((name, part.text))
-                if "List" in name:
-                    found += _resource_texts_of_list(part, holds_secrets="SecretList" in name)
+                identity = document_identity(part)
+                found.append((str(identity or ""), part.text))
+                if identity and is_list(identity.kind, identity.name):
+                    holds_secrets = item_kind(identity.kind) == "Secret"
+                    found += _resource_texts_of_list(part, holds_secrets=holds_secrets)
         return self._texts[path]
 
     @cached_property

@@ -9,6 +9,7 @@ from pkgupdate.schema.api_versions import split_api_version, version_priority
 from pkgupdate.schema.builtin import builtin_types
 from pkgupdate.schema.crd import crd_schemas, generic_resource
 from pkgupdate.schema.entries import KUSTOMIZATION, SchemaEntry, apply_schema_entries
+from pkgupdate.schema.lists import is_list, item_kind
 from pkgupdate.schema.schema import UNKNOWN, Children, Schema
 
 
@@ -74,7 +75,7 @@ class SchemaSet:
             or builtin_types().find(api_version, kind)
             or self._newest_crd_version(group, kind)
             or builtin_types().find_newest(group, kind)
-            or (self._list_schema(api_version, kind) if kind.endswith("List") else None)
+            or (self._list_schema(api_version, kind) if is_list(kind) else None)
             or generic_resource(kind)
         )
 
@@ -88,7 +89,7 @@ class SchemaSet:
         """Build the schema of a resource list; items of a plain `List` declare their kind."""
 
         def build_children() -> Children:
-            item = self.for_resource(api_version, kind.removesuffix("List"))
+            item = self.for_resource(api_version, item_kind(kind))
             items = Schema(
                 lambda: Children(item=item if item.is_resource else generic_resource()),
                 shape="list",

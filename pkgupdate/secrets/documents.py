@@ -42,7 +42,7 @@ from pkgupdate.secrets.lines import (
     secret_lines,
     unescape_text,
 )
-from pkgupdate.secrets.printable import redact
+from pkgupdate.secrets.printable import redact, replace_spans
 from pkgupdate.util.lines import lines_of
 
 HIDDEN: Final = "(hidden)"
@@ -220,17 +220,6 @@ def secret_spans(text: str, *, is_example: bool = False, is_crd: bool = False) -
 def credential_spans(text: str) -> list[Span]:
     """Return the ranges that are secret wherever they appear, such as tokens."""
     return [(credential.start, credential.end) for credential in find_credentials(text)]
-
-
-def replace_spans(text: str, spans: Iterable[Span], label: Callable[[str], str]) -> str:
-    """Replace each range by its label. Of nested ranges, the outer one counts."""
-    pieces, position = list[str](), 0
-    for start, end in sorted(spans, key=lambda span: (span[0], -span[1])):
-        start = max(start, position)
-        if start < end:
-            pieces += (text[position:start], label(text[start:end]))
-            position = end
-    return "".join([*pieces, text[position:]])
 
 
 def _has_secret_by_structure(text: str) -> bool:

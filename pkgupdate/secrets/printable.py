@@ -86,11 +86,21 @@ def sanitize_program_output(
     shows_object_ids: for Git, whose hashes would count as tokens.
     """
     text = sanitize_lines(text, [*secrets, *environment_secrets()])
+    spans = [(start, end) for start, end, _ in find_output_credentials(text)]
+    if shows_object_ids:
+        spans = [
+            (start, end) for start, end in spans if not re.fullmatch(_OBJECT_ID, text[start:end])
+        ]
+    return replace_spans(text, spans, lambda _: "***")
+
+
+def replace_spans(text: str, spans: Iterable[tuple[int, int]], label: Callable[[str], str]) -> str:
+    """Replace each range by its label. Of nested ranges, the outer one counts."""
     pieces, position = list[str](), 0
-    for start, end, _ in sorted(find_output_credentials(text)):
-        is_object_id = shows_object_ids and re.fullmatch(_OBJECT_ID, text[start:end])
-        if not is_object_id and end > position:
-            pieces += (text[position:start], "***" if start >= position else "")
+    for start, end in sorted(spans, key=lambda span: (span[0], -span[1])):
+        start = max(start, position)
+        if start < end:
+            pieces += (text[position:start], label(text[start:end]))
             position = end
     return "".join([*pieces, text[position:]])
 

@@ -27,10 +27,10 @@ from pkgupdate.secrets.documents import (
     credential_spans,
     hide_secrets,
     may_be_redacted,
-    replace_spans,
     secret_spans,
 )
 from pkgupdate.secrets.lines import Span
+from pkgupdate.secrets.printable import replace_spans
 from pkgupdate.sources.scalars import (
     decode_base64_text,
     replace_scalars,

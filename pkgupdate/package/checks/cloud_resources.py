@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.package.checks.patches import is_patch, is_still_defined
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import evaluate_condition
 from pkgupdate.references.index import Manifest, ReferenceIndex
@@ -17,7 +17,7 @@ def removed_cloud_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report removed or renamed resources whose controller then deletes data."""
     for old in ctx.changed_resources.removed:
         finding = pruning_finding(old, ctx.local, "the update removes or renames it")
-        if finding and not _is_still_defined(old, ctx.result):
+        if finding and not is_still_defined(old, ctx.result):
             yield finding
 
 
@@ -45,10 +45,3 @@ def _keeps_cloud_resource(old: Manifest, row: Row, deployed: ReferenceIndex) -> 
     condition = row["namespace_policy"].format(service=old.group.partition(".")[0])
     namespaces = deployed.find_by_name("Namespace", old.namespace) if old.namespace else ()
     return any(evaluate_condition(namespace.data, condition) for namespace in namespaces)
-
-
-def _is_still_defined(old: Manifest, result: ReferenceIndex) -> bool:
-    for manifest in result.find_by_name(old.kind, old.name, old.namespace):
-        if manifest.group == old.group and not is_patch(manifest, result):
-            return True
-    return result.template_may_define(old.kind, old.name)

@@ -124,28 +124,40 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
     """
     referenced = cache(_file_images)  # most files are the same in several versions
     paths = {path for path in ctx.changed_files if (stale_overrides, path) not in ctx.reported}
+    files_by_image = _files_by_new_image(ctx, paths, referenced)
+    if not files_by_image:
+        return
+    if not any(_may_rename_images(ctx, path, referenced) for path in ctx.customized_files):
+        return
+    pods = _image_versions(ctx, Route.RESOURCES, referenced)
+    functions = _image_versions(ctx, Route.KPTFILE, referenced)
+    in_upstream = {image for path in paths for image in referenced(path, ctx.upstream.text(path))}
+    composed = files_by_image.keys() - in_upstream
+    collided = set(_images_in_collisions(ctx.decisions))
+    for image, reason in _find_unmirrored_images(pods, functions, composed):
+        name = _image_base_name(image)
+        files = [path for path in files_by_image.get(image, ()) if (path, name) not in collided]
+        if files:
+            count = f" (in {len(files)} files)" if len(files) > 1 else ""
+            yield Finding(Place(files[0]), f"{image}{count} is {reason}")
+
+
+def _files_by_new_image(
+    ctx: CheckContext, paths: Iterable[str], referenced: Callable[[str, str], Set[str]]
+) -> dict[str, list[str]]:
     files = defaultdict(list)
     for path in sorted(paths):
         before = referenced(path, ctx.local.text(path))
         for image in referenced(path, ctx.result.text(path)) - before:
             files[image].append(path)
-    if not files:
-        return
-    if not any(_may_rename_images(ctx, path, referenced) for path in ctx.customized_files):
-        return
+    return files
 
-    def versions(route: Route) -> _ImageVersions:
-        sides = ctx.original, ctx.local, ctx.result
-        return _ImageVersions(*(_effective_images(side, route, referenced) for side in sides))
 
-    pods, functions = versions(Route.RESOURCES), versions(Route.KPTFILE)
-    collided = set(_images_in_collisions(ctx.decisions))
-    upstreams = {image for path in paths for image in referenced(path, ctx.upstream.text(path))}
-    for image, reason in _find_unmirrored_images(pods, functions, files.keys() - upstreams):
-        users = [path for path in files[image] if (path, _image_base_name(image)) not in collided]
-        if users:
-            count = f" (in {len(users)} files)" if len(users) > 1 else ""
-            yield Finding(Place(users[0]), f"{image}{count} is {reason}")
+def _image_versions(
+    ctx: CheckContext, route: Route, referenced: Callable[[str, str], Set[str]]
+) -> _ImageVersions:
+    sides = ctx.original, ctx.local, ctx.result
+    return _ImageVersions(*(_effective_images(side, route, referenced) for side in sides))
 
 
 def _may_rename_images(

@@ -9,7 +9,7 @@ from typing import Any, Final
 from pkgupdate import profiles
 from pkgupdate.field_paths import Path, covers_path, parse_pattern
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.package.checks.patches import is_patch, is_still_defined
 from pkgupdate.package.model.excerpts import excerpt_at_path
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.profiles import Row
@@ -152,9 +152,7 @@ def destructive_removals(ctx: CheckContext) -> Iterator[Finding]:
     for old in ctx.changed_resources.removed:
         if old.kind not in effects or not old.is_built_in or is_patch(old, ctx.local):
             continue
-        namesakes = ctx.result.find_by_name(old.kind, old.name, old.namespace)
-        is_still_defined = any(not is_patch(manifest, ctx.result) for manifest in namesakes)
-        if not is_still_defined and not ctx.result.template_may_define(old.kind, old.name):
+        if not is_still_defined(old, ctx.result):
             message = f"the update removes or renames it; pruning it {effects[old.kind]}"
             yield Finding(place_of(old), message)
 

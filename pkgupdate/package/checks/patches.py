@@ -147,3 +147,12 @@ def _describe_index_shift(old: Any, new: Any, schema: Schema, steps: list[str], 
             return ""
     is_removed = old is not None and new is None
     return "the field is removed" if is_removed and verb in ("remove", "test") else ""
+
+
+def is_still_defined(old: Manifest, result: ReferenceIndex) -> bool:
+    """Return whether a resource that left one file is in a different one, and not as a patch."""
+    for namesake in result.find_by_name(old.kind, old.name, old.namespace):
+        is_same_group = namesake.group == old.group or (namesake.is_built_in and old.is_built_in)
+        if is_same_group and not is_patch(namesake, result):
+            return True
+    return result.template_may_define(old.kind, old.name)

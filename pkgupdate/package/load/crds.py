@@ -14,6 +14,7 @@ from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.tree import FileKind
 from pkgupdate.schema import Schema, SchemaEntry, SchemaSet
+from pkgupdate.schema.lists import item_kind
 from pkgupdate.schema.schema import Deferred
 
 _MARK = "CustomResourceDefinition"
@@ -93,5 +94,5 @@ class _LazySchemaSet(SchemaSet):
         self._set_for = cache(make)
 
     def for_resource(self, api_version: str, kind: str) -> Schema:
-        known = kind.removesuffix("List")
+        known = item_kind(kind)
         return Deferred(lambda: self._set_for(known).for_resource(api_version, kind))

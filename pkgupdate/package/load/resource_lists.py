@@ -16,6 +16,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity, document_identity, parse_identity
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
+from pkgupdate.schema.lists import is_list
 from pkgupdate.util.regex import regex
 
 _ITEMS = regex(
@@ -71,10 +72,11 @@ def _nonempty_documents(source: PackageVersion, path: str) -> list[Part]:
 def _list_items(part: Part) -> list[Value]:
     """Return the items of a List, or none for any other document."""
     identity = document_identity(part)
-    if not identity or identity.is_named or not identity.kind.endswith("List"):
+    if not identity or not is_list(identity.kind, identity.name):
         return []
     data = part.document.data
     items = data.get("items") if isinstance(data, dict) else None
+    # Items that omit their kind cannot be documents without an edit.
     return items if isinstance(items, list) and all(map(parse_identity, items)) else []
 
 

@@ -22,8 +22,8 @@ from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.model.subpackages import kptfile_dirs
 from pkgupdate.package.tree import FileKind, Tree
+from pkgupdate.schema.lists import LIST_KIND
 from pkgupdate.util.limits import check_line_limit
-from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.document.stream import Part
@@ -32,8 +32,6 @@ if TYPE_CHECKING:
     from pkgupdate.package.load.pipeline_edits import Edits
     from pkgupdate.package.load.setters import PackageSetters
     from pkgupdate.schema import SchemaEntry
-
-_LIST = regex(r"""kind: ["']?\w*List\b""")
 
 
 class MergeOptions(NamedTuple):
@@ -203,7 +201,7 @@ def _may_have_converted_list(path: str, loaded: Loaded) -> bool:
     if file_type(path) is not Route.RESOURCES or not loaded.policy.refinements.follows_contents:
         return False
     versions = {source.entry(path): source for source in loaded.sources}.values()
-    counts = {len(_LIST.findall(source.text(path) or "")) for source in versions}
+    counts = {len(LIST_KIND.findall(source.text(path) or "")) for source in versions}
     return len(counts) > 1 and loaded.file_type(path) is Route.RESOURCES
 
 

@@ -3,34 +3,39 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.package.model.excerpts import excerpt_at_path, list_items
 from pkgupdate.package.model.identity import document_identity
-from pkgupdate.references.fields import field_values
 from pkgupdate.references.index import Manifest
-from pkgupdate.util.regex import regex
-
-_LIST = regex(r"""kind["']? *:\s+["']?\w*List\b""")
+from pkgupdate.schema.lists import LIST_KIND, expand_list, is_list_data
 
 
 def split_manifests(path: str, text: str) -> Sequence[Manifest]:
     """Return the documents of a YAML file. A `List` is followed by its items."""
-    manifests = []
-    for part in Stream(text, name=path).parts:
-        # A List can be megabytes long, so its items are cut out by indentation if possible.
-        blocks = list_items(part.text) if _LIST.search(part.text) else None
-        head = part
-        if blocks:
-            head = Part(part.text.replace(excerpt_at_path(part.text, "items"), ""), path, 1)
-        manifest = Manifest(part, document_identity(head))
-        manifests.append(manifest)
-        if not manifest.kind.endswith("List"):
-            continue
-        for source in blocks or map(json.dumps, field_values(manifest.data, "items.*")):
-            item_part = Part(source, path, part.first_line)
-            item = Manifest(item_part, document_identity(item_part))
-            item.is_list_item = True
-            manifests.append(item)
-    return manifests
+    return [manifest for part in Stream(text, name=path).parts for manifest in _with_items(part)]
+
+
+def _with_items(part: Part) -> Iterator[Manifest]:
+    # A List can be megabytes long, so its items are cut out by indentation if possible.
+    blocks = list_items(part.text) if LIST_KIND.search(part.text) else None
+    head = part
+    if blocks:
+        head = Part(part.text.replace(excerpt_at_path(part.text, "items"), ""), part.name, 1)
+    manifest = Manifest(part, document_identity(head))
+    yield manifest
+    if not manifest.is_list:
+        return
+    items = [Part(block, part.name, part.first_line) for block in blocks or ()]
+    if not (items and all(map(document_identity, items))):  # they may omit their kind
+        texts = map(json.dumps, expand_list(manifest.data))
+        items = (
+            [Part(text, part.name, part.first_line) for text in texts]
+            if is_list_data(manifest.data)
+            else items
+        )
+    for item in items:
+        for resource in _with_items(item):
+            resource.is_list_item = True
+            yield resource

@@ -6,10 +6,8 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
+from pkgupdate.package.model.local_config import says_local_config
 from pkgupdate.references.index import Manifest
-from pkgupdate.util.regex import regex
-
-_LOCAL_CONFIG: Final = regex(r"config\.kubernetes\.io/local-config[\"']?: *[\"']?true")
 
 
 class ResourceChanges(NamedTuple):
@@ -55,9 +53,5 @@ def resource_changes(before: Iterable[Manifest], after: Iterable[Manifest]) -> R
 def is_deployed(manifest: Manifest) -> bool:
     """Return whether a document is a named resource, and neither unparsable nor function config."""
     is_unreadable = "{{" in manifest.id and not manifest.data
-    return bool(manifest.name) and not is_unreadable and not says_local_config(manifest.text)
-
-
-def says_local_config(document: str) -> bool:
-    """Return whether a document's text has kpt's annotation for what is never applied."""
-    return bool(_LOCAL_CONFIG.search(document))
+    is_resource = bool(manifest.name) and not manifest.is_list
+    return is_resource and not is_unreadable and not says_local_config(manifest.text)

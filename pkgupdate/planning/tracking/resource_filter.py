@@ -30,10 +30,11 @@ from pkgupdate.package.model.file_types import (
 )
 from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.local_config import is_local_config
 from pkgupdate.package.model.subpackages import find_kptfile, package_dirs, without_directories
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
-from pkgupdate.patch.kubernetes_data import is_local_config
 from pkgupdate.references.files import find_file_references
+from pkgupdate.schema.lists import expand_list, is_list_data
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.conditions import resource_condition
 from pkgupdate.settings.policy_file import is_policy_file
@@ -99,15 +100,18 @@ class _ResourceFilter:
 
     def filter_document(self, path: str, document: Document) -> str | None:
         """Keep or drop a resource. The items of a `List` are filtered individually."""
-        identity, root = parse_identity(document.data), document.root
+        root, data = document.root, document.data
         items = root.get("items") if isinstance(root, nodes.Mapping) else None
-        if not (identity and identity.kind.endswith("List") and isinstance(items, nodes.Sequence)):
+        if not (
+            isinstance(data, dict) and is_list_data(data) and isinstance(items, nodes.Sequence)
+        ):
             return document.text if self._keeps_resource(path, document.data) else None
-        deletions = [
-            DeleteEntry(items, index)
-            for index, entry in enumerate(items.entries)
-            if not self._keeps_resource(path, entry.value.data)
-        ]
+        deletions = []
+        for index, entry in enumerate(items.entries):
+            resources = expand_list(data | {"items": [entry.value.data]})
+            kept = [self._keeps_resource(path, resource) for resource in resources]
+            if kept and not any(kept):
+                deletions.append(DeleteEntry(items, index))
         if not deletions:
             return document.text
         return apply_edits(document, deletions) if len(deletions) < len(items.entries) else None
