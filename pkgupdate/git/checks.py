@@ -141,7 +141,8 @@ def _check_pipeline(kptfile: Kptfile, tree: Tree) -> Iterator[PackageProblem]:
     with suppress(PackageError):
         if kptfile.has_old_format:  # its owner runs an older kpt, with different rules
             return
-    for problem in kptfile_problems(kptfile.document.data, tree.entries.__contains__):
+    data, exists = kptfile.document.data, tree.entries.__contains__
+    for problem in kptfile_problems(data, exists, read=lambda path: _read_text(tree, path)):
         nodes = (
             kptfile.pipeline_function_nodes(problem.section)[problem.position :]
             if problem.section

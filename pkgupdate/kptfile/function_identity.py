@@ -60,11 +60,16 @@ def key_by_image(function: Value) -> Keyed | None:
     return Keyed((("exec", command),)) if isinstance(command, str) and command else None
 
 
+def key_by_name_or_image(function: Value) -> Keyed | None:
+    """Key a function as a policy selects it."""
+    return key_by_name(function) or key_by_image(function)
+
+
 def function_short_name(function: Value) -> str:
     """Return a function's name, or else the final path component of its image or command."""
     if not isinstance(function, dict):
         return ""
-    key = key_by_name(function) or key_by_image(function)
+    key = key_by_name_or_image(function)
     if key is None:
         return ""
     kind, text = key.pairs[0]
@@ -84,11 +89,22 @@ def program_name(function: Value) -> str:
     )
 
 
-def unversioned_function_key(function: Value) -> Hashable:
+def unversioned_function(function: Value) -> Value:
     """Return all of a function except the registry and version of its image."""
     if not isinstance(function, dict) or "image" not in function:
-        return to_hashable(function)
-    return to_hashable({**function, "tag": "", "image": program_name(function)})
+        return function
+    fields = {key: value for key, value in function.items() if key != "tag"}
+    return {**fields, "image": program_name(function)}
+
+
+def unversioned_function_key(function: Value) -> Hashable:
+    """Return `unversioned_function` as a key."""
+    return to_hashable(unversioned_function(function))
+
+
+def differs_only_in_version(one: Value, other: Value) -> bool:
+    """Return whether two functions are equal, except perhaps for registry and version."""
+    return unversioned_function(one) == unversioned_function(other)
 
 
 def program_and_config_key(function: Value) -> Hashable:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.kptfile.absent_lists import absent_local_lists, merge_absent_lists
 from pkgupdate.kptfile.function_identity import choose_function_merge_key
 from pkgupdate.kptfile.functions import CONFIG_FIELDS, FUNCTION_LISTS, SECTIONS
 from pkgupdate.kptfile.kptfile import FOLLOWED, OWN_FIELDS, STATUS, git_section_fields
@@ -60,22 +61,25 @@ def kptfile_merge_decisions(
     """
     data = sides.map(lambda document: MISSING if document is None else document.data)
     key_of = choose_function_merge_key(data, knows_variants=policy.refinements.pairs_items)
-    has_key = key_of is not None or policy.pipeline_fallback == "align"
     diverged = None if is_root else _kept_upstream_ref(data, place, policy)
     own = OWN_FIELDS if is_root else _locally_changed_status_paths(data)
     if is_fork:
         own = (*own, ("inventory",))
+    absent = absent_local_lists(sides) if policy.refinements.empties_pipelines else []
+    ignored = _ignored_paths(own if diverged is None else (*own, *FOLLOWED), data, policy)
     walk = DocumentMerge(
         sides,
         place,
         policy,
         list_merges={path: partial(merge_function_list, key_of) for path in FUNCTION_LISTS},
-        ignored=_ignored_paths(own if diverged is None else (*own, *FOLLOWED), data, policy),
+        ignored=ignored.union(gap.path for gap in absent),
         as_fetched=_config_paths(moved, key_of),
-        emptied=_EMPTIED if has_key and policy.refinements.empties_pipelines else frozenset(),
+        emptied=_EMPTIED if policy.refinements.empties_pipelines else frozenset(),
     )
     if diverged is not None:
         walk.record.add_verdict(diverged)
+    for gap in absent:
+        merge_absent_lists(walk.record, gap, key_of)
     return walk.merge_document_tree(
         _KPTFILE if policy.refinements.matches_condition_types else _WITHOUT_TYPES
     )

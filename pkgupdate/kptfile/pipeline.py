@@ -12,16 +12,25 @@ from enum import StrEnum
 from itertools import permutations, product
 from typing import Final
 
-from pkgupdate.document.values import MISSING, Value
-from pkgupdate.field_paths import Foreign, Path, Segment
+from pkgupdate.document.values import Value
+from pkgupdate.field_paths import Path
+from pkgupdate.kptfile.additions import (
+    join_same_additions,
+    report_functions_added_twice,
+    separate_unrelated_additions,
+)
+from pkgupdate.kptfile.alignment import (
+    align_functions,
+    ambiguous_programs,
+    programs_identified_by_config,
+)
 from pkgupdate.kptfile.function_identity import (
-    config_and_selector_key,
+    differs_only_in_version,
     function_short_name,
     function_similarity,
-    is_config_driven_function,
     key_by_image,
+    key_by_name_or_image,
     may_be_replacement,
-    program_and_config_key,
     program_name,
     unversioned_function_key,
 )
@@ -29,7 +38,7 @@ from pkgupdate.kptfile.functions import is_package_variant_function
 from pkgupdate.kptfile.replacement import replace_function_list
 from pkgupdate.matching.engine import Evidence, Pass
 from pkgupdate.merge.decisions import Rule
-from pkgupdate.merge.judge import Allowed, Restriction, note_decision
+from pkgupdate.merge.judge import Allowed, Restriction
 from pkgupdate.merge.match.item_names import KeyOf, key_by_name
 from pkgupdate.merge.match.lists import (
     RowPass,
@@ -39,7 +48,6 @@ from pkgupdate.merge.match.lists import (
 )
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row, list_items
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.unions import FUNCTION
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import SlotSides
@@ -56,7 +64,6 @@ _FUNCTION: Final = Schema(
     is_known=False,
 )
 FUNCTIONS: Final = Schema(lambda: Children(item=_FUNCTION), shape="list", type_name=FUNCTION)
-_ADDED_TWICE: Final = "both sides added this function, with different settings; both steps will run"
 IMAGE_PASSES: Final[tuple[RowPass, ...]] = (
     Pass(
         "function-registry",
@@ -89,13 +96,8 @@ def merge_function_list(
     restriction = merge.record.restriction_at(path, is_leaf=False)
     is_protected = restriction == Restriction(Allowed.PART, Rule.PROTECTED)
     items, policy = sides.map(list_items), merge.policy
-    by_config = (
-        policy.refinements.pairs_items
-        and policy.pipeline_fallback != "align"
-        and changed_functions_are_identifiable(_without_local_variant_functions(items))
-    )
-    strategy = choose_strategy(key_of, items, policy, can_align=is_protected or by_config)
-    matching = _match_functions(strategy, sides, policy, by_config=by_config)
+    strategy = choose_strategy(key_of, items, policy, can_align=is_protected)
+    matching = match_functions(strategy, sides, policy)
     decisions = merge.record.decisions
     first = len(decisions)
     merge_functions(strategy, matching, merge, sides, path)
@@ -114,7 +116,11 @@ def choose_strategy(
         shared = _without_local_variant_functions(items)
         if _keeps_function_order(shared):
             return PipelineStrategy.BY_POSITION
-        if can_align or any(reason(shared) for reason in _REASONS_TO_ALIGN):
+        if (
+            can_align
+            or not ambiguous_programs(shared)
+            or local_only_moved_or_changed_images(shared)
+        ):
             return PipelineStrategy.ALIGN
     original, upstream, local = items
     both_changed = upstream != local and original not in (upstream, local)
@@ -142,10 +148,14 @@ def merge_functions(
         return
     first = len(record.decisions)
     if is_refined:
-        matching = _separate_unrelated_additions(merge, matching, items, path)
+        matching = join_same_additions(
+            matching, items, by_image=strategy is PipelineStrategy.BY_IMAGE
+        )
+        matching = separate_unrelated_additions(merge, matching, items, path)
         matching = _mark_replacements_as_guesses(merge, matching, items, path)
-        _report_functions_added_twice(record, matching, items, path)
-    merge.merge_items(sides, path, FUNCTIONS, matching, lambda f: key_by_name(f) or key_by_image(f))
+        report_functions_added_twice(record, matching, items, path)
+        _discount_new_images_of_deleted_functions(merge, matching, items, path)
+    merge.merge_items(sides, path, FUNCTIONS, matching, key_by_name_or_image, is_sequence=True)
     names = dict(
         zip(matching.segments, (_function_name(row, items) for row in matching.rows), strict=True)
     )
@@ -196,11 +206,6 @@ def _may_be_reordered(before: list[Value], after: list[Value]) -> bool:
     )
 
 
-def upstream_edited_no_function(items: Items) -> bool:
-    """Return whether upstream only added, removed or moved functions, or changed their images."""
-    return not _has_swapped_function_keys(items.original, items.upstream, unversioned_function_key)
-
-
 def local_only_moved_or_changed_images(items: Items) -> bool:
     """Return whether local has exactly the original functions, whatever their order and version."""
     return Counter(map(unversioned_function_key, items.local)) == Counter(
@@ -208,29 +213,7 @@ def local_only_moved_or_changed_images(items: Items) -> bool:
     )
 
 
-def changed_functions_are_identifiable(items: Items) -> bool:
-    """Return whether program and config file identify each function that upstream changed."""
-    are_unique = all(len({*map(program_and_config_key, side)}) == len(side) for side in items)
-    return are_unique and not _has_swapped_function_keys(
-        items.original, items.upstream, program_and_config_key
-    )
-
-
-_REASONS_TO_ALIGN: Final = (upstream_edited_no_function, local_only_moved_or_changed_images)
-"""The cases in which aligning cannot put one side's edit into the wrong function."""
-
-
-def _has_swapped_function_keys(
-    before: list[Value], after: list[Value], key: Callable[[Value], Hashable]
-) -> bool:
-    """Return whether one program both lost and gained a key, which may or may not be an edit."""
-    old, new = (Counter((program_name(f), key(f)) for f in side) for side in (before, after))
-    return not {name for name, _ in old - new}.isdisjoint(name for name, _ in new - old)
-
-
-def _match_functions(
-    strategy: PipelineStrategy, sides: SlotSides, policy: Policy, *, by_config: bool
-) -> ListMatching:
+def match_functions(strategy: PipelineStrategy, sides: SlotSides, policy: Policy) -> ListMatching:
     """Return the functions that correspond. A replacement needs them for its report."""
     items, refinements = sides.map(list_items), policy.refinements
     if strategy is PipelineStrategy.BY_NAME and (named := match_by_key(items, key_by_name)):
@@ -245,9 +228,9 @@ def _match_functions(
         )
     if strategy is PipelineStrategy.BY_POSITION:
         return _match_by_position(items)
-    return _align_functions(
-        items, program_and_config_key if by_config else unversioned_function_key
-    )
+    by_config = refinements.pairs_items and policy.pipeline_fallback != "align"
+    shared = _without_local_variant_functions(items)
+    return align_functions(items, programs_identified_by_config(shared) if by_config else set())
 
 
 def _match_by_position(items: Items) -> ListMatching:
@@ -256,14 +239,6 @@ def _match_by_position(items: Items) -> ListMatching:
     rows: list[Row] = [Sides(i, i, k) for i, k in enumerate(shared)]
     rows += (Sides(None, None, k) for k in range(len(items.local)) if k not in shared)
     return ListMatching(rows, []).addressed_by_position()
-
-
-def _align_functions(items: Items, key: Callable[[Value], Hashable]) -> ListMatching:
-    """Match functions by name or else `key`, and the rest by order and similarity."""
-    from pkgupdate.merge.match.positional import match_items
-
-    names = items.map(lambda side: {i: key_by_name(f) or key(f) for i, f in enumerate(side)})
-    return match_items(items, function_similarity, names)
 
 
 def _mark_replacements_as_guesses(
@@ -289,56 +264,15 @@ def _mark_replacements_as_guesses(
     return matching._replace(evidence=evidence)
 
 
-def _separate_unrelated_additions(
+def _discount_new_images_of_deleted_functions(
     merge: DocumentMerge, matching: ListMatching, items: Items, path: Path
-) -> ListMatching:
-    """Separate the functions that both sides added under one key, but for different jobs.
-
-    A merge by field would lose a config file, or narrow one side's function with the other side's
-    selectors. Unnamed functions become two steps. A name must be unique, so named ones collide.
-    """
-    rows: dict[Segment, Row] = dict(zip(matching.segments, matching.rows, strict=True))
-    for segment, (original, j, k) in [*rows.items()]:
-        if original is not None or j is None or k is None:
-            continue
-        upstream, local = items.upstream[j], items.local[k]
-        if program_and_config_key(upstream) == program_and_config_key(
-            local
-        ) and config_and_selector_key(upstream) == config_and_selector_key(local):
-            continue
-        if key_by_name(local):
-            merge.treat_as_atomic((*path, segment))
-        else:
-            rows[segment], rows[Foreign("+", j)] = Sides(None, None, k), Sides(None, j, None)
-    return matching._replace(rows=[*rows.values()], segments=[*rows])
-
-
-def _report_functions_added_twice(
-    record: Record, matching: ListMatching, items: Items, path: Path
 ) -> None:
-    """Report each program that both sides added as separate steps.
-
-    The note is also a warning unless the program is generic: a second `set-namespace` overwrites
-    the first.
-    """
-    added = {
-        program_name(items.upstream[j])
-        for i, j, k in matching.rows
-        if i is None and k is None and j is not None
-    }
+    """Let a local deletion stand if upstream changed only the function's registry or version."""
     for segment, (i, j, k) in zip(matching.segments, matching.rows, strict=True):
-        if (
-            i is not None
-            or j is not None
-            or k is None
-            or is_package_variant_function(function := items.local[k])
-        ):
+        if i is None or j is None or k is not None:
             continue
-        if program_name(function) in added - {""}:
-            case = record.make_case((*path, segment), Sides(MISSING, MISSING, MISSING))
-            check = "" if is_config_driven_function(function) else "possible-duplicate"
-            note = note_decision(case, Rule.AMBIGUOUS, _ADDED_TWICE)
-            record.decisions.append(note._replace(check=check))
+        if differs_only_in_version(items.original[i], items.upstream[j]):
+            merge.discount_upstream_edit((*path, segment))
 
 
 def _function_name(row: Row, items: Items) -> str:

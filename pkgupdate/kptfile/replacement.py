@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Mapping
 from typing import Final
 
@@ -20,9 +20,10 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import SlotSides, edits_to_set_value, slot_value, to_hashable
 from pkgupdate.merge.three_way import decide_three_way
 
-_LOST: Final = "this local function is lost; --pipeline-fallback align merges the lists instead"
-_RESTORED: Final = "upstream's list restores this locally deleted function"
-_REORDERED: Final = "the local order is lost; --pipeline-fallback align merges the lists instead"
+_REMEDY: Final = "`pipelineFallback: align` (--pipeline-fallback align) merges the lists instead"
+_LOST: Final = f"this local function is lost; {_REMEDY}"
+_RESTORED: Final = f"upstream's list restores this locally deleted function; {_REMEDY}"
+_REORDERED: Final = f"the local order is lost; {_REMEDY}"
 
 
 def replace_function_list(
@@ -42,14 +43,15 @@ def replace_function_list(
             verdict, edits_to_set_value(content, sides.local, None) if is_changed else ()
         )
         return
-    disputed = {**_restored_functions(items, matching), **_lost_functions(items, kept)}
+    disputed = {**_restored_functions(items, matching), **_lost_functions(items, matching, kept)}
     verdicts = {
         segment: record.pick_winner(
             outcome, record.make_case((*path, segment), functions), restriction
         )
         for segment, functions in disputed.items()
     }
-    result = kept + _apply_choices(items.upstream, {s: one.result for s, one in verdicts.items()})
+    results = {segment: one.result for segment, one in verdicts.items()}
+    result = kept + _apply_choices(items, matching, results)
     content = (
         winning_content(verdict, sides.upstream) if result == items.upstream else FromData(result)
     )
@@ -66,26 +68,59 @@ def _function_decision(verdict: Verdict, segment: Segment, versions: Sides[Maybe
     """Return the decision about one lost or restored function, with its name."""
     note = _LOST if isinstance(segment, int) else _RESTORED
     decision = verdict.decision(note=note if verdict.rule is Rule.PIPELINE_REPLACED else "")
-    function = next(f for f in versions if not isinstance(f, Missing))
+    function = next(f for f in reversed(versions) if not isinstance(f, Missing))
     return decision._replace(function=function_short_name(function))
 
 
-def _apply_choices(upstream: list[Value], results: Mapping[Segment, MaybeValue]) -> list[Value]:
-    """Return upstream's functions with the result of each collision applied."""
-    functions: dict[Segment, MaybeValue] = {Foreign("+", i): f for i, f in enumerate(upstream)}
-    return [f for f in {**functions, **results}.values() if not isinstance(f, Missing)]
+def _apply_choices(
+    items: Items, matching: ListMatching, results: Mapping[Segment, MaybeValue]
+) -> list[Value]:
+    """Return upstream's functions with the result of each collision applied.
+
+    A local function takes the place of upstream's version, or else follows its local predecessor.
+    """
+    functions = [results.get(Foreign("+", j), f) for j, f in enumerate(items.upstream)]
+    counterparts = _upstream_positions(matching)
+    inserted: dict[int, list[MaybeValue]] = defaultdict(list)
+    predecessor = -1
+    for k in range(len(items.local)):
+        predecessor = counterparts.get(k, predecessor)
+        if k in results and k in counterparts:
+            functions[counterparts[k]] = results[k]
+        elif k in results:
+            inserted[predecessor].append(results[k])
+    merged = inserted[-1]
+    for j, function in enumerate(functions):
+        merged += [function, *inserted[j]]
+    return [function for function in merged if not isinstance(function, Missing)]
 
 
-def _lost_functions(items: Items, kept: list[Value]) -> Mapping[Segment, Sides[MaybeValue]]:
+def _upstream_positions(matching: ListMatching) -> dict[int, int]:
+    """Map the position of each local function that upstream has too to its position there."""
+    return {k: j for _, j, k in matching.rows if j is not None and k is not None}
+
+
+def _lost_functions(
+    items: Items, matching: ListMatching, kept: list[Value]
+) -> Mapping[Segment, Sides[MaybeValue]]:
     """Return the functions that local added or edited, and that upstream's list lacks."""
     original, upstream = (Counter(map(to_hashable, side)) for side in items[:2])
     known = (original | upstream) + Counter(map(to_hashable, kept))
-    found: dict[Segment, Sides[MaybeValue]] = {}
-    for i, function in enumerate(items.local):
+    rows = {row.local: row for row in matching.rows if row.local is not None}
+    lost: dict[int, Sides[MaybeValue]] = {}
+    # Of two equal functions, the one that upstream lacks is the lost one.
+    for k in sorted(rows, key=lambda k: (rows[k].upstream is None, k)):
+        function, (i, j, _) = items.local[k], rows[k]
         known[to_hashable(function)] -= 1
-        if known[to_hashable(function)] < 0:
-            found[i] = Sides(MISSING, MISSING, function)
-    return found
+        if known[to_hashable(function)] >= 0:
+            continue
+        if j is None:
+            lost[k] = Sides(MISSING, MISSING, function)
+        else:
+            lost[k] = Sides(
+                MISSING if i is None else items.original[i], items.upstream[j], function
+            )
+    return {k: lost[k] for k in sorted(lost)}
 
 
 def _restored_functions(

@@ -6,10 +6,15 @@ from collections.abc import Callable, Iterator, Mapping
 from posixpath import normpath
 from typing import Any, Final, Literal, NamedTuple
 
+from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import NULL, MaybeValue, Value, key_text
+from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile.function_identity import function_short_name
 from pkgupdate.kptfile.functions import CONFIG_FIELDS, SECTIONS, pipeline_functions
+from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.image_ref import parse_image
+
+_KUSTOMIZE: Final = "kustomize.config.k8s.io/"
 
 # A shape is `str` for a scalar, a list of one shape, a map of shapes (`*` is any key), or None for
 # a value that is not validated.
@@ -39,8 +44,17 @@ class Problem(NamedTuple):
     position: int = 0
 
 
-def kptfile_problems(kptfile: MaybeValue, exists: Callable[[str], bool]) -> Iterator[Problem]:
-    """Validate a Kptfile's data. `exists` tests a path relative to the package."""
+def kptfile_problems(
+    kptfile: MaybeValue,
+    exists: Callable[[str], bool],
+    *,
+    read: Callable[[str], str | None] = lambda path: None,
+) -> Iterator[Problem]:
+    """Validate a Kptfile's data.
+
+    exists: tests a path relative to the package.
+    read: returns the text of a config file, or None to leave its content unchecked.
+    """
     if not isinstance(kptfile, dict):
         return
     if (version := key_text(kptfile.get("apiVersion", ""))) != "kpt.dev/v1":
@@ -50,11 +64,13 @@ def kptfile_problems(kptfile: MaybeValue, exists: Callable[[str], bool]) -> Iter
     for section in SECTIONS:
         for position, function in enumerate(pipeline_functions(kptfile, section)):
             label = f"pipeline.{section} {function_short_name(function) or position}"
-            for problem in _function_problems(function, exists):
+            for problem in _function_problems(function, exists, read):
                 yield Problem(f"{label}: {problem.message}", problem.kind, section, position)
 
 
-def _function_problems(function: Value, exists: Callable[[str], bool]) -> Iterator[Problem]:
+def _function_problems(
+    function: Value, exists: Callable[[str], bool], read: Callable[[str], str | None]
+) -> Iterator[Problem]:
     if not isinstance(function, dict):
         yield Problem("a function must be a map")
         return
@@ -67,10 +83,12 @@ def _function_problems(function: Value, exists: Callable[[str], bool]) -> Iterat
         yield Problem("exactly one of image and exec is required")
     elif "image" in given and not parse_image(given["image"]):
         yield Problem("image is not a valid image reference")
-    yield from map(Problem, _config_problems(given, exists))
+    yield from map(Problem, _config_problems(given, exists, read))
 
 
-def _config_problems(given: Mapping[Value, Value], exists: Callable[[str], bool]) -> Iterator[str]:
+def _config_problems(
+    given: Mapping[Value, Value], exists: Callable[[str], bool], read: Callable[[str], str | None]
+) -> Iterator[str]:
     reference, path = given.get("configRef"), given.get("configPath")
     if isinstance(reference, dict) and not (reference.get("kind") and reference.get("name")):
         yield "configRef needs a kind and a name"
@@ -79,6 +97,25 @@ def _config_problems(given: Mapping[Value, Value], exists: Callable[[str], bool]
             yield f"configPath {path} is outside the package"
         elif not exists(normpath(path)):
             yield f"configPath {path} does not exist"
+        elif (text := read(normpath(path))) is not None:
+            yield from (f"configPath {path} {flaw}" for flaw in _config_file_flaws(text))
+
+
+def _config_file_flaws(text: str) -> Iterator[str]:
+    """Check that a config file holds exactly one KRM resource, as kpt does."""
+    try:
+        documents = [part.document.data for part in Stream(text).parts if not part.is_empty]
+    except DocumentError:  # the file's own syntax check reports this, with the line
+        return
+    if len(documents) != 1:
+        yield f"has {len(documents)} documents, but a function config must be one"
+        return
+    config = documents[0]
+    if str(value_at_path(config, "apiVersion")).startswith(_KUSTOMIZE):  # kpt requires no name
+        return
+    for field in ("apiVersion", "kind", "metadata.name"):
+        if value_at_path(config, field) in (None, NULL, ""):
+            yield f"has no {field}"
 
 
 def _shape_problems(value: Value, shape: Any, name: str) -> Iterator[Problem]:

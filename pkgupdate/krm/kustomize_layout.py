@@ -15,7 +15,7 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.krm.resource_list import serialize_document
+from pkgupdate.krm.resource_list import plain_document_text, serialize_document
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.package.tree import MemoryTree, Tree
@@ -43,7 +43,8 @@ def one_resource_per_file(tree: Tree, paths: Iterable[str]) -> Tree:
     files: dict[str, dict[str, str]] = defaultdict(dict)
     for path in paths:
         parts = Stream(decode_lenient(tree.read(path)), name=path).parts
-        for data in (part.document.data for part in parts if not part.is_empty):
+        for part in (part for part in parts if not part.is_empty):
+            data = part.document.data
             documents, name = files[synthetic_file_name(data)], str(parse_identity(data))
             if name in documents:
                 raise PackageError(
@@ -53,5 +54,9 @@ def one_resource_per_file(tree: Tree, paths: Iterable[str]) -> Tree:
                     why="kustomize passes no file names, so they cannot be distinguished",
                     hint="run `pkgupdate update` instead",
                 )
-            documents[name] = serialize_document(data)
+            # Only the text can hold a duplicate key, which matters only if upstream changes it.
+            has_duplicates = bool(part.document.duplicate_keys)
+            documents[name] = (
+                plain_document_text(part) if has_duplicates else serialize_document(data)
+            )
     return MemoryTree({p: "---\n".join(texts.values()).encode() for p, texts in files.items()})

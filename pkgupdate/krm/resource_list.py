@@ -16,6 +16,7 @@ from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import Typed, Value
 from pkgupdate.document.write.render import block_lines, dedented, flow_text, indented
 from pkgupdate.errors import DocumentError, Location
+from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.settings.field_reader import refuse_duplicate_keys
 from pkgupdate.util.regex import regex
 
@@ -111,10 +112,24 @@ def as_list_item(text: str) -> str:
 
 
 def serialize_document(value: Value) -> str:
-    """Serialize a value as a document, without comments."""
+    """Serialize a value as a document, without comments. Raises DocumentError `duplicate-key`."""
+    if _has_duplicate_key(value):
+        raise DocumentError(
+            "duplicate-key",
+            "a key appears twice in one map of a resource that has to be rewritten",
+            where=Location(NAME, resource=str(parse_identity(value) or "")),
+            hint="remove one of the two entries; `pkgupdate check` shows the line",
+        )
     if isinstance(value, dict | list) and value:
         return "".join(line + "\n" for line in block_lines(value))
     return flow_text(value) + "\n"
+
+
+def _has_duplicate_key(value: Value) -> bool:
+    if isinstance(value, dict):
+        is_repeated = any(isinstance(key, Typed) and key.tag == "dup" for key in value)
+        return is_repeated or any(map(_has_duplicate_key, value.values()))
+    return isinstance(value, list) and any(map(_has_duplicate_key, value))
 
 
 def plain_documents(content: str, name: str) -> list[str]:
@@ -123,10 +138,11 @@ def plain_documents(content: str, name: str) -> list[str]:
     Raises DocumentError.
     """
     parts = [part for part in Stream(content, name=name).parts if not part.is_empty]
-    return [_plain_document_text(part) for part in parts]
+    return [plain_document_text(part) for part in parts]
 
 
-def _plain_document_text(part: Part) -> str:
+def plain_document_text(part: Part) -> str:
+    """Return one document as `plain_documents` does."""
     text = part.text.removeprefix(BOM).replace("\r\n", "\n")
     text = _END.sub("", _MARKER.sub("", text, count=1)).removesuffix("\n") + "\n"
     data = part.document.data

@@ -33,7 +33,7 @@ from pkgupdate.merge.judge import ASKED, Allowed, Verdict
 from pkgupdate.merge.match.guesses import HeuristicMatches
 from pkgupdate.merge.match.item_names import KeyOf, item_policy_selectors, keys_of_all_items
 from pkgupdate.merge.match.maps import Fields
-from pkgupdate.merge.match.order import common_orders, insertion_points
+from pkgupdate.merge.match.order import common_orders, insertion_points, misplaced_additions
 from pkgupdate.merge.match.rows import ListMatching, Row, list_items, row_order_by_side, row_slots
 from pkgupdate.merge.match.split_join import MovedEntries
 from pkgupdate.merge.policy import Policy
@@ -61,7 +61,7 @@ from pkgupdate.merge.slots import (
     slot_value,
     value_with_aliases,
 )
-from pkgupdate.merge.three_way import decide_three_way
+from pkgupdate.merge.three_way import decide_three_way, forced_collision
 from pkgupdate.schema import Schema, SchemaSet
 from pkgupdate.schema.stated import IN_COMMENT
 
@@ -145,6 +145,7 @@ class DocumentMerge:
         self._context = Context(record, self._options, substitution, self._commented, set(), {})
         self._guesses = HeuristicMatches(self.policy.guesses, {}, set())
         self._regrouped = MovedEntries()
+        self._unedited_upstream: set[Path] = set()
         anchors = documents.map(_anchor_names)
         self._upstream_anchors = anchors.upstream
         self._new_anchors = anchors.upstream - anchors.original
@@ -220,6 +221,10 @@ class DocumentMerge:
     def treat_as_atomic(self, path: Path) -> None:
         """Decide the value at a path as one, so that two different changes collide."""
         self._guesses.atomic.add(path)
+
+    def discount_upstream_edit(self, path: Path) -> None:
+        """Merge the list item at a path as if the original already had upstream's version."""
+        self._unedited_upstream.add(path)
 
     def _merge_with_strategy(self, node: Node, shape: Shape) -> bool:
         _, sides, _, path, schema, _ = node
@@ -326,15 +331,21 @@ class DocumentMerge:
         schema: Schema,
         matching: ListMatching,
         name_of: KeyOf | None = None,
+        *,
+        is_sequence: bool = False,
     ) -> None:
-        """Merge matched items and their order. `name_of` overrides item names for policies."""
+        """Merge matched items and their order.
+
+        name_of: overrides item names for policies.
+        is_sequence: the items run in order, so adding one at two different positions collides.
+        """
         local = sides.local
         assert isinstance(local, Slot)
         items = sides.map(list_items)
         matching = self._guesses.review_item_matches(matching, items, path)
         self._record_match_evidence(sides, path, matching)
         places = row_order_by_side(matching.rows)
-        merged, verdict = self._merge_order(matching, places, path)
+        merged, verdict = self._merge_order(matching, places, path, is_sequence)
         after = insertion_points(places, merged)
         self.record.lists[path] = items
         if self.record.is_restricted:
@@ -377,6 +388,8 @@ class DocumentMerge:
     ) -> SlotSides:
         """Return the versions of an item, adjusting the original of one that depends on others."""
         slots = row_slots(sides, row)
+        if path in self._unedited_upstream:
+            slots = slots._replace(original=slots.upstream)
         for flag in matching.respelled:
             last = next(
                 (d for d in reversed(self.record.decisions) if d.subject is Subject.VALUE), None
@@ -403,13 +416,15 @@ class DocumentMerge:
             self._context.contested[*path, segment] = "the other side changed its value"
 
     def _merge_order(
-        self, matching: ListMatching, places: Sides[list[int]], path: Path
+        self, matching: ListMatching, places: Sides[list[int]], path: Path, is_sequence: bool
     ) -> tuple[Sequence[int], Verdict | None]:
         """Return the local rows in their final order, and a verdict if a side reordered them."""
         if not self._refinements.orders_items:
             return places.local, None
         found = common_orders(places)
         outcome = decide_three_way(*found.common)
+        if is_sequence and (misplaced := misplaced_additions(places)):
+            found, outcome = misplaced, forced_collision(Rule.ORDER, "local")
         if outcome is None:
             return places.local, None
         if outcome.kind is Kind.COLLISION:

@@ -61,7 +61,7 @@ CASES = {
     ),
     "deleted locally, edited upstream": (
         ["image: f:1", "image: g:1"],
-        ["image: f:2", "image: g:1"],
+        ["image: f:2, c: 1", "image: g:1"],
         ["image: g:1"],
         ["image: g:1"],
         1,
@@ -184,7 +184,7 @@ BACK = "mutators[+1]"
         (["image: r.io/f:2", "image: g:1"], [("f", BACK), ("f", "mutators[0]")]),
         (
             ["image: f:1", "image: f:1, c: 3", "image: g:1", "image: g:1"],
-            [("f", "mutators[1]"), ("g", "mutators[3]")],
+            [("f", "mutators[1]"), ("g", "mutators[2]")],
         ),
     ],
 )

@@ -56,3 +56,16 @@ def test_collisions_are_printed_because_kustomize_shows_no_results(shop):
     done = build(shop.root, "v2")
     assert done.returncode == 0
     assert any("warning:" in line and "spec.replicas" in line for line in done.stderr.splitlines())
+
+
+@pytest.mark.parametrize("is_repaired", [True, False])
+def test_a_duplicate_key_upstream_is_merged_or_named(shop, is_repaired):
+    twice = {"many.yaml": version(1)["many.yaml"] + '  value: "1"\n'}
+    shop.publish(version(1) | twice, "v3")
+    program("update", f"{shop.root}@v3")
+    (shop.root / "many.yaml").write_text(version(1)["many.yaml"])
+    added = {"added.yaml": config_map("added", k=1) + ("" if is_repaired else "  k: again\n")}
+    shop.publish(version(1) | twice | added, "v4")
+    done = build(shop.root, "v4")
+    assert "internal error" not in done.stderr
+    assert "name: added" in done.stdout if is_repaired else '"k"' in done.stderr

@@ -55,6 +55,17 @@ def common_orders(sides: Sides[list[K]]) -> EntryOrders[K]:
     return EntryOrders(sides.map(lambda keys: [key for key in keys if key in common]), sides.local)
 
 
+def misplaced_additions(sides: Sides[list[K]]) -> EntryOrders[K] | None:
+    """Return the orders of the shared entries if both sides added one at different positions."""
+    shared = set(sides.upstream) & set(sides.local)
+    orders = sides.map(lambda keys: [key for key in keys if key in shared])
+    for key in shared.difference(sides.original):
+        upstream_before, local_before = ({*order[: order.index(key)]} for order in orders[1:])
+        if upstream_before != local_before:
+            return EntryOrders(orders, sides.local)
+    return None
+
+
 def insertion_points(sides: Sides[list[K]], merged: Sequence[K]) -> dict[K, K | None]:
     """Map each upstream-only entry to the entry of `merged` that it follows (None: the start)."""
     known = set(sides.original) | set(sides.upstream)

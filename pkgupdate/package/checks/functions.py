@@ -116,7 +116,11 @@ def _pipeline_problems(index: ReferenceIndex, folder: str) -> set[str]:
         return set()
     from pkgupdate.kptfile.validation import kptfile_problems
 
-    problems = kptfile_problems(data, lambda path: path_in(folder, path) in index.paths)
+    problems = kptfile_problems(
+        data,
+        lambda path: path_in(folder, path) in index.paths,
+        read=lambda path: index.text(path_in(folder, path)) or None,
+    )
     return {problem.message for problem in problems}
 
 
