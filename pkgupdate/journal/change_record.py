@@ -217,7 +217,7 @@ def encode_record(record: ChangeRecord) -> bytes:
             for e in record.entries
         ],
     }
-    return json.dumps(head).encode() + b"\n" + b"".join(contents)
+    return b"".join([json.dumps(head).encode(), b"\n", *contents])
 
 
 def decode_record(data: bytes, *, file: str = "the journal") -> ChangeRecord:

@@ -185,7 +185,8 @@ def _run_worker(
     global _is_worker
     try:
         _is_worker = not is_apart
-        gc.disable()  # garbage may hold the program's own processes and files
+        gc.freeze()  # inherited garbage may hold the program's own processes and files
+        gc.disable()
         for ending in _ENDINGS:
             signal.signal(ending, signal.SIG_DFL)
         signal.pthread_sigmask(signal.SIG_SETMASK, mask)

@@ -26,6 +26,7 @@ from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import is_policy_file
+from pkgupdate.util.garbage import collect_after
 from pkgupdate.util.preload import preload
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import WAIVABLE, ReasonName
@@ -232,6 +233,7 @@ def plan_tree(
         if options.render:
             _run_pipelines(plan, workspace, options.render)
         plan.changes = workspace.changes()
+        collect_after(sum(len(change.after.content) for change in plan.changes if change.after))
         _withhold_policy_changes(plan, tree, has_policy=options.has_policy)
         _store_remembered_rules(plan, tree)
         if plan.changes:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cache, partial
@@ -26,6 +25,7 @@ from pkgupdate.report.display import count, format_line_counts
 from pkgupdate.report.grants import changed_grants, edits_by_rbac_rule, format_rbac_rule
 from pkgupdate.report.message import DOCUMENT, FIELDS_NARROWED, FIELDS_REMOVED, LAYOUT
 from pkgupdate.report.schema_fields import Limits, narrowed_fields, new_fields, schema_fields
+from pkgupdate.util.garbage import collect_after
 from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.util.regex import regex
 
@@ -61,8 +61,7 @@ def expand_to_fields(
     """
     decisions = tuple(decisions)
     by_path = _changes_by_path(decisions, changes)
-    if sum(len(c.after.content) for c in by_path.values() if c.after) > _MAX_TOTAL_SIZE:
-        gc.collect()  # the command turns the collector off, so the merge still holds its texts
+    collect_after(sum(len(c.after.content) for c in by_path.values() if c.after))
     entries = list(_decisions_with_file_changes(decisions, by_path))
     by_place = _group_by(decisions, _location_key)
     resource_texts = cache(_resource_texts)

@@ -45,6 +45,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
+from pkgupdate.package.assemble.settled import SettledDocuments
 from pkgupdate.package.combine.resources import Merged
 from pkgupdate.package.load.document_text import has_local_margin_changes
 from pkgupdate.package.load.headers import comment_lines, local_header_comments
@@ -192,29 +193,30 @@ def _place_comments(
     path: str, joined: Joined, items: Sequence[Merged], sources: PackageVersions, policy: Policy
 ) -> Joined:
     """Place comments as a line merge of the file does, where that is unambiguous."""
-    texts = sources.map(lambda source: source.text(path) or "")
-    if not all(texts) or _is_upstream_copy(texts, joined.text):
+    whole = sources.map(lambda source: source.text(path) or "")
+    if not all(whole) or _is_upstream_copy(whole, joined.text):
         return joined
-    if has_unchanged_comments(*texts, joined.text) or not needs_comment_line_merge(
-        texts, joined.text
-    ):
+    settled = SettledDocuments(path, items, whole)
+    texts, merged = settled.abridge_versions(whole), settled.abridge_result(joined.text)
+    if has_unchanged_comments(*texts, merged) or not needs_comment_line_merge(texts, merged):
         return joined
     decisions = [*joined.decisions, *(d for item in items for d in item.decisions)]
     undecided = [
-        item.unit.local.part.text
+        settled.abridge_local(item.unit.local.part.text)
         for item in items
         if item.unit.local and not item.decisions and not _has_new_comments(item.unit)
     ]
-    found = merge_comments_by_line(texts, joined.text, decisions, policy, undecided)
-    if found and _drops_moved_comments(texts, joined.text, "".join(found)):
-        found = None
-    text = "".join(found or [joined.text])
-    reported = line_merge_decisions(Place(path), texts, joined.text, text, decisions, policy)
-    if found is None or reported is None:
+    by_line = merge_comments_by_line(texts, merged, decisions, policy, undecided)
+    is_usable = by_line and not _drops_moved_comments(texts, merged, "".join(by_line))
+    documents = settled.restore(by_line, joined.text) if by_line and is_usable else None
+    placed = "".join(by_line) if by_line and documents else merged
+    reported = line_merge_decisions(Place(path), texts, merged, placed, decisions, policy)
+    if documents is None or reported is None:
         return joined._replace(decisions=[*joined.decisions, *(reported or ())])
     check_joined_documents(path, joined.text, joined.documents)  # `text` was verified by its data
-    own = [*drop_stale_decisions(joined.decisions, texts.local, text), *reported]
-    return Joined(text, (found[0].removeprefix(BOM), *found[1:]), own)
+    text = "".join(documents)
+    own = [*drop_stale_decisions(joined.decisions, whole.local, text), *reported]
+    return Joined(text, (documents[0].removeprefix(BOM), *documents[1:]), own)
 
 
 def _is_upstream_copy(texts: Sides[str], merged: str) -> bool:

@@ -10,6 +10,7 @@ from pkgupdate.package.combine.resources import Merged, UnitMerger
 from pkgupdate.package.load.crds import PackageSchemas
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.model.file_types import NotMergeable, Reason
+from pkgupdate.util.garbage import collect_after
 from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 
 
@@ -68,7 +69,10 @@ def _merge_one_resource(merger: UnitMerger, unit: Unit) -> _Outcome:
         result = merged.text, merged.path, merged.decisions
     except NotMergeable as error:
         result = error.reasons
-    return _Outcome(result, tuple(bool(r and r.part.was_parsed) for r in unit))
+    was_parsed = tuple(bool(r and r.part.was_parsed) for r in unit)
+    if any(was_parsed):
+        collect_after(_text_size(unit))
+    return _Outcome(result, was_parsed)
 
 
 def _text_size(unit: Unit) -> int:

@@ -1,0 +1,15 @@
+"""Free the reference cycles of large work. The command turns the automatic collector off."""
+
+from __future__ import annotations
+
+import gc
+from typing import Final
+
+_MIN_CHARACTERS: Final = 1_500_000
+"""Parsing this much takes over ten times as long as a collection, and leaves about 40 MiB."""
+
+
+def collect_after(characters: int) -> None:
+    """Collect garbage if the finished work read enough text to have left much of it."""
+    if characters >= _MIN_CHARACTERS and not gc.isenabled():
+        gc.collect()
