@@ -6,19 +6,19 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
 
-from pkgupdate import profiles
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.checks.privileges import privileges_of_changes
 from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
-    from pkgupdate.package.tree import FileState, Tree
+    from pkgupdate.package.tree import Tree
     from pkgupdate.planning.package_plan import PackagePlan
     from pkgupdate.references.index import Manifest
 
@@ -115,37 +115,12 @@ def _manifests_before_and_after(
     return _read_manifests(before, before.__getitem__), _read_manifests(after, after.__getitem__)
 
 
-def privileges_of_changes(
-    changes: Sequence[FileChange], result: Callable[[], Tree]
-) -> list[MergeWarning]:
-    """Return the privileges that file changes add, whichever strategy or function made them."""
-    relevant = [c for c in changes if _may_grant(c.before) or _may_grant(c.after)]
-    if not relevant:
-        return []
-    from pkgupdate.package.checks.privileges import new_privileges
-
-    @cache
-    def all_roles() -> Sequence[Manifest]:
-        tree = result()
-        return _read_manifests(tree.entries, tree.read, containing=b"Role")
-
-    return list(new_privileges(*_manifests_before_and_after(relevant), all_roles))
-
-
-def _may_grant(state: FileState | None) -> bool:
-    words = profiles.names("privileges", "hint")
-    return state is not None and any(word.encode() in state.content for word in words)
-
-
-def _read_manifests(
-    paths: Iterable[str], read: Callable[[str], bytes], containing: bytes = b""
-) -> Sequence[Manifest]:
+def _read_manifests(paths: Iterable[str], read: Callable[[str], bytes]) -> Sequence[Manifest]:
     from pkgupdate.package.model.excerpts import abridge_manifest
     from pkgupdate.package.model.manifests import split_manifests
     from pkgupdate.references.index import ReferenceIndex
 
     def read_text(path: str) -> str:
-        content = read(path)
-        return abridge_manifest(decode(content) or "") if containing in content else ""
+        return abridge_manifest(decode(read(path)) or "")
 
     return ReferenceIndex(set(paths), cache(read_text), split_manifests).manifests

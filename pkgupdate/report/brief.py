@@ -17,13 +17,13 @@ from pkgupdate.document.write.render import flow_text
 from pkgupdate.field_paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Subject
+from pkgupdate.references.rbac import format_rbac_rule
 from pkgupdate.report.display import (
     WHOLE,
     changed_lines,
     format_line_counts,
     one_line,
 )
-from pkgupdate.report.grants import format_rbac_rule
 from pkgupdate.report.message import (
     COMMENTS,
     DOCUMENT,

@@ -21,8 +21,9 @@ from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileState
+from pkgupdate.references.rbac import format_rbac_rule
 from pkgupdate.report.display import count, format_line_counts
-from pkgupdate.report.grants import changed_grants, edits_by_rbac_rule, format_rbac_rule
+from pkgupdate.report.grants import changed_grants, edits_by_rbac_rule
 from pkgupdate.report.message import DOCUMENT, FIELDS_NARROWED, FIELDS_REMOVED, LAYOUT
 from pkgupdate.report.schema_fields import Limits, narrowed_fields, new_fields, schema_fields
 from pkgupdate.util.garbage import collect_after

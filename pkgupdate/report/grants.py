@@ -4,40 +4,21 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from typing import Final
 
-from pkgupdate.document.values import MaybeValue, Value, key_text
+from pkgupdate.document.values import Value
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Subject
-from pkgupdate.secrets.printable import printable
-
-_FIELDS: Final = ("verbs", "resources", "nonResourceURLs", "apiGroups", "resourceNames")
-
-
-def format_rbac_rule(rule: MaybeValue) -> str:
-    """Return ``allow get, list on leases (coordination.k8s.io)``; empty for other values."""
-    if not isinstance(rule, dict) or not {*rule} <= {*_FIELDS}:
-        return ""
-    lists = [rule.get(field, []) for field in _FIELDS]
-    verbs, resources, urls, groups, names = (
-        ", ".join(key_text(item) or "core" for item in items) if isinstance(items, list) else ""
-        for items in lists
-    )
-    if not verbs or bool(resources) == bool(urls):
-        return ""
-    named, where = f" named {names}" if names else "", f" ({groups})" if groups else ""
-    return printable(f"allow {verbs} on {resources or urls}{named}{where}")
 
 
 def edits_by_rbac_rule(decisions: Sequence[Decision]) -> dict[tuple[str, str, int], list[Decision]]:
     """Group the applied edits inside RBAC rules by file, resource and the rule's local index."""
-    found = defaultdict(list)
+    edits = defaultdict(list)
     for d in decisions:
         is_edit = d.kind is Kind.APPLIED or (d.kind is Kind.COLLISION and d.result != d.local)
         if is_edit and d.subject is Subject.VALUE and "Role/" in d.resource:
             match d.path:
                 case ("rules", int(index), _, *_):
-                    found[d.file, d.resource, index].append(d)
-    return found
+                    edits[d.file, d.resource, index].append(d)
+    return edits
 
 
 def changed_grants(
@@ -54,7 +35,9 @@ def changed_grants(
         items = after[str(d.path[2])]
         items[:] = [item for item in items if item != d.local]
         items += [d.result] if isinstance(d.result, str) else []
-    for d in edits if all(after.values()) and all(rule.values()) else ():
+    if not all(after.values()) or not all(rule.values()):
+        return
+    for d in edits:
         if isinstance(d.result, str) and not isinstance(d.local, str):
             yield d.key, {**after, str(d.path[2]): [d.result]}
         elif isinstance(d.local, str) and not isinstance(d.result, str):

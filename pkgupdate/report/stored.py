@@ -56,7 +56,7 @@ def _with_stored_verdict(report: Report, verdict: Mapping[str, Any]) -> Report:
 
 def _migrated(report: Report) -> Report:
     """Find the reasons of a plan without a verdict, which has only a note for skipped builds."""
-    from pkgupdate.planning.review_reasons import privileges_of_changes
+    from pkgupdate.package.checks.privileges import privileges_of_changes
     from pkgupdate.planning.trees import changed_tree
 
     reasons = privileges_of_changes(

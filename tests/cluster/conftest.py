@@ -16,6 +16,11 @@ from tests.support.conda_programs import program
 
 HOST = "127.0.0.1"
 CLUSTER_SCOPED = {"StorageClass", "PriorityClass", "PersistentVolume"}
+READY_WHEN_CREATED = (
+    "/api/v1/namespaces/default",
+    "/apis/rbac.authorization.k8s.io/v1/namespaces/kube-public/rolebindings"
+    "/system:controller:bootstrap-signer",
+)
 
 
 class ApiServer:
@@ -87,6 +92,7 @@ def api_server(tmp_path_factory):
             --endpoint-reconciler-type=none --service-cluster-ip-range=127.77.0.0/16
             --service-account-issuer=https://{HOST} --service-account-key-file=key
             --service-account-signing-key-file=key --allow-privileged --anonymous-auth=false
+            --authorization-mode=RBAC
             --disable-admission-plugins=ServiceAccount,MutatingAdmissionWebhook
             --disable-admission-plugins=ValidatingAdmissionWebhook""",
     }
@@ -103,7 +109,7 @@ def api_server(tmp_path_factory):
             with suppress(OSError):
                 server = ApiServer(port, token, folder / "apiserver.crt")
                 stack.enter_context(closing(server.connection))
-                if not server.request("GET", "/api/v1/namespaces/default"):
+                if not any(server.request("GET", path) for path in READY_WHEN_CREATED):
                     break
             time.sleep(0.3)
         else:

@@ -9,7 +9,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence, Set
 from itertools import chain, islice, product
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.document.stream import Part
@@ -28,36 +28,6 @@ MAX_CONDITIONAL: Final = 300
 
 _Permission: TypeAlias = tuple[str, ...]
 """One item of each field of a rule, such as a verb and a resource."""
-
-
-class RbacPermission(NamedTuple):
-    """One verb on one resource or URL. The fields are in the order of the profile's row."""
-
-    verb: str
-    resource: str
-    url: str
-    name: str
-    group: str
-
-    @property
-    def target(self) -> str:
-        """The object in kubectl's notation: `deployments.apps/web`."""
-        group = "" if self.group == _CORE_GROUP else f".{self.group}"
-        name = "" if self.name == _ALL else f"/{self.name}"
-        return f"{self.resource}{group}{name}"
-
-
-def added_rbac_permissions(earlier_roles: Iterable[Any], role: Any) -> Iterator[RbacPermission]:
-    """Yield a role's permissions on resources that none of the earlier roles allows."""
-    rows = profiles.rows("permissions", "grant")
-    rules = next(row["rules"] for row in rows if "ClusterRole" in row["kinds"])
-    known: set[_Permission] = set()
-    for earlier in earlier_roles:
-        known.update(islice(_granted_permissions(earlier, rules), MAX_PERMISSIONS))
-    for granted in islice(_granted_permissions(role, rules), MAX_PERMISSIONS):
-        permission = RbacPermission(*granted[:-1])  # the last item is a network direction
-        if permission.url == _ALL and not _allows_permission(known, granted):
-            yield permission
 
 
 def changed_permissions(ctx: CheckContext) -> Iterator[Finding]:

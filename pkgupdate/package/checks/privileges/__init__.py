@@ -1,0 +1,93 @@
+"""Find what an update newly allows. `profiles/privileges.toml` says which privileges count.
+
+Every update loads this module, so it only decides what can be skipped. The analysis is in
+`comparison.py`, which loads when a document that may matter changed in more than its images.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import cache
+from typing import TYPE_CHECKING, Final
+
+from pkgupdate.document.encoding import decode
+from pkgupdate.util.regex import regex
+
+if TYPE_CHECKING:
+    from pkgupdate.merge.warnings import MergeWarning
+    from pkgupdate.package.changes import FileChange
+    from pkgupdate.package.tree import FileState, Tree
+    from pkgupdate.references.index import Manifest
+
+_IMAGE: Final = regex(r"""(?m) image: (?:[\w./:@-]+|"[\w./:@-]+"|'[\w./:@-]+')(?=\r?$| #)""")
+"""An image reference that is all of its line's value, so that it can hide no other field."""
+
+
+def privileges_of_changes(
+    changes: Sequence[FileChange], result: Callable[[], Tree]
+) -> list[MergeWarning]:
+    """Return the privileges that file changes add, whichever strategy or function made them."""
+    before, after = {}, {}
+    for change in changes:
+        old, new = _text(change.before), _text(change.after)
+        if _without_images(old) != _without_images(new) and "apiVersion" in old + new:
+            before[change.path], after[change.path] = old, new
+    if not before:
+        return []
+    from pkgupdate.package.checks.privileges.rows import may_matter
+
+    paths = [path for path in before if may_matter(before[path]) or may_matter(after[path])]
+    if not paths:
+        return []
+
+    def all_resources() -> Sequence[Manifest]:
+        tree = result()
+        files = [path for path, entry in tree.entries.items() if entry.kind.is_file]
+        return _read_manifests(files, lambda path: decode(tree.read(path)) or "")
+
+    return new_privileges(_manifests_in(before, paths), _manifests_in(after, paths), all_resources)
+
+
+def new_privileges(
+    before: Iterable[Manifest],
+    after: Iterable[Manifest],
+    all_resources: Callable[[], Iterable[Manifest]],
+) -> list[MergeWarning]:
+    """Return one finding for each resource and class of privilege that it gains.
+
+    before, after: all documents of the files that may have changed.
+    all_resources: the whole result. It is read only if RBAC or a guard changed.
+    """
+    from pkgupdate.package.checks.privileges.rows import may_matter
+
+    before, after = list(before), list(after)
+    old_texts, new_texts = (
+        sorted((m.file, _without_images(m.text)) for m in side if may_matter(m.text))
+        for side in (before, after)
+    )
+    if old_texts == new_texts:
+        return []
+    from pkgupdate.package.checks.privileges.comparison import compare_privileges
+
+    return list(compare_privileges(before, after, all_resources))
+
+
+def _text(state: FileState | None) -> str:
+    return (decode(state.content) or "") if state else ""
+
+
+def _without_images(text: str) -> str:
+    return _IMAGE.sub(" image:", text)
+
+
+def _manifests_in(texts: Mapping[str, str], paths: Iterable[str]) -> Sequence[Manifest]:
+    return _read_manifests(paths, texts.__getitem__)
+
+
+def _read_manifests(paths: Iterable[str], read: Callable[[str], str]) -> Sequence[Manifest]:
+    from pkgupdate.package.model.excerpts import abridge_manifest
+    from pkgupdate.package.model.manifests import split_manifests
+    from pkgupdate.references.index import ReferenceIndex
+
+    read_abridged = cache(lambda path: abridge_manifest(read(path)))
+    return ReferenceIndex(set(paths), read_abridged, split_manifests).manifests

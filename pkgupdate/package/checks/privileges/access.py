@@ -1,0 +1,298 @@
+"""Compare what each subject and workload may do in the Kubernetes API, before and after."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Final, NamedTuple
+
+from pkgupdate import profiles
+from pkgupdate.document.values import from_plain
+from pkgupdate.package.checks.privileges.accounts import DEFAULT_ACCOUNT, account_names
+from pkgupdate.package.checks.privileges.roles import (
+    ACCOUNT,
+    CLUSTER,
+    Binding,
+    Grant,
+    Rbac,
+    Role,
+    Subject,
+    built_in_roles,
+    may_be_same_namespace,
+)
+from pkgupdate.package.checks.privileges.sensitive import Sensitivity, own_namespaces
+from pkgupdate.package.checks.privileges.versions import Gain, Versions
+from pkgupdate.references.index import Manifest
+from pkgupdate.references.rbac import Permission, format_rbac_rule
+from pkgupdate.util.listing import abbreviate_names
+
+_ADMIN_ROLE: Final = "a binding to an admin role"
+_UNKNOWN_ROLE: Final = "a binding to a role that the package does not define"
+_UNKNOWN_ACCOUNT: Final = "an account that the package does not define"
+
+
+class _Holder(NamedTuple):
+    """Somebody whose permissions are compared, as reports name them.
+
+    cause: the resource to report instead of a role or binding, such as a workload.
+    """
+
+    name: str
+    old: Sequence[Grant]
+    new: Sequence[Grant]
+    is_public: bool = False
+    cause: Manifest | None = None
+
+
+class _GainedPermission(NamedTuple):
+    what: str
+    permission: Permission
+    grant: Grant
+
+
+def access_gains(versions: Versions) -> Iterator[Gain]:
+    """Yield the sensitive permissions that somebody's old rules did not cover."""
+    comparison = _AccessComparison(versions)
+    yield from comparison.permission_gains()
+    yield from comparison.unknown_roles()
+    yield from comparison.unknown_accounts()
+
+
+class _AccessComparison:
+    def __init__(self, versions: Versions) -> None:
+        self._versions = versions
+        old, new = versions.old, versions.new
+        self._old, self._new = Rbac(old), Rbac(new)
+        old_namespaces, new_namespaces = own_namespaces(old), own_namespaces(new)
+        self._sensitivity = Sensitivity(new, new_namespaces)
+        self._old_namespace = self._moved_namespaces(old_namespaces, new_namespaces)
+        self._old_accounts = _declared_accounts(old) + [a for m in old for a in _accounts(m)]
+        self._old_accounts += [s for binding in self._old.bindings for s in binding.subjects]
+
+    def _moved_namespaces(self, old: set[str], new: set[str]) -> dict[str, str]:
+        """Map each namespace that the package moves to, to the one that it leaves."""
+        moves = {}
+        for resource in self._versions.changes.added:
+            if resource.namespace in new - old:
+                original = self._versions.original_of(resource)
+                if original and original.namespace not in new:
+                    moves[resource.namespace] = original.namespace
+        return moves
+
+    def permission_gains(self) -> Iterator[Gain]:
+        """Yield each new part of a rule once, with everybody who gains it."""
+        holders_by_gain: dict[Gain, dict[str, None]] = defaultdict(dict)
+        seen: set[tuple[Manifest | None, Permission]] = set()
+        for holder in (*self._subjects(), *self._workloads(), *self._outside_holders()):
+            gained = list(self._gained_permissions(holder))
+            if not holder.name:  # a subject of the package says more than "somebody"
+                gained = [g for g in gained if (g.grant.role.manifest, g.permission) not in seen]
+            seen.update((g.grant.role.manifest, g.permission) for g in gained)
+            for gain in self._describe(holder, gained):
+                holders_by_gain[gain][holder.name] = None
+        for gain, holders in holders_by_gain.items():
+            names = abbreviate_names(list(filter(None, holders)))
+            yield gain._replace(detail=f"{gain.detail} for {names}") if names else gain
+
+    def _subjects(self) -> Iterator[_Holder]:
+        public = profiles.names("privileges", "everybody")
+        for subject in dict.fromkeys(s for b in self._new.bindings for s in b.subjects):
+            earlier = self._earlier_subjects(subject)
+            for old in earlier:
+                grants = self._old.grants_of(old), self._new.grants_of(subject)
+                yield _Holder(str(subject), *grants, is_public=subject.name in public)
+
+    def _earlier_subjects(self, subject: Subject) -> list[Subject]:
+        """Return who a subject was. A new account stands for each account that it replaces."""
+        if subject.kind == "Group" and subject.name.startswith("system:serviceaccounts:"):
+            prefix, _, namespace = subject.name.rpartition(":")
+            name = f"{prefix}:{self._old_namespace.get(namespace, namespace)}"
+            return [subject._replace(name=name)]
+        if subject.kind != ACCOUNT:
+            return [subject]
+        namespace = self._old_namespace.get(subject.namespace, subject.namespace)
+        unmoved = subject._replace(namespace=namespace)
+        if self._has_existed(unmoved):
+            return [unmoved]
+        originals = []
+        for resource in self._versions.changed:
+            if _has_account(_accounts(resource), subject):
+                original = self._versions.original_of(resource)
+                originals += (original and _accounts(original)) or [unmoved]
+        if originals:
+            return list(dict.fromkeys(originals))
+        for resource in self._versions.changes.added:
+            if _has_account(_declared_accounts([resource]), subject):
+                original = self._versions.original_of(resource)
+                originals += _declared_accounts([original] if original else [])
+        return originals or [unmoved]
+
+    def _has_existed(self, account: Subject) -> bool:
+        return account.name == DEFAULT_ACCOUNT or _has_account(self._old_accounts, account)
+
+    def _workloads(self) -> Iterator[_Holder]:
+        """Yield the workloads that take over an account, with what that account could do."""
+        for workload, account, earlier in self._account_changes():
+            old = [grant for one in earlier for grant in self._old.grants_of(one)]
+            if not earlier:  # every new pod gets what all accounts of its namespace have
+                old = self._old.grants_of(account._replace(name=""))
+            # What the account gains in this update is reported at its roles and bindings.
+            held = self._old.grants_of(account)
+            new = [g for g in self._new.grants_of(account) if self._overlaps(held, g)]
+            yield _Holder(str(account), old, new, cause=workload)
+
+    def _overlaps(self, held: Sequence[Grant], grant: Grant) -> bool:
+        """Return whether old grants may allow a part of a new one."""
+        if any(self._covers(held, grant.scope, p) for p in grant.rule.permissions()):
+            return True
+        return any(grant.rule.covers(p) for old in held for p in old.rule.permissions())
+
+    def _account_changes(self) -> Iterator[tuple[Manifest, Subject, list[Subject]]]:
+        for workload in self._versions.changed:
+            for account in _accounts(workload):
+                original = self._versions.original_of(workload)
+                earlier = _accounts(original) if original else []
+                if account not in earlier:
+                    yield workload, account, earlier
+
+    def _outside_holders(self) -> Iterator[_Holder]:
+        """Yield stand-ins for whoever holds a role through a binding outside the package."""
+        built_in = {role.name: role for role in built_in_roles() if role.kind == "ClusterRole"}
+        replaced = {role.name for role in self._new.roles if role.kind == "ClusterRole"}
+        for name, role in built_in.items():
+            if role.selectors or name in replaced:
+                binding = Binding(CLUSTER, role.kind, name, (), None)
+                grants = self._old.grants_through(binding), self._new.grants_through(binding)
+                yield _Holder(f"holders of {name}", *grants)
+        old_roles = {role.manifest: role for role in self._old.roles}
+        old_by_text = {(m.file, m.text): role for m, role in old_roles.items() if m}
+        for role in self._new.roles:
+            original = role.manifest and self._versions.original_of(role.manifest)
+            old = old_by_text.get((original.file, original.text)) if original else None
+            if old and self._needs_own_comparison(role, old):
+                yield _Holder("", _own_grants(self._old, old), _own_grants(self._new, role))
+
+    def _needs_own_comparison(self, role: Role, old: Role) -> bool:
+        """A role without a binding is bound elsewhere. Of several variants, any may be deployed."""
+        variants = [other for other in self._new.roles if other[:3] == role[:3]]
+        is_bound = role.manifest in self._new.bound_roles
+        return len(variants) > 1 or not (is_bound or old.manifest in self._old.bound_roles)
+
+    def _gained_permissions(self, holder: _Holder) -> Iterator[_GainedPermission]:
+        held = {(grant.scope, grant.rule) for grant in holder.old}
+        for grant in holder.new:
+            if (grant.scope, grant.rule) in held:
+                continue
+            for permission in grant.rule.permissions():
+                if permission.url and grant.scope != CLUSTER:
+                    continue  # URLs are in no namespace
+                parts = self._sensitivity.parts(permission, grant.scope, is_public=holder.is_public)
+                gained = [p for p in parts if not self._covers(holder.old, grant.scope, p[1])]
+                # The first class describes it: a wildcard includes most of the others.
+                for what, part in gained:
+                    if what == gained[0][0]:
+                        is_whole = any(other == permission for _, other in gained)
+                        yield _GainedPermission(what, permission if is_whole else part, grant)
+
+    def _covers(self, grants: Iterable[Grant], scope: str, permission: Permission) -> bool:
+        return any(self._reaches(g.scope, scope) and g.rule.covers(permission) for g in grants)
+
+    def _reaches(self, old_scope: str, scope: str) -> bool:
+        if CLUSTER in (old_scope, scope):
+            return old_scope == CLUSTER
+        return may_be_same_namespace(old_scope, self._old_namespace.get(scope, scope))
+
+    def _describe(self, holder: _Holder, gained: Iterable[_GainedPermission]) -> Iterator[Gain]:
+        permissions = defaultdict(list)
+        admin_roles = profiles.names("privileges", "admin_role")
+        for what, permission, grant in gained:
+            if not (cause := holder.cause or self._cause(grant, permission)):
+                continue
+            binding = grant.binding
+            is_admin = binding.role_kind == "ClusterRole" and binding.role_name in admin_roles
+            if is_admin and cause is not grant.role.manifest:
+                yield Gain(cause, _ADMIN_ROLE, binding.role_name + _in_scope(grant.scope))
+            else:
+                permissions[cause, what, grant.scope].append(permission)
+        for (cause, what, scope), allowed in permissions.items():
+            for rule in _format_permissions(allowed):
+                yield Gain(cause, what, rule + _in_scope(scope))
+
+    def _cause(self, grant: Grant, permission: Permission) -> Manifest | None:
+        """Return the resource to review: the role if it is new or wider, or else the binding."""
+        role, binding = grant.role.manifest, grant.binding.manifest
+        if role is None or binding is None:
+            return role or binding
+        original = self._versions.original_of(role)
+        rules = Rbac([original]).roles[0].rules if original else ()
+        if not any(rule.covers(permission) for rule in rules):
+            return role
+        old_binding = self._versions.original_of(binding)
+        is_same = old_binding and Rbac([old_binding]).bindings[0][:4] == grant.binding[:4]
+        return role if is_same else binding
+
+    def unknown_roles(self) -> Iterator[Gain]:
+        """Yield the new holders of roles whose rules we cannot know."""
+        for binding in self._new.bindings:
+            if not binding.manifest or self._new.roles_of(binding):
+                continue
+            for subject in binding.subjects:
+                if not all(self._was_bound(s, binding) for s in self._earlier_subjects(subject)):
+                    detail = f"{binding.role_name}{_in_scope(binding.scope)} for {subject}"
+                    yield Gain(binding.manifest, _UNKNOWN_ROLE, detail)
+
+    def _was_bound(self, subject: Subject, binding: Binding) -> bool:
+        role = binding.role_kind, binding.role_name
+        return any(
+            (old.role_kind, old.role_name) == role and self._reaches(old.scope, binding.scope)
+            for old in self._old.bindings_of(subject)
+        )
+
+    def unknown_accounts(self) -> Iterator[Gain]:
+        """Yield the workloads that take over an account whose bindings we cannot know."""
+        known = _declared_accounts(self._versions.new) + self._old_accounts
+        for workload, account, _ in self._account_changes():
+            namespace = self._old_namespace.get(account.namespace, account.namespace)
+            names = account, account._replace(namespace=namespace)
+            if account.name != DEFAULT_ACCOUNT and not any(_has_account(known, a) for a in names):
+                yield Gain(workload, _UNKNOWN_ACCOUNT, str(account))
+
+
+def _accounts(workload: Manifest) -> list[Subject]:
+    return [Subject(ACCOUNT, workload.namespace, name) for name in account_names(workload)]
+
+
+def _declared_accounts(resources: Iterable[Manifest]) -> list[Subject]:
+    return [Subject(ACCOUNT, m.namespace, m.name) for m in resources if m.kind == ACCOUNT]
+
+
+def _has_account(subjects: Iterable[Subject], account: Subject) -> bool:
+    return any(subject.kind == ACCOUNT and subject.includes(account) for subject in subjects)
+
+
+def _own_grants(rbac: Rbac, role: Role) -> list[Grant]:
+    """Return what a role gives in the widest scope in which it can be bound."""
+    binding = Binding(role.namespace, role.kind, role.name, (), None)
+    parts = rbac.with_aggregated([role])
+    return [Grant(role.namespace, rule, part, binding) for part in parts for rule in part.rules]
+
+
+def _in_scope(scope: str) -> str:
+    return "" if scope in (CLUSTER, "") else f" in {scope}"
+
+
+def _format_permissions(permissions: Iterable[Permission]) -> Iterator[str]:
+    """Put single permissions together again, as rules with the same verbs."""
+    verbs: dict[Permission, dict[str, None]] = defaultdict(dict)
+    for permission in permissions:
+        verbs[permission._replace(verb="")][permission.verb] = None
+    targets = defaultdict(list)
+    for target, allowed in verbs.items():
+        key = tuple(allowed), target.group, target.name, bool(target.url)
+        targets[key].append(target.url or target.resource)
+    for (rule_verbs, group, name, is_url), objects in targets.items():
+        rule = {"verbs": list(rule_verbs), "nonResourceURLs": objects}
+        if not is_url:
+            rule = {"verbs": list(rule_verbs), "resources": objects, "apiGroups": [group]}
+            rule["resourceNames"] = [name] if name else []
+        yield format_rbac_rule(from_plain(rule))

@@ -1,0 +1,77 @@
+"""Collect the gains of all kinds, and report each once."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Final
+
+from pkgupdate import profiles
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.checks.privileges.accounts import may_change_access
+from pkgupdate.package.checks.privileges.fields import field_gains
+from pkgupdate.package.checks.privileges.guards import lost_guards
+from pkgupdate.package.checks.privileges.versions import Versions
+from pkgupdate.references.index import Manifest
+from pkgupdate.secrets.printable import redact
+from pkgupdate.util.lines import plain_lines
+from pkgupdate.verdict.reasons import ReasonName, review_finding
+
+_MAX_NAMED: Final = 4
+
+
+def compare_privileges(
+    before: Sequence[Manifest],
+    after: Sequence[Manifest],
+    all_resources: Callable[[], Iterable[Manifest]],
+) -> Iterator[MergeWarning]:
+    """See `new_privileges`."""
+    versions = Versions(before, after, all_resources)
+    gains = [*field_gains(versions), *lost_guards(versions)]
+    if may_change_access(versions):
+        from pkgupdate.package.checks.privileges.access import access_gains
+
+        gains += access_gains(versions)
+    details = defaultdict(list)
+    for gain in gains:
+        details[gain.resource.file, gain.resource.id, gain.what].append(gain.detail)
+    for (file, resource, what), instances in details.items():
+        yield _finding(file, resource, what, instances)
+    yield from _template_privileges(before, after)
+
+
+def _finding(file: str, resource: str, what: str, details: Iterable[str]) -> MergeWarning:
+    unique = list(dict.fromkeys(details))
+    # An RBAC rule has commas of its own.
+    named = "; ".join(unique[:_MAX_NAMED])
+    if len(unique) > _MAX_NAMED:
+        named += f"; and {len(unique) - _MAX_NAMED} more"
+    return review_finding(ReasonName.NEW_PRIVILEGES, redact(f"{what} ({named})"), file, resource)
+
+
+def _template_privileges(
+    before: Iterable[Manifest], after: Iterable[Manifest]
+) -> Iterator[MergeWarning]:
+    """Search the new lines of templates for words, because they cannot be parsed."""
+    # Lines are counted, since a second `privileged: true` is new too.
+    old_lines: dict[str, Counter[str]] = defaultdict(Counter)
+    for document in before:
+        old_lines[document.file].update(_template_lines(document))
+    words_by_file: dict[str, list[str]] = defaultdict(list)
+    for document in after:
+        lines = Counter(_template_lines(document))
+        new_lines = lines - old_lines[document.file]
+        old_lines[document.file] -= lines
+        if not new_lines or document.data:
+            continue
+        for word in profiles.names("privileges", "template_word"):
+            if any(word in line for line in new_lines):
+                words_by_file[document.file].append(word)
+    for file, words in words_by_file.items():
+        yield _finding(file, "", "a template with new sensitive lines", words)
+
+
+def _template_lines(document: Manifest) -> list[str]:
+    if "{{" not in document.text or "kind:" not in document.text:
+        return []
+    return [line.strip() for line in plain_lines(document.text)]
