@@ -6,11 +6,14 @@ from collections.abc import Collection, Sequence
 
 from pkgupdate import profiles
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.functions.catalog import supported_version
+from pkgupdate.functions.failures import Unsupported
 from pkgupdate.functions.rendering import Rendering, render
 from pkgupdate.functions.steps import PipelineStep, mutator_steps_in_order
 from pkgupdate.functions.trial import files_changed_by_render
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import Tree
+from pkgupdate.patch.json_values import Map
 from pkgupdate.references.files import join_path
 
 
@@ -60,5 +63,14 @@ def _definitions(like: PipelineStep, steps: Sequence[PipelineStep], tree: Tree) 
     for step in steps:
         if (step.kptfile, step.name) == (like.kptfile, like.name):
             config = join_path(step.directory, str(step.entry.get("configPath")))
-            definitions.append((step.entry, tree.read(config) if config in tree.entries else None))
+            content = tree.read(config) if config in tree.entries else None
+            definitions.append((_with_implementation(step.entry), content))
     return definitions
+
+
+def _with_implementation(entry: Map) -> Map:
+    """Replace a built-in image by what it runs, which is the same in each catalog registry."""
+    try:
+        return entry | {"image": supported_version(entry, ())["runs"], "tag": ""}
+    except Unsupported:
+        return entry

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from functools import partial
 from typing import Final
 
 from pkgupdate import profiles
@@ -19,6 +18,7 @@ from pkgupdate.functions.failures import InvalidConfig, Unsupported, require_kno
 from pkgupdate.functions.replacements import apply_replacements
 from pkgupdate.functions.resources import FileResource
 from pkgupdate.functions.selection import map_at_path
+from pkgupdate.kptfile.function_identity import function_short_name
 from pkgupdate.merge.rules.setter_patterns import MARK, setter_pattern, substitutable_slots
 from pkgupdate.patch.json_values import Map
 from pkgupdate.references.image_ref import parse_image
@@ -32,10 +32,10 @@ _ON_DATA: Final[Mapping[str, Callable[[Sequence[Map], Map], None]]] = {
     "namespace-v0.2": namespace.set_namespace_v02,
     "namespace-v0.4.1": namespace.set_namespace_v041,
     "namespace-v0.4.3": namespace.set_namespace_v043,
-    "replace-first": partial(apply_replacements, match_all=False),
-    "replace-all": partial(apply_replacements, match_all=True),
 }
-"""All implementations except `setters`, which also needs the comments."""
+"""The implementations that need only the resources' data and a config."""
+_REPLACEMENTS: Final = ("replace-first", "replace-all")
+_LATEST: Final = "latest"
 
 
 def supported_version(entry: Map, mirrors: Sequence[str]) -> profiles.Row:
@@ -47,7 +47,7 @@ def supported_version(entry: Map, mirrors: Sequence[str]) -> profiles.Row:
         raise Unsupported("it is not built in")
     if registry not in (*profiles.names("functions", "registry"), *mirrors):
         raise Unsupported(f"{registry} is neither the catalog nor listed in functionMirrors")
-    version = entry.get("tag") or image.digest[1:] or image.tag[1:] or "latest"
+    version = _requested_version(entry)
     for row in rows:
         frozen = row.get("frozen_tags", ()) if registry == _FROZEN_REGISTRY else ()
         if version in (*row["tags"], *frozen):
@@ -56,8 +56,30 @@ def supported_version(entry: Map, mirrors: Sequence[str]) -> profiles.Row:
     raise Unsupported(f"version {version} is not built in (only {tags})")
 
 
-def run_built_in(version: profiles.Row, items: Sequence[FileResource], config: Map) -> None:
-    """Run a function. Raises InvalidConfig, or Unsupported before it changes any item."""
+def _requested_version(entry: Map) -> object:
+    image = parse_image(entry.get("image"))
+    return entry.get("tag") or (image and (image.digest[1:] or image.tag[1:] or _LATEST))
+
+
+def newest_in_place_of_latest(entry: Map) -> str | None:
+    """Return the newest built-in version of an entry's function, if the entry asks for `latest`."""
+    if _requested_version(entry) != _LATEST:
+        return None
+    name = function_short_name({"image": entry.get("image", "")})
+    rows = [row for row in profiles.rows("functions", "version") if row["name"] == name]
+    return str(rows[-1]["tags"][-1]) if rows else None
+
+
+def run_built_in(
+    version: profiles.Row,
+    items: Sequence[FileResource],
+    config: Map,
+    read_sources: Callable[[], Sequence[Map]] | None = None,
+) -> None:
+    """Run a function. Raises InvalidConfig, or Unsupported before it changes any item.
+
+    read_sources: returns the resources that replacements copy from, instead of `items`.
+    """
     kind = str(config.get("kind"))
     expected = "v1" if kind == "ConfigMap" else "fn.kpt.dev/v1alpha1"
     if kind not in version["configs"] or config.get("apiVersion") != expected:
@@ -70,7 +92,12 @@ def run_built_in(version: profiles.Row, items: Sequence[FileResource], config: M
                 item.set_text(_apply_setters(item.document, map_at_path(config, "data")))
         return
     resources = [item.read() for item in items]
-    _ON_DATA[version["runs"]](resources, config)
+    if version["runs"] in _REPLACEMENTS:
+        sources = read_sources() if read_sources else None
+        match_all = version["runs"] == "replace-all"
+        apply_replacements(resources, config, match_all=match_all, sources=sources)
+    else:
+        _ON_DATA[version["runs"]](resources, config)
     for item, resource in zip(items, resources, strict=True):
         item.write(resource)
 

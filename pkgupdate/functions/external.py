@@ -8,9 +8,9 @@ from typing import TypeAlias
 from pkgupdate.functions.resources import Resources, keep_original_formatting, replace_files
 from pkgupdate.functions.selection import map_at_path
 from pkgupdate.functions.steps import PipelineStep, read_items
-from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.merge import RENDERED
+from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT, RENDERED
 from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import Map
 
@@ -30,6 +30,9 @@ def run_externally(
     }
     if configs is not resources and (config := step.find_config_resource(configs)):
         borrowed[config.path] = configs.edited_tree().read(config.path)
+    context = path_in(step.directory, PACKAGE_CONTEXT)
+    if configs is not resources and context in configs.edited_tree().entries:
+        borrowed[context] = configs.edited_tree().read(context)
     copy = Resources(replace_files(tree, borrowed))
     kptfiles = {item.path: item for item in copy.items if file_type(item.path) is Route.KPTFILE}
     for path, item in kptfiles.items():

@@ -92,8 +92,10 @@ class Invocation(NamedTuple):
         pipeline = MemoryTree({KPTFILE: text.encode(errors="replace")})
         has_kptfile = KPTFILE in tree.entries  # kpt renders only packages
         package = tree if has_kptfile else Overlay(tree, pipeline)
+        # A trailer records the image, so exactly that image has to run.
+        exact = settings._replace(best_effort=False, substitutes_latest=False)
         try:
-            changes = run_pipelines(package, settings._replace(best_effort=False), pipeline).changes
+            changes = run_pipelines(package, exact, pipeline).changes
         except PackageError as error:
             if error.where.file == KPTFILE:  # the entry is not in the user's Kptfile
                 error.where = Location()

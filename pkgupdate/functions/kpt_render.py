@@ -34,6 +34,7 @@ class RenderSettings(NamedTuple):
     allow_exec: bool = False
     built_in_only: bool = False
     mirrors: tuple[str, ...] = ()
+    substitutes_latest: bool = True
 
     @classmethod
     def from_config(cls, config: Config, *, best_effort: bool) -> RenderSettings:
@@ -51,6 +52,7 @@ def run_pipelines(tree: Tree, settings: RenderSettings, pipelines: Tree | None =
         external=external,
         best_effort=settings.best_effort,
         mirrors=settings.mirrors,
+        substitutes_latest=settings.substitutes_latest and not settings.built_in_only,
     )
 
 

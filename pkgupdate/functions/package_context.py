@@ -7,11 +7,10 @@ from typing import Final
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.functions.resources import Resources, replace_files
 from pkgupdate.functions.selection import map_at_path
-from pkgupdate.kptfile import PACKAGE_CONTEXT_NAME
+from pkgupdate.kptfile import PACKAGE_CONTEXT, PACKAGE_CONTEXT_NAME
 from pkgupdate.kptfile.functions import matches_config_ref
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 
-PACKAGE_CONTEXT: Final = "package-context.yaml"
 _TEMPLATE: Final = f"""\
 apiVersion: v1
 kind: ConfigMap

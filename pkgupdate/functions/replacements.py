@@ -57,8 +57,13 @@ class _Options(NamedTuple):
     match_all: bool = False
 
 
-def apply_replacements(resources: Sequence[Map], config: Map, *, match_all: bool) -> None:
-    """Apply the replacements in order. Raises InvalidConfig and Unsupported."""
+def apply_replacements(
+    resources: Sequence[Map], config: Map, *, match_all: bool, sources: Sequence[Map] | None = None
+) -> None:
+    """Apply the replacements in order. Raises InvalidConfig and Unsupported.
+
+    sources: the resources to copy from, if they are not those that are edited.
+    """
     for item in optional_list(config.get("replacements"), "replacements"):
         replacement = require_known_fields(item, ("source", "targets"), "a replacement")
         if replacement.get("source") is None or replacement.get("targets") is None:
@@ -66,7 +71,7 @@ def apply_replacements(resources: Sequence[Map], config: Map, *, match_all: bool
         source = require_known_fields(
             replacement["source"], (*_ID, "fieldPath", "options"), "a source"
         )
-        value = _source_value(resources, source)
+        value = _source_value(resources if sources is None else sources, source)
         for entry in optional_list(replacement["targets"], "targets"):
             target = require_known_fields(
                 entry, ("select", "reject", "fieldPaths", "options"), "a target"

@@ -3,8 +3,11 @@
 from typing import Final
 
 KPTFILE: Final = "Kptfile"
+PACKAGE_CONTEXT: Final = "package-context.yaml"
 PACKAGE_CONTEXT_NAME: Final = "kptfile.kpt.dev"
 """The ConfigMap in which kpt gives functions the name of their package."""
+RENDERED: Final = "Rendered"
+"""The condition in which kpt records the result of rendering this copy of the package."""
 BASE_FILE: Final = ".pkgupdate-base"
 """The stored merge base of a package whose source is not Git."""
 ATTRIBUTES_FILE: Final = ".gitattributes"

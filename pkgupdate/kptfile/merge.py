@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.kptfile import RENDERED
 from pkgupdate.kptfile.absent_lists import absent_local_lists, merge_absent_lists
 from pkgupdate.kptfile.function_identity import choose_function_merge_key
 from pkgupdate.kptfile.functions import CONFIG_FIELDS, FUNCTION_LISTS, SECTIONS
@@ -38,8 +39,6 @@ _KPTFILE: Final = Schema(
     lambda: Children({"info": _INFO, "pipeline": _PIPELINE, "status": _STATUS}), is_known=False
 )
 _WITHOUT_TYPES: Final = Schema(lambda: Children({"pipeline": _PIPELINE}), is_known=False)
-RENDERED: Final = "Rendered"
-"""The condition in which kpt records the result of rendering this copy of the package."""
 
 
 def kptfile_merge_decisions(

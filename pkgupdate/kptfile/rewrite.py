@@ -9,9 +9,12 @@ from typing import TYPE_CHECKING, TypeAlias
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Alias, Node, Scalar
 from pkgupdate.document.nodes import Mapping as MappingNode
+from pkgupdate.document.nodes import Sequence as SequenceNode
 from pkgupdate.document.values import Value
 from pkgupdate.field_paths import Path
+from pkgupdate.kptfile import RENDERED
 from pkgupdate.kptfile.kptfile import (
+    STATUS,
     TRACKING_KEYS,
     TRACKING_PREFIX,
     Kptfile,
@@ -110,6 +113,33 @@ def set_tracking(kptfile: Kptfile, values: Mapping[str, str]) -> bytes:
 def set_name(kptfile: Kptfile, name: str) -> bytes:
     """Return the Kptfile with this `metadata.name`. Raises DocumentError `edit-failed`."""
     return _set_sections(kptfile.document, {"metadata": {"name": name}})
+
+
+def without_render_status(kptfile: Kptfile) -> bytes:
+    """Return the Kptfile without kpt's record of its last render. Raises DocumentError."""
+    from pkgupdate.document.write.edits import DeleteEntry
+
+    document = kptfile.document
+    root, status = _mapping_at_path(document, ()), _mapping_at_path(document, STATUS)
+    edits: list[Edit] = []
+    if root is None or status is None:
+        return _apply_document_edits(document, edits).encode()
+    stale = [status.index("renderStatus")] if status.index("renderStatus") >= 0 else []
+    if isinstance(conditions := status.get("conditions"), SequenceNode):
+        rendered = [
+            index
+            for index, entry in enumerate(conditions.entries)
+            if isinstance(entry.value.data, dict) and entry.value.data.get("type") == RENDERED
+        ]
+        if rendered and len(rendered) == len(conditions.entries):
+            stale.append(status.index("conditions"))
+        else:
+            edits += (DeleteEntry(conditions, index) for index in rendered)
+    if stale and len(stale) == len(status.entries):
+        edits.append(DeleteEntry(root, root.index("status")))
+    else:
+        edits += (DeleteEntry(status, index) for index in stale)
+    return _apply_document_edits(document, edits).encode()
 
 
 def copy_fields(

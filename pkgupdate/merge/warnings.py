@@ -40,6 +40,7 @@ HINTS: Final = {
     "unlisted-file": "List it in a kustomization, or delete it.",
     "version-downgrade": "Keep the local value, or use --prefer-newer.",
     "render-pending": "Run `pkgupdate render` and review the result.",
+    "render-differs": "Compare the file with a fresh copy of the package, rendered once.",
     "new-rule": "Restore any exception that you want; later updates keep it.",
     "unchecked-merge": "Run `pkgupdate check` online, or look for leftovers in `pkgupdate diff`.",
 }

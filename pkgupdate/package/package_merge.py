@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from pkgupdate.kptfile import PACKAGE_CONTEXT
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -64,11 +65,21 @@ def merge_trees(
         from pkgupdate.package.match.kustomization_names import align_kustomization_names
 
         aligned = align_kustomization_names(aligned)
+    if is_root and not policy.kpt_compat and (contexts := _changed_package_contexts(aligned)):
+        from pkgupdate.package.load.deployment_name import keep_deployment_names
+
+        aligned = keep_deployment_names(aligned, contexts)
     options = MergeOptions(tuple(schema_entries), is_root, merge_comments, writes, around, renamed)
     result = _run_stages(aligned, policy, options._replace(guesses=guesses))
     if renamed.local:
         result = add_subpackage_moves(result, trees.local, renamed.local)
     return replace(result, decisions=[*decisions, *result.decisions])
+
+
+def _changed_package_contexts(trees: Sides[Tree]) -> list[str]:
+    contexts = (path for path in trees.local.entries if path.rpartition("/")[2] == PACKAGE_CONTEXT)
+    original, upstream = trees.original.entries, trees.upstream.entries
+    return [path for path in contexts if original.get(path) != upstream.get(path)]
 
 
 def check_result(sides: Sides[Tree], result: Tree, policy: Policy) -> list[MergeWarning]:

@@ -15,7 +15,7 @@ from pkgupdate.errors import ApplyError, DocumentError, PackageError, PolicyErro
 from pkgupdate.journal import system_calls
 from pkgupdate.journal.folder import Folder, Found, open_directory
 from pkgupdate.journal.state import lock_package
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT
 from pkgupdate.kptfile.kptfile import NEW_KPTFILE, LockSection, UpstreamSection, read_kptfile
 from pkgupdate.kptfile.rewrite import set_name
 from pkgupdate.merge.sides import Sides
@@ -159,7 +159,7 @@ def _check_filter(workspace: Workspace, where: str) -> None:
 
 
 def _set_package_context_name(workspace: Workspace, name: str) -> None:
-    from pkgupdate.functions.package_context import PACKAGE_CONTEXT, package_context
+    from pkgupdate.functions.package_context import package_context
 
     content = package_context(workspace.tree(""), name)
     workspace.set_file(PACKAGE_CONTEXT, FileState.whole(FileKind.FILE, content))

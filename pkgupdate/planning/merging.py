@@ -32,6 +32,7 @@ from pkgupdate.upstream.remote import is_non_git_source
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
+    from pkgupdate.functions.kpt_render import RenderSettings
     from pkgupdate.merge.policy import Policy
     from pkgupdate.merge.rules.setters import Setters
     from pkgupdate.package.changes import PackageMerge
@@ -136,22 +137,34 @@ class PackageMerger:
         self, plan: PackagePlan, sides: Sides[Tree], settings: MergeSettings
     ) -> PackageMerge:
         """Run the strategy. What the package's functions write counts as no local edit."""
-        merge, options = find_strategy(plan.strategy), self._options
-        if not options.render and (settings.policy.kpt_compat or not has_rule_steps(sides.local)):
+        merge = find_strategy(plan.strategy)
+        if self._options.render:
+            return self._merge_rendered(plan, sides, settings, self._options.render)
+        if settings.policy.kpt_compat or not has_rule_steps(sides.local):
             return merge(sides, settings)
-        from pkgupdate.planning import rendered
+        from pkgupdate.planning.rendered import sides_with_pipeline_rules, use_upstream_identities
 
-        if options.render:
-            sides, identities = rendered.rendered_sides(sides, options.render)
-        else:
-            unrendered = sides
-            sides, identities = rendered.sides_with_pipeline_rules(sides)
-            if sides is not unrendered:
-                plan.texts = _changed_files(sides)
-        merged = merge(sides, settings)
-        if options.render and options.after_merge and not plan.directory:
-            merged = options.after_merge(sides, merged, settings, plan.strategy)
-        merged.changes = list(rendered.use_upstream_identities(merged.changes, identities))
+        rendered, identities = sides_with_pipeline_rules(sides)
+        if rendered is not sides:
+            plan.texts = _changed_files(rendered)
+        merged = merge(rendered, settings)
+        merged.changes = list(use_upstream_identities(merged.changes, identities))
+        return merged
+
+    def _merge_rendered(
+        self, plan: PackagePlan, sides: Sides[Tree], settings: MergeSettings, render: RenderSettings
+    ) -> PackageMerge:
+        from pkgupdate.planning.rendered import use_upstream_identities
+        from pkgupdate.planning.rendered_merge import compare_with_fresh_render, render_sides
+
+        merge = find_strategy(plan.strategy)
+        rendered = render_sides(sides, render, merge, settings)
+        merged = merge(rendered.sides, settings)
+        differences = list(compare_with_fresh_render(rendered, merged, render))
+        if self._options.after_merge and not plan.directory:
+            merged = self._options.after_merge(rendered.sides, merged, settings, plan.strategy)
+        plan.warnings += apply_warning_rules(differences, settings.policy)
+        merged.changes = list(use_upstream_identities(merged.changes, rendered.identities))
         return merged
 
     def _check_untracked_files(

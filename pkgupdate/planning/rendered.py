@@ -1,13 +1,13 @@
 """Merge a rendered package without treating function output as local changes.
 
-Both upstream versions are rendered with the local pipeline and its configuration. The generated
-values are then equal on all sides, and also apply to resources that upstream adds.
+Built-in steps that act as `customize` rules run on both upstream versions. Their output is then
+equal on all sides, and also applies to resources that upstream adds. `rendered_merge.py` does the
+same for the entire pipeline under `--render`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.document.merge_comment import MERGE_MARK, add_merge_comment, read_merge_comment
@@ -20,31 +20,11 @@ from pkgupdate.package.tree import FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.trees import changed_paths, changed_tree
 
-if TYPE_CHECKING:
-    from pkgupdate.functions.kpt_render import RenderSettings
-
-
-def rendered_sides(
-    sides: Sides[Tree], settings: RenderSettings
-) -> tuple[Sides[Tree], Mapping[Identity, Identity]]:
-    """Return the rendered sides, and the upstream identity of each renamed resource.
-
-    Raises what `run_pipelines` raises.
-    """
-    from pkgupdate.functions.kpt_render import run_pipelines
-
-    original = run_pipelines(sides.original, settings, sides.local).changes
-    upstream = run_pipelines(sides.upstream, settings, sides.local).changes
-    rendered = Sides(
-        changed_tree(sides.original, original), changed_tree(sides.upstream, upstream), sides.local
-    )
-    return rendered, dict(_renamed_identities(upstream))
-
 
 def sides_with_pipeline_rules(
     sides: Sides[Tree],
 ) -> tuple[Sides[Tree], Mapping[Identity, Identity]]:
-    """Like `rendered_sides`, but run only the built-in steps that act as `customize` rules."""
+    """Return the sides after those steps, and the upstream identity of each renamed resource."""
     from pkgupdate.customize.pipeline import apply_pipeline_rules
 
     before, after = apply_pipeline_rules(sides, changed_paths(sides.original, sides.upstream))
@@ -54,7 +34,7 @@ def sides_with_pipeline_rules(
     rendered = Sides(
         changed_tree(sides.original, original), changed_tree(sides.upstream, upstream), sides.local
     )
-    return rendered, dict(_renamed_identities(upstream))
+    return rendered, dict(renamed_identities(upstream))
 
 
 def use_upstream_identities(
@@ -81,7 +61,8 @@ def use_upstream_identities(
         yield change
 
 
-def _renamed_identities(changes: Iterable[FileChange]) -> Iterator[tuple[Identity, Identity]]:
+def renamed_identities(changes: Iterable[FileChange]) -> Iterator[tuple[Identity, Identity]]:
+    """Yield the new and the old identity of each resource that rendering renamed."""
     for change in changes:
         if change.before and change.after:
             texts = (decode_lenient(state.content) for state in (change.before, change.after))

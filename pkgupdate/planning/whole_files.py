@@ -6,13 +6,14 @@ Every overwritten local change and skipped Kptfile change is reported under the 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Set
+from contextlib import suppress
 from typing import Final
 
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import PackageError
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import STATUS, initial_kptfile_content, read_kptfile
-from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.kptfile.rewrite import set_tracking, without_render_status
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import (
     UNRESTRICTED,
@@ -43,7 +44,7 @@ from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import FileKind, FileState, Tree, fingerprint, read_file_state
 from pkgupdate.planning.refusals import format_path_list
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
-from pkgupdate.planning.trees import changed_tree
+from pkgupdate.planning.trees import Workspace, changed_tree
 from pkgupdate.settings.policy_file import is_policy_file
 
 _OVERWRITTEN: Final = "the strategy overwrites the local change with upstream's version"
@@ -65,7 +66,24 @@ def fast_forward(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
             why=format_path_list(differing),
             hint="revert the changes, or update with --strategy resource-merge",
         )
-    return resource_merge(sides, settings._replace(around=None))
+    merge = resource_merge(sides, settings._replace(around=None))
+    if merge.changes:
+        merge.changes = _with_render_status_cleared(sides.local, merge.changes, subpackages)
+    return merge
+
+
+def _with_render_status_cleared(
+    local: Tree, changes: list[FileChange], independent: list[str]
+) -> list[FileChange]:
+    """Add the removal of each render status, which describes the previous version, as kpt does."""
+    workspace = Workspace(local)
+    workspace.add_changes("", changes)
+    own = without_directories(workspace.tree(""), independent)
+    for path in [*filter(is_kptfile, own.entries)]:
+        if own.entries[path].kind.is_file and b"status" in (content := own.read(path)):
+            with suppress(PackageError):  # a broken Kptfile is reported by the merge
+                workspace.rewrite_file(path, without_render_status(read_kptfile(content, path)))
+    return workspace.changes()
 
 
 def force_delete_replace(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:

@@ -71,6 +71,7 @@ class Note(Enum):
 
     # Functions and builds
     RENDERED = "rendered", _INFORMATION
+    LATEST_FUNCTION_SUBSTITUTED = "latest-function-substituted", _INFORMATION
     FUNCTION_SKIPPED = "function-skipped", ReasonName.NOT_CHECKED
     NOTHING_BUILT = "nothing-built", ReasonName.NOT_CHECKED
     BUILDS_SKIPPED = "builds-skipped", _INFORMATION  # each of those builds gives its own reason

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from pkgupdate import merge_package
+from pkgupdate import Policy, merge_package
 from pkgupdate.git.branch_merge import merge_file
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.planning.whole_files import local_changes
+from pkgupdate.planning.resource_merge import MergeSettings
+from pkgupdate.planning.whole_files import fast_forward, local_changes
 
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\ninfo:\n  site: {}\n"
 RENDERED = """\
@@ -101,3 +102,14 @@ def test_status_never_conflicts_between_branches(
     base = KPTFILE.format("x")
     merged = merge_file(Sides(base + original, base + theirs, base + ours), "Kptfile")
     assert merged.is_clean and merged.local == base + result
+
+
+@pytest.mark.parametrize("path", ["Kptfile", "sub/Kptfile"])
+@pytest.mark.parametrize(
+    ("status", "rest"), [(TRUE, PLAIN), (TRUE.replace("status:\n  conditions:\n", READY), READY)]
+)
+def test_fast_forward_clears_the_render_status(status: str, rest: str, path: str) -> None:
+    old, new = KPTFILE.format("old"), KPTFILE.format("new")
+    sides = Sides(tree(old, path), tree(new, path), tree(old + status, path))
+    [change] = fast_forward(sides, MergeSettings(Policy())).changes
+    assert change.after is not None and change.after.content.decode() == new + rest

@@ -9,10 +9,9 @@ from typing import Final
 from pkgupdate import profiles
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import KPTFILE, RENDERED
 from pkgupdate.kptfile.function_identity import program_name
 from pkgupdate.kptfile.functions import pipeline_functions
-from pkgupdate.kptfile.merge import RENDERED
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.setters import FUNCTION

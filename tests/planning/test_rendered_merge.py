@@ -1,0 +1,267 @@
+"""Without hand edits, `update --render` gives the new version, configured and rendered afresh."""
+
+import random
+import shutil
+from copy import deepcopy
+
+import pytest
+import yaml
+
+from pkgupdate import Policy, merge_package
+from pkgupdate.errors import PackageError
+from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
+from pkgupdate.functions.rendering import render
+from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.tree import MemoryTree
+from pkgupdate.planning.rendered import sides_with_pipeline_rules
+from pkgupdate.planning.rendered_merge import compare_with_fresh_render, render_sides
+from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
+from pkgupdate.planning.trees import changed_tree
+from tests.builds.conftest import Site
+from tests.support.command_fixtures import isolated_home, run
+
+__all__ = ["isolated_home", "run"]
+
+BUILT_IN = RenderSettings(built_in_only=True)
+CONTEXT = "package-context.yaml"
+LOCAL_CONFIG = {"annotations": {"config.kubernetes.io/local-config": "true"}}
+
+
+def config_map(name, /, meta=(("namespace", "example"),), **data):
+    metadata = {"name": name, **dict(meta)}
+    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
+
+
+def context(name, **data):
+    return config_map("kptfile.kpt.dev", LOCAL_CONFIG, name=name, **data)
+
+
+def kptfile(*mutators, name="shop"):
+    head = {"apiVersion": "kpt.dev/v1", "kind": "Kptfile"}
+    return head | {
+        "metadata": {"name": name, **LOCAL_CONFIG},
+        "pipeline": {"mutators": [*mutators]},
+    }
+
+
+def replacements(source, field, **options):
+    target = {"select": {"kind": "ConfigMap"}, "fieldPaths": ["data.town"], "options": options}
+    return {
+        "apiVersion": "fn.kpt.dev/v1alpha1",
+        "kind": "ApplyReplacements",
+        "metadata": {"name": "copy", **LOCAL_CONFIG},
+        "replacements": [{"source": {"name": source, "fieldPath": field}, "targets": [target]}],
+    }
+
+
+NAMESPACE = {"image": "set-namespace:v0.4.1", "configPath": CONTEXT}
+COPY = {"image": "apply-replacements:v0.1.1", "configPath": "copy.yaml"}
+LABELS = {"image": "set-labels:v0.2.0", "configMap": {"tier": "web"}}
+NOTES = {"image": "set-annotations:v0.1.4", "configMap": {"desk": "front"}}
+SETTERS = {"image": "apply-setters:v0.2.0", "configMap": {"size": "small"}}
+
+
+def texts(files):
+    dumped = {path: yaml.safe_dump(deepcopy(data)) for path, data in files.items()}
+    marked = "size: small # kpt-set: ${size}"
+    return {p: t if p == "Kptfile" else t.replace("size: small", marked) for p, t in dumped.items()}
+
+
+def tree(files):
+    return MemoryTree({path: text.encode() for path, text in texts(files).items()})
+
+
+def rendered(package):
+    return changed_tree(package, run_pipelines(package, BUILT_IN).changes)
+
+
+def parsed(package):
+    return {path: yaml.safe_load(package.read(path)) for path in package.entries}
+
+
+def update(original, upstream, local):
+    """Return the result of an update with rendering, and what it asks the user to review."""
+    settings = MergeSettings(Policy())
+    prepared = render_sides(Sides(original, upstream, local), BUILT_IN, resource_merge, settings)
+    merged = resource_merge(prepared.sides, settings)
+    findings = [d.rule.value for d in merged.decisions if d.kind is Kind.COLLISION]
+    findings += (w.check for w in compare_with_fresh_render(prepared, merged, BUILT_IN))
+    return rendered(changed_tree(local, merged.changes)), findings
+
+
+def random_package(chance):
+    steps = [step for step in (SETTERS, NAMESPACE, COPY, LABELS) if chance.random() < 0.75]
+    files = {"Kptfile": kptfile(*deepcopy(steps)), CONTEXT: context("example")}
+    files["place.yaml"] = config_map("place", city="Alder")
+    source = chance.choice([("place", "data.city"), ("kptfile.kpt.dev", "data.name")])
+    files["copy.yaml"] = replacements(*source)
+    for name in ("menu", "drinks", "hours"):
+        files[f"{name}.yaml"] = config_map(name, town="unset", size="small", own=name)
+    return files
+
+
+def next_version(chance, files, number):
+    files = deepcopy(files)
+    steps = files["Kptfile"]["pipeline"]["mutators"]
+    for _ in range(chance.randint(1, 3)):
+        step = chance.choice(steps) if steps else {}
+        resource = chance.choice(["menu", "drinks", "hours"])
+        match chance.choice(range(9)):
+            case 0 if steps:
+                steps.remove(step)
+            case 1:
+                known = {step["image"].rpartition("/")[2] for step in steps}
+                steps += deepcopy(
+                    [s for s in (NAMESPACE, COPY, NOTES) if s["image"] not in known][:1]
+                )
+            case 2 if steps:
+                step["exclude"] = [{"name": chance.choice([resource, f"new{number}"])}]
+            case 3 if steps:
+                step["image"] = f"gcr.io/kpt-fn/{step['image'].rpartition('/')[2]}"
+            case 4 if "configMap" in step:
+                step["configMap"][chance.choice([*step["configMap"], "more"])] = f"v{number}"
+            case 5:
+                files.pop(f"{resource}.yaml", None)
+            case 6:
+                files[CONTEXT] = context(f"sample{number}")
+            case 7:
+                files[f"source{number}.yaml"] = config_map(f"source{number}", city=f"Birch{number}")
+                files["copy.yaml"] = replacements(f"source{number}", "data.city")
+            case _:
+                files[f"new{number}.yaml"] = config_map(f"new{number}", town="unset", size="small")
+    return files
+
+
+def configured(files, seed):
+    """Apply one site's settings, which are the same for every version."""
+    chance, files = random.Random(seed), deepcopy(files)
+    files[CONTEXT]["data"]["name"] = "harbour"
+    if chance.random() < 0.5:
+        files["place.yaml"]["data"]["city"] = "Cedar"
+    has_label = chance.random() < 0.5
+    steps = files["Kptfile"]["pipeline"]["mutators"]
+    for step in steps:
+        if "set-labels" in step["image"] and has_label:
+            step["configMap"]["team"] = "blue"
+    return tree(files)
+
+
+@pytest.mark.parametrize("seeds", [range(8), pytest.param(range(8, 60), marks=pytest.mark.slow)])
+def test_an_update_equals_a_fresh_render_or_is_not_clean(seeds):
+    clean = total = 0
+    for seed in seeds:
+        chance = random.Random(seed)
+        version = random_package(chance)
+        local = configured(version, seed)
+        local = rendered(local) if seed % 4 else local
+        for number in range(3):
+            previous, version = version, next_version(chance, version, number)
+            local, findings = update(tree(previous), tree(version), local)
+            total += 1
+            if findings:
+                break
+            assert parsed(local) == parsed(rendered(configured(version, seed))), (seed, number)
+            clean += 1
+    assert clean > 0.9 * total
+
+
+def test_a_hand_edit_survives_the_removal_of_a_step():
+    files = {"Kptfile": kptfile(LABELS), "menu.yaml": config_map("menu", soup="leek")}
+    local = rendered(tree(files | {"menu.yaml": config_map("menu", soup="onion")}))
+    result, findings = update(tree(files), tree(files | {"Kptfile": kptfile()}), local)
+    assert (parsed(result)["menu.yaml"], findings) == (config_map("menu", soup="onion"), [])
+
+
+APPENDING = {
+    "Kptfile": kptfile(COPY),
+    "copy.yaml": replacements("place", "data.city", delimiter="-", index=9),
+    "place.yaml": config_map("place", city="Alder"),
+    "menu.yaml": config_map("menu", town="near"),
+}
+
+
+def test_a_function_that_is_not_idempotent_needs_a_review(tmp_path, run, monkeypatch):
+    site = Site(tmp_path, run, monkeypatch)
+    site.prepare(texts(APPENDING), texts({"hours.yaml": config_map("hours", open="9")}), {})
+    assert run("render", "base").code == 0
+    site.use.commit({})
+    report = site.report("--render")
+    assert [(w["check"], w["file"]) for w in report["warnings"]] == [
+        ("render-differs", "menu.yaml")
+    ]
+    assert report["verdict"]["status"] == "review"
+
+
+def test_an_update_can_repair_a_pipeline_that_fails():
+    broken = APPENDING | {"copy.yaml": replacements("nowhere", "data.city")}
+    repaired = APPENDING | {"copy.yaml": replacements("place", "data.city")}
+    result, findings = update(tree(broken), tree(repaired), tree(broken))
+    assert (parsed(result)["menu.yaml"]["data"], findings) == (
+        {"town": "Alder"},
+        ["render-differs"],
+    )
+
+
+@pytest.mark.parametrize(
+    ("original", "upstream", "local", "expected"),
+    [
+        (context("example"), context("sample", a="1"), context("edge"), context("edge", a="1")),
+        (context("shop"), context("sample"), context("shop"), context("shop")),
+        (context("example"), context("sample"), context("example"), context("sample")),
+        (None, context("example"), context("edge"), context("edge")),
+        (context("example"), None, context("edge"), context("edge")),
+    ],
+)
+def test_the_name_of_a_deployment_stays(original, upstream, local, expected):
+    versions = (original, upstream, local)
+    trees = [tree({"Kptfile": kptfile()} | ({CONTEXT: c} if c else {})) for c in versions]
+    merged = merge_package(*({path: t.read(path) for path in t.entries} for t in trees))
+    assert parsed(changed_tree(trees[2], merged.changes))[CONTEXT] == expected
+    assert Kind.COLLISION not in {decision.kind for decision in merged.decisions}
+
+
+@pytest.mark.parametrize(
+    ("image", "namespace"),
+    [
+        ("ghcr.io/kptdev/krm-functions-catalog/set-namespace:v0.4.1", "edge"),
+        ("example.com/set-namespace:v0.4.1", "example"),
+    ],
+)
+def test_a_step_still_acts_as_a_rule_in_the_catalogs_new_registry(image, namespace):
+    old = NAMESPACE | {"image": "gcr.io/kpt-fn/set-namespace:v0.4.1"}
+    files = {"Kptfile": kptfile(old), CONTEXT: context("example")}
+    upstream = files | {"Kptfile": kptfile(old | {"image": image}), "a.yaml": config_map("a")}
+    local = rendered(tree(files | {CONTEXT: context("edge")}))
+    sides, _ = sides_with_pipeline_rules(Sides(tree(files), tree(upstream), local))
+    assert parsed(sides.upstream)["a.yaml"]["metadata"]["namespace"] == namespace
+
+
+def with_labels_from(image):
+    return tree({"Kptfile": kptfile(LABELS | {"image": image}), "a.yaml": config_map("a")})
+
+
+@pytest.mark.parametrize("image", ["set-labels", "gcr.io/kpt-fn/set-labels:latest"])
+def test_latest_falls_back_to_the_newest_built_in_version(image, monkeypatch):
+    monkeypatch.setattr(shutil, "which", lambda name: None)
+    rendering = run_pipelines(with_labels_from(image), RenderSettings())
+    assert b"tier: web" in rendering.changes[-1].after.content
+    assert "the built-in v0.2.1 ran instead" in rendering.notes[-1]
+    with pytest.raises(PackageError, match="cannot run"):
+        run_pipelines(with_labels_from("example.com/set-labels:latest"), RenderSettings())
+
+
+@pytest.mark.parametrize("code", [None, "render-failed", "function-failed"])
+def test_latest_is_replaced_only_if_no_container_starts(code):
+    def container(package, name):
+        if code:
+            raise PackageError(code, "it failed")
+        return {}
+
+    package = with_labels_from("set-labels:latest")
+    if code == "function-failed":
+        with pytest.raises(PackageError):
+            render(package, external=container, substitutes_latest=True)
+    else:
+        rendering = render(package, external=container, substitutes_latest=True)
+        assert rendering.substituted == ({"set-labels": "v0.2.1"} if code else {})

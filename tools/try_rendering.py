@@ -1,0 +1,184 @@
+#!/usr/bin/env python3
+"""Compare `update --render` with a fresh render, on the commits of a real repository.
+
+    tools/try_rendering.py GIT_DIR [--count 50] [--command pkgupdate] [--keep DIR]
+
+Each case is a commit that changes a package's pipeline or a function config, or else another of its
+files. The old version is fetched for deployment, given its own setter values, rendered and updated.
+The new version is fetched, given the same values and rendered. The two should hold the same data.
+Only built-in functions run. A case is left out if either version does not render with them.
+"""
+
+import argparse
+import json
+import posixpath
+import re
+import shlex
+import shutil
+import subprocess
+import tempfile
+from collections import Counter
+from pathlib import Path
+
+import yaml
+
+SETTER = re.compile(r"(?m)^( +(?:namespace|[\w-]*name|project-id): *)([a-z][\w.-]*)$")
+
+
+def git(repository, *words):
+    """Return Git's output, or nothing if it fails."""
+    done = subprocess.run(
+        ["git", "--git-dir", repository, *words], capture_output=True, check=False
+    )
+    return done.stdout if done.returncode == 0 else b""
+
+
+def cases(repository):
+    """Return commit and package, one per commit, with changes of a pipeline first."""
+    pipelines, others = [], []
+    log = git(repository, "log", "--first-parent", "-m", "--name-only", "--format=%x00%H")
+    for record in log.decode().split("\0")[1:]:
+        commit, *changed = filter(None, record.splitlines())
+        candidates = []
+        for package in sorted({posixpath.dirname(path) for path in changed} - {""}):
+            old, new = (
+                git(repository, "show", f"{c}:{package}/Kptfile") for c in (f"{commit}^", commit)
+            )
+            if b"mutators" not in old or not new:
+                continue
+            configs = re.findall(r"configPath: *(?:\./)?(\S+)", (old + new).decode())
+            is_changed = old.partition(b"pipeline:")[2] != new.partition(b"pipeline:")[2]
+            is_changed |= any(f"{package}/{config}" in changed for config in configs)
+            candidates.append((not is_changed, package))
+        if candidates:
+            candidates.sort()
+            (others if candidates[0][0] else pipelines).append((commit, candidates[:4]))
+    return pipelines + others
+
+
+class Case:
+    """One commit of one package, in a scratch folder."""
+
+    def __init__(self, work, command):
+        self.work, self.command = work, command
+        (work / "bin").mkdir(parents=True)
+        (work / "bin/git").symlink_to(shutil.which("git"))
+        (work / ".gitconfig").write_text("[user]\nname = T\nemail = t@example.com\n")
+        self.environment = {
+            "HOME": str(work),
+            "PATH": str(work / "bin"),
+            "GIT_ALLOW_PROTOCOL": "file",
+        }
+
+    def run(self, folder, *words):
+        """Run a command without kpt on its PATH."""
+        (self.work / folder).mkdir(exist_ok=True)
+        return subprocess.run(
+            words,
+            cwd=self.work / folder,
+            env=self.environment,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+
+    def commit(self, folder, tag):
+        """Commit and tag everything in a folder."""
+        for words in (["init", "-q"], ["add", "-Af"], ["commit", "-qm", tag], ["tag", tag]):
+            self.run(folder, "git", *words)
+
+    def publish(self, repository, tree, tag):
+        """Release a tree of the real repository in the scratch upstream."""
+        target = self.work / "up.git/package"
+        shutil.rmtree(target, ignore_errors=True)
+        target.mkdir(parents=True)
+        archive = git(repository, "archive", tree)
+        subprocess.run(["tar", "-xC", target], input=archive, capture_output=True, check=False)
+        self.commit("up.git", tag)
+
+    def deploy(self, folder, tag, settings):
+        """Fetch, configure and render. The old version fills `settings`, which the new one gets."""
+        address = f"file://{self.work}/up.git/package@{tag}"
+        if self.run(folder, *self.command, "get", address, "site", "--for-deployment").returncode:
+            return False
+        setters = self.work / folder / "site/setters.yaml"
+        if setters.exists():
+            head, mark, data = setters.read_text().partition("\ndata:")
+            if folder == "old":
+                settings |= {key: f"my-{value}" for key, value in SETTER.findall(data)}
+            data = SETTER.sub(lambda match: match[1] + settings.get(match[1], match[2]), data)
+            setters.write_text(head + mark + data)
+        return self.run(folder, *self.command, "render", "site").returncode == 0
+
+    def resources(self, folder):
+        """Return the documents of each YAML file, and the pipeline of each Kptfile."""
+        root, files = self.work / folder / "site", {}
+        for path in (*root.rglob("*.y*ml"), *root.rglob("Kptfile")):
+            documents = [d for d in yaml.load_all(path.read_text(), yaml.BaseLoader) if d]
+            if path.name == "Kptfile":
+                documents = [document.get("pipeline") for document in documents]
+            files[str(path.relative_to(root))] = sorted(
+                json.dumps(d, sort_keys=True) for d in documents
+            )
+        return files
+
+    def outcome(self, repository, commit, package):
+        """Return the outcome and its details; None if the case is left out."""
+        self.publish(repository, f"{commit}^:{package}", "v1.0.0")
+        self.publish(repository, f"{commit}:{package}", "v1.0.1")
+        settings = {}
+        if not (self.deploy("old", "v1.0.0", settings) and self.deploy("new", "v1.0.1", settings)):
+            return None
+        self.commit("old", "deployed")
+        options = ["--render", "--no-build", "--format=json"]
+        done = self.run("old", *self.command, "update", "site@v1.0.1", *options)
+        if done.returncode:
+            return "failed", " ".join((done.stderr or done.stdout).split())[:200]
+        (self.work / "report.json").write_text(done.stdout)
+        report, updated, fresh = (
+            json.loads(done.stdout),
+            self.resources("old"),
+            self.resources("new"),
+        )
+        differing = [
+            path for path in sorted({*updated, *fresh}) if updated.get(path) != fresh.get(path)
+        ]
+        findings = Counter(warning["check"] for warning in report["warnings"])
+        findings.update(d["rule"] for d in report["decisions"] if d["kind"] == "collision")
+        verdict = report["verdict"]["status"]
+        return (
+            f"{'differs' if differing else 'equal'}, {verdict}",
+            f"{differing[:3]} {dict(findings)}",
+        )
+
+
+def main():
+    """Print one line for each case, and the totals."""
+    parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
+    parser.add_argument("repository")
+    parser.add_argument("--count", type=int, default=50)
+    parser.add_argument("--command", default="pkgupdate")
+    parser.add_argument("--only", default="", help="a regular expression for the commits to try")
+    parser.add_argument("--keep", help="a folder in which to leave the packages")
+    options = parser.parse_args()
+    program, *arguments = shlex.split(options.command)
+    command = [str(Path(shutil.which(program)).absolute()), *arguments]
+    counts = Counter()
+    for commit, packages in cases(options.repository):
+        if counts.total() == options.count:
+            break
+        for keeps_pipeline, package in packages if re.match(options.only, commit) else ():
+            with tempfile.TemporaryDirectory() as scratch:
+                work = Path(options.keep or scratch).absolute() / commit[:8]
+                shutil.rmtree(work, ignore_errors=True)
+                result = Case(work, command).outcome(options.repository, commit, package)
+            if result:
+                counts[result[0]] += 1
+                change = "resources" if keeps_pipeline else "pipeline"
+                print(commit[:8], package, change, *result, sep="\t", flush=True)
+                break
+    print(dict(counts))
+
+
+if __name__ == "__main__":
+    main()
