@@ -19,8 +19,8 @@ inputs:
       none, one (for the branch) or each (one per package, from the branch BRANCH-PACKAGE).
     default: none
   on-conflict:
-    description: How to settle collisions (rules, upstream, local or fail).
-    default: rules
+    description: How to settle collisions (rules, upstream, local or fail). By default, as the policy says.
+    default: ""
   fail-on-warning:
     description: If true, a package whose update has a warning is skipped, and the job fails.
     default: ""

@@ -1,31 +1,37 @@
-"""Update packages, push their branches and publish the pull requests."""
+"""Update packages on branches, then reconcile the pull requests with those updates."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.bot import branches
 from pkgupdate.bot.branches import JobCheckout, RemoteBranch
 from pkgupdate.bot.faults import error_without_message
-from pkgupdate.bot.hosts.host import Description
-from pkgupdate.bot.hosts.publish import BranchHistory, Proposal, describe, hand_over, publish
-from pkgupdate.bot.runner import BODY_LIMIT, host_of_job, shorten
+from pkgupdate.bot.hosts.host import PullRequest
+from pkgupdate.bot.job_requests import PATCH_SUFFIX, JobRequests, UpdateBranch
+from pkgupdate.bot.records import (
+    declining_request,
+    with_revert_noted,
+)
+from pkgupdate.bot.runner import host_of_job
 from pkgupdate.bot.selection import Selection
-from pkgupdate.bot.summary import Outcome, State
+from pkgupdate.bot.states import UpdateState
+from pkgupdate.bot.summary import Outcome
 from pkgupdate.bot.updating import update_package
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.commit import commit_title
 from pkgupdate.planning.versions.release_age import UNKNOWN_AGE
-from pkgupdate.report.markdown import render_markdown, render_verdict
 from pkgupdate.report.report import Report, with_reason
-from pkgupdate.report.verdict import decide_verdict
-from pkgupdate.verdict.decide import UpdateVerdict, combine_verdicts
+from pkgupdate.settings.config import load_config
 from pkgupdate.verdict.reasons import ReasonName
 
-_MARKER_ROOM: Final = 100
-_KEY_ROOM: Final = 13
-"""The characters that `describe` adds to a body, once and for each package."""
 _OTHER_COMMITS: Final = "the branch has other commits that are not in its target branch"
+_DEFAULT_VERDICT: Final = (
+    "Auto-merge is on, but the setting `verdict` is not set, so minor versions merge without a "
+    "review. Set `verdict: strict` to be asked about them, or `verdict: standard` to confirm this."
+)
 
 
 class JobOptions(NamedTuple):
@@ -40,125 +46,157 @@ class JobOptions(NamedTuple):
 
 
 class Job:
-    """One step of a CI job. on_error: receives each failure, with the package or branch."""
+    """One step of a CI job. on_error: receives each failure, with the package or branch.
+
+    notes: Markdown for the summary. has_failed: also true for a failure outside of any package.
+    """
 
     def __init__(self, options: JobOptions, on_error: Callable[[str, PkgUpdateError], None]):
         self._options, self._on_error = options, on_error
-        self._host = host_of_job() if options.branch and options.requests != "none" else None
+        host = host_of_job() if options.branch and options.requests != "none" else None
         self._checkout = JobCheckout(options.branch)
-        self._selection = Selection(options.packages, options.versions, options.minimum_age)
+        self._requests = host and JobRequests(
+            host, self._checkout, options.branch, options.merge_method, self._fail
+        )
+        self.notes: list[str] = []
+        self.has_failed = False
 
     def run(self) -> list[Outcome]:
         """Return the outcome of every package. One failure does not stop the others."""
-        outcomes = self._selection.choose_targets()
-        wanted = [outcome for outcome in outcomes if outcome.ref is not None]
+        outcomes, versions = self._choose_targets()
+        if self._options.merge_method and any(map(_has_default_verdict, outcomes)):
+            self.notes.append(_DEFAULT_VERDICT)
         if not self._options.branch:
-            for outcome in wanted:
-                self._update(outcome, BranchHistory())
-        elif self._options.requests == "each":
-            folders = branches.package_folders()
-            for outcome in wanted:
-                suffix = branches.branch_suffix(outcome.folder, folders)
-                self._update_branch(f"{self._options.branch}-{suffix}", [outcome])
+            for outcome in outcomes:
+                self._update(outcome, ())
         else:
-            self._update_branch(self._options.branch, wanted)
+            groups = self._branch_groups(outcomes)
+            for group in groups:
+                self._commit_updates(group)
+            if self._requests:
+                self._requests.reconcile(groups, versions)
+                self.notes += self._requests.notes
+            else:
+                self._push_without_request(groups[0][0])
         _follow_parents(outcomes)
+        self.has_failed |= any(outcome.state is UpdateState.FAILED for outcome in outcomes)
         return outcomes
 
-    def _update_branch(self, branch: str, outcomes: Sequence[Outcome]) -> None:
-        affected = outcomes
+    def _choose_targets(self) -> tuple[list[Outcome], frozenset[str]]:
+        options = self._options
         try:
-            self._checkout.start_branch(branch)
-            history = BranchHistory(self._host.find(branch) if self._host else ())
-            for outcome in outcomes:
-                self._update(outcome, history)
-            affected = [outcome for outcome in outcomes if outcome.state is State.AVAILABLE]
-            if affected:
-                self._submit(branch, history, affected)
+            may_step = options.requests == "each"
+            selection = Selection(
+                options.packages, options.versions, options.minimum_age, may_step=may_step
+            )
+            return selection.choose_targets(), selection.version_keys()
         except PkgUpdateError as error:
-            self._on_error(branch, error)
-            for outcome in affected:
-                outcome.fail(error)
+            if self._requests:
+                self._requests.pause_all(error)
+            raise
 
-    def _update(self, outcome: Outcome, history: BranchHistory) -> None:
+    def _branch_groups(self, outcomes: Sequence[Outcome]) -> list[list[UpdateBranch]]:
+        """Return the branches, grouped by the packages that they share."""
+        if self._options.requests != "each":
+            return [[UpdateBranch(self._options.branch, outcomes)]]
+        folders = branches.package_folders(self._checkout.start)
+        groups: dict[str, list[UpdateBranch]] = {}
+        for outcome in outcomes:
+            name = f"{self._options.branch}-{branches.branch_suffix(outcome.folder, folders)}"
+            if outcome.is_patch:
+                groups[name].append(UpdateBranch(name + PATCH_SUFFIX, [outcome]))
+            else:
+                groups[name] = [UpdateBranch(name, [outcome])]
+        return list(groups.values())
+
+    def _commit_updates(self, group: Sequence[UpdateBranch]) -> None:
+        for branch in group:
+            wanted = [outcome for outcome in branch.outcomes if outcome.ref is not None]
+            if not wanted and self._options.requests == "each":
+                continue
+            try:
+                self._checkout.start_branch(branch.name)
+                history = self._requests.history(group[0].name) if self._requests else []
+                for outcome in wanted:
+                    self._update(outcome, history)
+                wanted = [o for o in wanted if o.state is UpdateState.AVAILABLE]
+                if wanted:
+                    self._seal(branch, wanted)
+            except PkgUpdateError as error:
+                self._fail(branch.name, wanted, error)
+
+    def _update(self, outcome: Outcome, history: Sequence[PullRequest]) -> None:
         """Commit a package's update to the current branch, unless it fails or was declined."""
+        if outcome.ref is None:
+            return
         commit = bool(self._options.branch)
         before = branches.head_commit() if commit else ""
         try:
             _, report, error, _ = update_package(
-                outcome.folder, outcome.ref or "", commit=commit, for_review=bool(self._host)
+                outcome.folder, outcome.ref, commit=commit, for_review=bool(self._requests)
             )
         except Exception as unexpected:  # a bug in one package must not stop the others
             report, error = None, error_without_message(unexpected)
         if report and report.changes:
-            outcome.report = self._with_job_reasons(
-                outcome.folder, history.with_revert_noted(report)
-            )
+            outcome.report = self._with_job_facts(outcome, with_revert_noted(history, report))
         if error:
-            self._on_error(outcome.folder, error)
-            outcome.fail(error)
+            self._fail(outcome.folder, [outcome], error)
         elif outcome.report is None:
-            outcome.state = State.HELD_BACK if outcome.held_back else State.CURRENT
-        elif declining := history.declining_request(outcome.report):
-            outcome.state, outcome.url = State.DECLINED, declining.url
+            outcome.state = UpdateState.HELD_BACK if outcome.held_back else UpdateState.CURRENT
+        elif declining := declining_request(history, outcome.report):
+            outcome.state, outcome.url = UpdateState.DECLINED, declining.url
             outcome.reason = "its pull request was closed"
         else:
-            outcome.state = State.AVAILABLE
-        if commit and outcome.state in (State.FAILED, State.DECLINED):
+            outcome.state = UpdateState.AVAILABLE
+        if commit and outcome.state in (UpdateState.FAILED, UpdateState.DECLINED):
             branches.drop_commits_after(before)
 
-    def _with_job_reasons(self, folder: str, report: Report) -> Report:
-        if self._options.minimum_age and not self._selection.has_release_dates(folder):
+    def _with_job_facts(self, outcome: Outcome, report: Report) -> Report:
+        if outcome.has_unknown_age:
             report = with_reason(report, ReasonName.NOT_CHECKED, UNKNOWN_AGE)
         if self._options.merge_method and self._checkout.has_other_commits:
             report = with_reason(report, ReasonName.OTHER_COMMITS, _OTHER_COMMITS)
         return report
 
-    def _submit(self, branch: str, history: BranchHistory, outcomes: Sequence[Outcome]) -> None:
-        remote = RemoteBranch(branch, self._checkout.start)
-        # A push resets reviews and checks, so an open pull request keeps its older base.
-        may_stay = history.open_request is not None and not history.must_be_rebased
-        is_unchanged = remote.has_same_files or (may_stay and remote.has_same_changes)
-        is_finished = history.has_finished_at(remote.commit)
-        if not is_unchanged and not is_finished and remote.has_reviewer_commit:
-            if self._host:
-                hand_over(self._host, history)
-            for outcome in outcomes:
-                outcome.state = State.IN_REVIEW
-                outcome.reason = f"{branch} has a reviewer's commit and is left alone"
-                outcome.url = history.open_request.url if history.open_request else ""
-            return
-        if self._host is None:
-            if not is_unchanged:
-                remote.push()
-            for outcome in outcomes:
-                outcome.state = State.PUSHED
-            return
-        reports = [outcome.report for outcome in outcomes if outcome.report]
-        verdict = combine_verdicts((report.directory, decide_verdict(report)) for report in reports)
-        commit = remote.commit if is_unchanged else branches.head_commit()
-        proposal = Proposal(branch, commit, self._describe(branch, reports, verdict), verdict)
-        push = None if is_unchanged else remote.push
-        published = publish(self._host, history, proposal, push, self._options.merge_method)
-        state = State.MERGING if published.is_auto_merging else State.IN_REVIEW
-        for outcome in outcomes:
-            outcome.state = State.MERGED if published.is_merged else state
-            outcome.url, outcome.reason = published.url, published.problem
+    def _seal(self, branch: UpdateBranch, updated: list[Outcome]) -> None:
+        branch.updated = updated
+        reports = branch.reports
+        if len(reports) > 1:
+            branch.title = f"Update {len(reports)} packages"
+        elif reports[0].steps:
+            branch.title = commit_title(reports)
+        else:
+            branch.title = branches.head_subject()
+        last = reports[-1]
+        branch.commit = self._checkout.seal_head(last.directory or ".", last.packages[0].to_ref)
 
-    def _describe(
-        self, branch: str, reports: Sequence[Report], verdict: UpdateVerdict
-    ) -> Description:
-        text = "\n".join(map(render_markdown, reports))
-        if len(reports) > 1:
-            text = f"{render_verdict(verdict)}\n\n{text}"
-        text = shorten(text, BODY_LIMIT - _MARKER_ROOM - _KEY_ROOM * len(reports))
-        base = "" if self._checkout.base == branch else self._checkout.base
-        description = describe(base, reports, text)
-        if len(reports) > 1:
-            return description._replace(title=f"Update {len(reports)} packages")
-        if reports[0].steps:
-            return description
-        return description._replace(title=branches.head_subject())  # it may follow a template
+    def _push_without_request(self, branch: UpdateBranch) -> None:
+        if not branch.commit:
+            return
+        try:
+            remote = RemoteBranch(branch.name, self._checkout.start)
+            if not remote.has_files_of(branch.commit):
+                if remote.has_foreign_commits() and not remote.was_squashed(branch.commit):
+                    branch.leave_to_person()
+                    return
+                remote.push(branch.commit)
+        except PkgUpdateError as error:
+            self._fail(branch.name, branch.updated, error)
+            return
+        for outcome in branch.updated:
+            outcome.state = UpdateState.PUSHED
+
+    def _fail(self, subject: str, outcomes: Sequence[Outcome], error: PkgUpdateError) -> None:
+        self._on_error(subject, error)
+        self.has_failed = True
+        for outcome in outcomes:
+            outcome.fail(error)
+
+
+def _has_default_verdict(outcome: Outcome) -> bool:
+    if outcome.state is UpdateState.FAILED:  # its policy may be unreadable
+        return False
+    return load_config(Path(outcome.folder)).values["verdict"].source == "default"
 
 
 def _follow_parents(outcomes: Sequence[Outcome]) -> None:

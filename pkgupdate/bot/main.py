@@ -12,9 +12,10 @@ from collections.abc import Sequence
 from pkgupdate.bot.hosts.host import merge_method
 from pkgupdate.bot.job import Job, JobOptions
 from pkgupdate.bot.runner import write_results
-from pkgupdate.bot.summary import State, render_summary
+from pkgupdate.bot.states import UpdateState
+from pkgupdate.bot.summary import render_summary
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.planning.versions.release_age import duration_seconds
+from pkgupdate.planning.versions.release_age import release_age_seconds
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.secrets.printable import printable, sanitize_lines
 from pkgupdate.util.lines import plain_lines
@@ -36,22 +37,19 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 
 def _run_job(options: JobOptions) -> int:
-    outcomes = Job(options, _print_error).run()
-    table = render_summary(outcomes)
+    job = Job(options, _print_error)
+    outcomes = job.run()
+    table = render_summary(outcomes, job.notes)
     reports = [render_markdown(o.report) for o in outcomes if o.report]
     print(*reports, table, sep="\n", flush=True)
-    left_out = (State.FAILED, State.DECLINED)
+    left_out = (UpdateState.FAILED, UpdateState.DECLINED)
     updated = [o.folder for o in outcomes if o.report and o.state not in left_out]
-    write_results("\n".join([table, *reports]), updated)
-    return int(any(outcome.state is State.FAILED for outcome in outcomes))
+    write_results("\n".join([table, *reports]), dict.fromkeys(updated))
+    return int(job.has_failed)
 
 
 def _print_error(subject: str, error: PkgUpdateError) -> None:
-    lines = [f"error[{error.code}]: {error.what}"]
-    for label, text in (("in", error.where), ("why", error.why), ("hint", error.hint)):
-        if text:
-            lines.append(f"  {label}: {text}")
-    print(sanitize_lines("\n".join(lines)))
+    print(sanitize_lines(str(error)))
     print(f"the update of {printable(subject)} failed", flush=True)
 
 
@@ -73,7 +71,7 @@ def _parse_options(arguments: Sequence[str] | None) -> JobOptions:
     except ValueError as error:
         parser.error(f"auto-merge: {error}")
     try:
-        minimum_age = duration_seconds(given.minimum_release_age or "0")
+        minimum_age = release_age_seconds(given.minimum_release_age or "0")
     except ValueError as error:
         parser.error(f"minimum-release-age must be {error}")
     if method and (not given.branch or given.requests == "none"):

@@ -7,14 +7,13 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Final
 
+from pkgupdate.bot.description import shorten
 from pkgupdate.bot.hosts.gitea import Gitea
 from pkgupdate.bot.hosts.github import GitHub
 from pkgupdate.bot.hosts.gitlab import GitLab
 from pkgupdate.bot.hosts.host import Host
 from pkgupdate.errors import UsageError
 
-BODY_LIMIT: Final = 65_536
-"""The characters of a pull request's body on GitHub."""
 SUMMARY_LIMIT: Final = 1_000_000
 
 
@@ -45,16 +44,8 @@ def branch_of_job() -> str:
     return ref.removeprefix("refs/heads/") if ref.startswith("refs/heads/") else ""
 
 
-def shorten(text: str, limit: int) -> str:
-    """Truncate text to a number of characters, with a link to the full report."""
-    if len(text) < limit:
-        return text
-    note = f"> Truncated. The full report is in [the job]({_job_url()}).\n\n"
-    kept = text[: limit - len(note) - 1]
-    return note + kept[: kept.rfind("\n") + 1]
-
-
-def _job_url() -> str:
+def job_url() -> str:
+    """Return the page of this job, which has the full reports."""
     if "CI_JOB_URL" in os.environ:
         return os.environ["CI_JOB_URL"]
     server = os.environ.get("GITHUB_SERVER_URL", "")
@@ -65,7 +56,7 @@ def _job_url() -> str:
 def write_results(summary: str, updated_folders: Iterable[str]) -> None:
     """Write the job's summary page and its output `updates`, where the runner has them."""
     folders = "".join(f"{folder}\n" for folder in updated_folders)
-    _append("GITHUB_STEP_SUMMARY", shorten(summary, SUMMARY_LIMIT))
+    _append("GITHUB_STEP_SUMMARY", shorten(summary, SUMMARY_LIMIT, job_url()))
     _append("GITHUB_OUTPUT", f"updates<<END-OF-UPDATES\n{folders}END-OF-UPDATES\n")
 
 

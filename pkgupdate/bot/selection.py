@@ -3,24 +3,27 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path, PurePosixPath
 
+from pkgupdate.bot.records import folder_key
 from pkgupdate.bot.summary import Outcome
+from pkgupdate.bot.versions import VersionRules, choose_version
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.inspect.status import PackageStatus, package_statuses
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.operations.target import search_folders, split_at_ref_separator
+from pkgupdate.package.model.sources import is_below
 from pkgupdate.planning.packages import find_packages
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.planning.versions.release_age import old_enough_target
 from pkgupdate.planning.versions.version_range import KPTFILE_REF, range_to_constraint
 from pkgupdate.report.report import FORM_UNKNOWN
 from pkgupdate.settings.config import load_config
 from pkgupdate.sources.base_file import parse_base
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import may_resolve_to_lock
-from pkgupdate.upstream.versions import LATEST, is_constraint, parse_version
+from pkgupdate.upstream.versions import LATEST, parse_version
 
 
 class Selection:
@@ -29,9 +32,13 @@ class Selection:
     wanted: `FOLDER`, or `FOLDER@REF` to set the ref of every package in it; empty for all.
     versions: the range; empty for each package's `range` setting.
     minimum_age: in seconds.
+    may_step: each package has its own pull request, so a strict one can take small steps.
     """
 
-    def __init__(self, wanted: Sequence[str], versions: str, minimum_age: int) -> None:
+    def __init__(
+        self, wanted: Sequence[str], versions: str, minimum_age: int, *, may_step: bool = False
+    ) -> None:
+        self._may_step = may_step
         self._versions, self._minimum_age = versions, minimum_age
         self._refs: dict[str, str] = {}
         for folder, ref in map(split_at_ref_separator, wanted):
@@ -51,36 +58,43 @@ class Selection:
             for folder, status in self._statuses.items():
                 outcome = Outcome(folder, status.lock.ref if status.lock else "")
                 is_nested = any(o.ref is not None and _is_in(folder, o.folder) for o in outcomes)
+                outcomes.append(outcome)
                 try:
                     if is_nested:
                         _describe_subpackage(outcome, status)
-                    else:
-                        self._choose_target(outcome, status, repositories)
+                    elif patch := self._choose_target(outcome, status, repositories):
+                        outcomes.append(patch)
                 except PkgUpdateError as error:
                     outcome.fail(error)
-                outcomes.append(outcome)
         return outcomes
 
-    def has_release_dates(self, folder: str) -> bool:
-        """Return whether the minimum age can be checked for a package."""
-        return not self._statuses[folder].stores_base
+    def version_keys(self) -> frozenset[str]:
+        """Return the keys of the packages' present versions; none if any of them is unknown."""
+        keys: set[str] = set()
+        for folder, status in self._statuses.items():
+            if status.lock is None:
+                return frozenset()
+            keys |= {folder_key(folder, status.lock.ref), folder_key(folder, status.lock.commit)}
+        return frozenset(keys)
 
     def _choose_target(
         self, outcome: Outcome, status: PackageStatus, repositories: Repositories
-    ) -> None:
+    ) -> Outcome | None:
+        """Complete an outcome. Return a second one if a patch gets a pull request of its own."""
         folder, newest, lock = outcome.folder, status.newest, status.lock
         if status.error and not status.package:
             raise status.error
-        allowed = self._versions or str(load_config(status.root)["range"] or LATEST)
+        config = load_config(status.root)
+        allowed = self._versions or str(config["range"] or LATEST)
         if allowed == KPTFILE_REF and folder not in self._refs and not _has_new_ref(status):
             if status.is_behind and newest:
                 outcome.hold_back(f"{newest.ref} has changes, but the range is {allowed}")
             elif status.error:
                 outcome.hold_back(f"newer versions may exist: {status.error.what}")
-            return
+            return None
         outcome.ref = explicit = _nearest_ref(folder, self._refs)
         if not (lock and status.upstream_section):
-            return  # the update fetches it, or reports why it cannot
+            return None  # the update fetches it, or reports why it cannot
         has_newer_tag = newest is not None and newest.kind == "tag" and newest.ref != lock.ref
         if has_newer_tag and not explicit:
             outcome.ref = range_to_constraint(allowed, lock.ref)
@@ -88,45 +102,51 @@ class Selection:
             if self._minimum_age:  # an update must not slip past the check
                 raise status.error
             outcome.held_back = f"newer versions may exist: {status.error.what}"
-            return
+            return None
         limit = f"the ref {explicit}" if explicit else f"the range {allowed}"
-        self._check_target(outcome, status, repositories, limit)
+        steps = self._may_step and config["verdict"] == "strict"
+        ref = outcome.ref or check_ref(status.upstream_section.ref)
+        rules = VersionRules(ref, limit, self._minimum_age, steps_by_minor=steps)
+        return self._apply_rules(outcome, status, repositories, rules)
 
-    def _check_target(
-        self, outcome: Outcome, status: PackageStatus, repositories: Repositories, limit: str
-    ) -> None:
-        """Apply the minimum age, and name any newer version. limit: what confines the ref."""
+    def _apply_rules(
+        self,
+        outcome: Outcome,
+        status: PackageStatus,
+        repositories: Repositories,
+        rules: VersionRules,
+    ) -> Outcome | None:
         newest, lock = status.newest, status.lock
         assert lock and status.upstream_section
-        ref = outcome.ref or check_ref(status.upstream_section.ref)
         upstream = repositories.open(status.upstream_section.repo)
         directory = normalize_directory(status.upstream_section.directory)
         try:
             target = upstream.resolve(
-                ref, directory, fetched=lock, prereleases=self._options.prereleases
+                rules.wanted, directory, fetched=lock, prereleases=self._options.prereleases
             )
         except UpstreamError as error:
             if error.code != "version-unknown":
                 raise
             outcome.hold_back(f"{error.what}; {error.hint}")
-            return
-        if newest is None:
-            outcome.held_back = FORM_UNKNOWN
-        elif newest.kind == "tag" and newest.ref not in (lock.ref, target.ref):
-            outcome.held_back = f"{newest.ref} is outside {limit}"
-        if self._minimum_age and not status.stores_base:
-            constraint = ref if is_constraint(ref) and ref != target.ref else ""
-            aged = old_enough_target(upstream, lock, target, constraint, self._minimum_age)
-            if aged.target is None:
-                outcome.hold_back(aged.held_back)
-            elif aged.target.kind == "tag" and aged.target.ref != lock.ref:
-                # A constraint would be resolved again, perhaps to a release of this minute.
-                outcome.ref = aged.target.ref
-                outcome.held_back = aged.held_back or outcome.held_back
+            return None
+        newest_tag = newest.ref if newest and newest.kind == "tag" else ""
+        choice = choose_version(upstream, lock, target, newest_tag, rules)
+        if choice.target is None:
+            outcome.hold_back(choice.held_back)
+            return None
+        outcome.held_back = choice.held_back or (FORM_UNKNOWN if newest is None else "")
+        outcome.has_unknown_age = choice.has_unknown_age
+        is_new_tag = choice.target.kind == "tag" and choice.target.ref != lock.ref
+        if is_new_tag and (rules.minimum_age or rules.steps_by_minor):
+            # A constraint would be resolved again, perhaps to a release of this minute.
+            outcome.ref = choice.target.ref
+        if choice.patch is None:
+            return None
+        return replace(outcome, ref=choice.patch.ref, held_back="", is_patch=True)
 
 
 def _is_in(folder: str, parent: str) -> bool:
-    return parent == "." or f"{folder}/".startswith(f"{parent}/")
+    return folder == parent or is_below(folder, "" if parent == "." else parent)
 
 
 def _nearest_ref(folder: str, refs: Mapping[str, str]) -> str:

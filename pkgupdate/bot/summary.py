@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
-from enum import StrEnum
+from typing import Final
 
+from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.report.display import count
 from pkgupdate.report.markdown import escape, escape_prose, inline_code, table_lines
@@ -14,22 +15,17 @@ from pkgupdate.report.report import Report, short_ref
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.secrets.printable import sanitize_lines
 
-
-class State(StrEnum):
-    """The result for a package, the most urgent first."""
-
-    FAILED = "failed"
-    IN_REVIEW = "in review"
-    HELD_BACK = "held back"
-    DECLINED = "declined"
-    AVAILABLE = "available"
-    """The job only reports."""
-    PUSHED = "pushed"
-    """The job opens no pull requests."""
-    MERGING = "merging"
-    """The host merges it when the required checks pass."""
-    MERGED = "merged"
-    CURRENT = "up to date"
+_MOST_URGENT_FIRST: Final = (
+    UpdateState.FAILED,
+    UpdateState.IN_REVIEW,
+    UpdateState.HELD_BACK,
+    UpdateState.DECLINED,
+    UpdateState.AVAILABLE,
+    UpdateState.PUSHED,
+    UpdateState.MERGING,
+    UpdateState.MERGED,
+    UpdateState.CURRENT,
+)
 
 
 @dataclass
@@ -38,36 +34,46 @@ class Outcome:
 
     ref: the version to ask for; empty for the ref in the Kptfile, None to leave the package alone.
     report: its update, if it has one. held_back: why a newer version is not proposed.
+    is_patch: a second outcome of the package, for a patch while its minor step waits.
     """
 
     folder: str
     version: str = ""
     ref: str | None = None
-    state: State = State.CURRENT
+    state: UpdateState = UpdateState.CURRENT
     report: Report | None = None
     held_back: str = ""
     reason: str = ""
     url: str = ""
+    has_unknown_age: bool = False
+    is_patch: bool = False
 
     def hold_back(self, why: str) -> None:
         """Leave the package as it is, although it may not be up to date."""
-        self.ref, self.state, self.held_back = None, State.HELD_BACK, why
+        self.ref, self.state, self.held_back = None, UpdateState.HELD_BACK, why
 
     def fail(self, error: PkgUpdateError) -> None:
         """Record an error."""
-        self.ref, self.state = None, State.FAILED
+        self.ref, self.state = None, UpdateState.FAILED
         text = ": ".join(filter(None, (f"error[{error.code}]", error.what, error.why)))
         self.reason = " ".join(sanitize_lines(text).split())
 
 
-def render_summary(outcomes: Sequence[Outcome]) -> str:
-    """Render a sentence and a table with every package, as Markdown."""
+def render_summary(outcomes: Sequence[Outcome], notes: Sequence[str] = ()) -> str:
+    """Render a sentence, a table with every package, and notes that are Markdown already."""
+    return _render_table(outcomes) + "".join(f"\n{note}\n" for note in notes)
+
+
+def _render_table(outcomes: Sequence[Outcome]) -> str:
     if not outcomes:
         return "No package with an upstream was found.\n"
     numbers = Counter(outcome.state for outcome in outcomes)
-    states = ", ".join(f"{numbers[state]} {state}" for state in State if numbers[state])
-    sentence = f"{count(len(outcomes), 'package')}: {states}."
-    if set(numbers) == {State.CURRENT}:
+    packages = {outcome.folder for outcome in outcomes}
+    states = ", ".join(
+        f"{numbers[state]} {state}" for state in _MOST_URGENT_FIRST if numbers[state]
+    )
+    sentence = f"{count(len(packages), 'package')}: {states}."
+    if set(numbers) == {UpdateState.CURRENT}:
         sentence = "All packages are up to date."
     table = table_lines(("package", "version", "result", "reason"), map(_cells, outcomes))
     return "\n".join([sentence, "", *table, ""])

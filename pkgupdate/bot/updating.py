@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Collection
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
-from pkgupdate.bot.hosts.publish import flags_for_review
 from pkgupdate.git.commit import read_changelog
 from pkgupdate.operations.keyword_frontend import KeywordFrontend
 from pkgupdate.operations.target import PackageTarget, Targets
@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from pkgupdate.planning.plan import Plan
     from pkgupdate.planning.update_options import UpdateOptions
     from pkgupdate.report.report import PackageReport, Report
+    from pkgupdate.settings.config import Config
 
 _SETTINGS_OF_INPUTS = ("on_conflict", "fail_on_warning")
 
@@ -47,3 +48,14 @@ def update_package(folder: str, ref: str, *, commit: bool, for_review: bool) -> 
     targets = Targets((PackageTarget(Path(folder), ref or None),), are_many=False)
     (result,) = PackageUpdates(frontend, targets, dry_run=not commit, commit=commit).update_all()
     return result
+
+
+def flags_for_review(config: Config, explicit: Collection[str]) -> dict[str, Any]:
+    """Return the flags that turn a policy's refusal into a pull request that needs a review.
+
+    explicit: the settings that were given for this run, and so still apply.
+    """
+    flags: dict[str, Any] = {"fail_on_warning": False}
+    if config["on_conflict"] in ("fail", "ask"):
+        flags["on_conflict"] = "rules"
+    return {name: value for name, value in flags.items() if name not in explicit}

@@ -3,26 +3,34 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
-from functools import partial
+from functools import cached_property
 from typing import Final
 
+from pkgupdate.bot.description import describe, shorten
 from pkgupdate.bot.hosts.gitea import Gitea
 from pkgupdate.bot.hosts.github import GitHub
 from pkgupdate.bot.hosts.gitlab import GitLab
-from pkgupdate.bot.hosts.host import Host, host_error
-from pkgupdate.bot.hosts.publish import BranchHistory, Proposal, describe, hand_over, publish
+from pkgupdate.bot.hosts.host import Description, Host, PullRequest, host_error
+from pkgupdate.bot.publish import Published, publish
+from pkgupdate.bot.reconcile import Drop, Goal, LeaveToPerson, Pause, Propose, Wanted
+from pkgupdate.bot.records import declining_request, record_of, with_revert_noted
+from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import HandIn
 from pkgupdate.fleet.orders import Batch, Prepared
-from pkgupdate.fleet.outcome import PackageOutcome, UpdateState
+from pkgupdate.fleet.outcome import PackageOutcome
 from pkgupdate.fleet.request_command import RequestCommand
+from pkgupdate.fleet.requests import BRANCHES, Request
+from pkgupdate.git.commit import commit_title
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.upstream.downstream import Downstream, RefChange
 from pkgupdate.upstream.remote import parse_remote
+from pkgupdate.verdict.decide import CLEAN
 
 _MAX_BODY: Final = 48_000
 """In bytes. Hosts and push options allow 65,536, which must also hold after base64."""
@@ -30,70 +38,118 @@ _API_PATHS: Final = {"gitlab": "/api/v4", "gitea": "/api/v1"}
 
 
 def pull_request_body(report: Report) -> str:
-    """Return the Markdown report, cut to what every host accepts."""
-    text = render_markdown(report)
-    whole = text.encode()
-    if len(whole) <= _MAX_BODY:
-        return text
-    return f"{whole[:_MAX_BODY].decode('utf-8', 'ignore')}\n\n…\n"
+    """Return the Markdown report, cut to what a command or a push option can carry."""
+    return shorten(render_markdown(report), _MAX_BODY, size=lambda text: len(text.encode()))
 
 
-class HostedRepository:
-    """Publishes the updates of one repository."""
+def goals_for_branches(requests: Iterable[Request], goal: Goal) -> dict[str, Goal]:
+    """Give branches a goal, except those that people have pushed to."""
+    return {r.name: LeaveToPerson() if r.has_manual_commits else goal for r in requests}
 
-    def __init__(self, batch: Batch, repository: Downstream) -> None:
-        self._batch, self._repository = batch, repository
-        self._hosts: dict[HandIn, Host] = {}
 
-    def publish_update(self, update: Prepared, tip: str, *, is_unchanged: bool) -> PackageOutcome:
-        """Push `tip` unless the branch already makes its changes, and publish the pull request."""
+def publish_updates(
+    batch: Batch,
+    repository: Downstream,
+    prepared: Sequence[Prepared],
+    tips: Mapping[int, str],
+    unchanged: Set[int],
+) -> Iterator[tuple[int, PackageOutcome]]:
+    """Push updates and reconcile the pull requests of their packages.
+
+    tips, unchanged: by index in `prepared`. An unchanged update is on its branch already.
+    """
+    by_settings: dict[HandIn, list[int]] = defaultdict(list)
+    for number in tips:
+        by_settings[prepared[number].order.hand_in].append(number)
+    for settings, numbers in by_settings.items():
+        updates = [(prepared[number], tips[number], number in unchanged) for number in numbers]
         try:
-            return self._publish(update, tip, is_unchanged=is_unchanged)
+            outcomes = _HostedRepository(batch, repository, settings).publish_all(updates)
         except PkgUpdateError as error:
-            return replace(update.outcome, state=UpdateState.FAILED, error=error)
+            outcomes = [_failed(prepared[number].outcome, error) for number in numbers]
+        yield from zip(numbers, outcomes, strict=True)
 
-    def _publish(self, update: Prepared, tip: str, *, is_unchanged: bool) -> PackageOutcome:
-        order, report = update.order, update.report
-        if order.hand_in not in self._hosts:
-            self._hosts[order.hand_in] = _open_host(self._batch, order.hand_in)
-        host = self._hosts[order.hand_in]
-        history = BranchHistory(host.find(order.branch_name))
-        if declining := history.declining_request(report):
-            return replace(update.outcome, state=UpdateState.DECLINED, answer=declining.url)
-        report = history.with_revert_noted(report)
-        pushed = order.present.commit if order.present else ""
-        stays = is_unchanged and not history.must_be_rebased
-        push = None if stays else partial(self._push, RefChange(order.branch, tip, pushed))
-        description = describe(self._batch.base, [report], pull_request_body(report))
+
+def reconcile_without_pushing(
+    batch: Batch, settings: HandIn, wanted: Sequence[Wanted]
+) -> list[Published]:
+    """Reconcile packages that propose nothing. Raises PkgUpdateError."""
+    host = _open_host(batch, settings)
+    return publish(host, wanted, host.open_requests(), lambda _branch, _commit: None)
+
+
+class _HostedRepository:
+    def __init__(self, batch: Batch, repository: Downstream, settings: HandIn) -> None:
+        self._batch, self._repository = batch, repository
+        self._host = _open_host(batch, settings)
+        self._pushed: dict[str, str] = {}
+        """The commit that the survey saw on each branch."""
+
+    @cached_property
+    def _merged(self) -> list[PullRequest]:
+        """Each version has its own branch, so a revert shows only in the history of all."""
+        merged = self._host.merged_requests(BRANCHES.removeprefix("refs/heads/"))
+        return [request for request in merged if request.base == self._batch.base]
+
+    def publish_all(self, updates: Sequence[tuple[Prepared, str, bool]]) -> list[PackageOutcome]:
+        """Return an outcome for each update, given with its tip and whether it is unchanged."""
+        requests = self._host.open_requests()
+        planned = [self._plan(*update) for update in updates]
+        results = publish(self._host, [goals for goals, _ in planned], requests, self._push)
+        return [
+            _with_result(outcome, goals[outcome.branch], result)
+            for (goals, outcome), result in zip(planned, results, strict=True)
+        ]
+
+    def _plan(
+        self, update: Prepared, tip: str, is_unchanged: bool
+    ) -> tuple[Wanted, PackageOutcome]:
+        order, branch = update.order, update.order.branch_name
+        history = self._host.find(branch)
+        if declining := declining_request(history, update.report):
+            pause = Pause(f"{order.target.ref} was declined")
+            outcome = replace(update.outcome, state=UpdateState.DECLINED, answer=declining.url)
+            return goals_for_branches(order.others, pause) | {branch: pause}, outcome
+        report = with_revert_noted([*history, *self._merged], update.report)
         verdict = decide_verdict(report)
-        proposal = Proposal(order.branch_name, pushed if stays else tip, description, verdict)
-        published = publish(host, history, proposal, push, order.hand_in.merge_method)
-        state = UpdateState.IN_REVIEW if stays and history.open_request else UpdateState.HANDED_IN
-        if published.is_auto_merging:
-            state = UpdateState.MERGED if published.is_merged else UpdateState.MERGING
-        return replace(
-            update.outcome,
-            state=state,
-            answer=published.url,
-            verdict=verdict,
-            note=published.problem,
+        self._pushed[branch] = order.present.commit if order.present else ""
+        stays = is_unchanged and not any(r.must_be_rebased for r in history if r.state == "open")
+        proposal = Propose(
+            self._pushed[branch] if stays else tip,
+            not stays,
+            Description(self._batch.base, commit_title([report]), describe([report])),
+            record_of([report]),
+            verdict.status == CLEAN,
+            order.hand_in.merge_method,
         )
+        replaced = goals_for_branches(order.others, Drop(f"{order.target.ref} replaces it"))
+        return replaced | {branch: proposal}, replace(update.outcome, verdict=verdict)
 
-    def _push(self, change: RefChange) -> None:
+    def _push(self, branch: str, commit: str) -> None:
+        change = RefChange(f"refs/heads/{branch}", commit, self._pushed[branch])
         if why := self._repository.push([change]).get(change.name):
             raise PkgUpdateError(
                 "push-refused",
-                f"{self._batch.member.name} refused {change.name.removeprefix('refs/heads/')}",
+                f"{self._batch.member.name} refused {branch}",
                 why=why,
                 hint="run again if someone else pushed; else check the branch protection rules",
             )
 
 
-def hand_over_branches(batch: Batch, settings: HandIn, branches: Iterable[str]) -> None:
-    """Withdraw auto-merge from branches that people have pushed to. Raises PkgUpdateError."""
-    host = _open_host(batch, settings)
-    for branch in branches:
-        hand_over(host, BranchHistory(host.find(branch)))
+def _with_result(outcome: PackageOutcome, goal: Goal, result: Published) -> PackageOutcome:
+    if result.error:
+        return _failed(outcome, result.error)
+    if not isinstance(goal, Propose):
+        return outcome
+    branch = outcome.branch
+    state = result.state_of(branch)
+    if state is UpdateState.IN_REVIEW and (goal.needs_push or branch in result.created):
+        state = UpdateState.HANDED_IN
+    return replace(outcome, state=state, answer=result.url_of(branch), note=result.note_of(branch))
+
+
+def _failed(outcome: PackageOutcome, error: PkgUpdateError) -> PackageOutcome:
+    return replace(outcome, state=UpdateState.FAILED, error=error)
 
 
 def _open_host(batch: Batch, settings: HandIn) -> Host:

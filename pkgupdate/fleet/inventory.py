@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.bot.hosts.host import HOSTS, merge_method
 from pkgupdate.errors import Location, PolicyError
-from pkgupdate.planning.versions.release_age import duration_seconds
+from pkgupdate.planning.versions.release_age import duration_seconds, release_age_seconds
 from pkgupdate.settings.field_reader import FieldReader, settings_text
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.remote import parse_remote
@@ -242,7 +242,7 @@ class _InventoryReader(FieldReader):
             self._read_policy(found),
             tuple(map(self._read_wave, waves)),
             self._read_submit_settings(found["handIn"]) if "handIn" in found else HandIn(),
-            self._read_duration(found, "minimumReleaseAge") or 0,
+            self._read_duration(found, "minimumReleaseAge", release_age_seconds) or 0,
         )
 
     def _read_policy(self, found: Mapping[str, nodes.Node]) -> str:
@@ -353,10 +353,15 @@ class _InventoryReader(FieldReader):
         except ValueError as error:
             raise self.error("policy-shape", f"cannot parse {key}: {error}", found[key]) from error
 
-    def _read_duration(self, found: Mapping[str, nodes.Node], key: str) -> int | None:
+    def _read_duration(
+        self,
+        found: Mapping[str, nodes.Node],
+        key: str,
+        parse: Callable[[str], int] = duration_seconds,
+    ) -> int | None:
         text = self._read_string(found, key)
         try:
-            return duration_seconds(text) if text else None
+            return parse(text) if text else None
         except ValueError as wanted:
             message = f"{key} must be {wanted}, not {text!r}"
             raise self.error("policy-shape", message, found[key]) from wanted

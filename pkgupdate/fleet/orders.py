@@ -8,9 +8,10 @@ from enum import IntEnum
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
 if TYPE_CHECKING:
+    from pkgupdate.bot.seal import RequestPurpose
     from pkgupdate.fleet.inventory import HandIn, Member
     from pkgupdate.fleet.outcome import PackageOutcome
-    from pkgupdate.fleet.requests import Request, RequestPurpose
+    from pkgupdate.fleet.requests import Request
     from pkgupdate.fleet.survey import Fork
     from pkgupdate.report.report import Report
     from pkgupdate.upstream.downstream import CommitDraft
@@ -42,6 +43,7 @@ class Order(NamedTuple):
     is_busy: another run holds the marker.
     refreshes: the pull request exists and needs a new description.
     has_unknown_age: the group has a minimum release age, but the source has no dates.
+    others: the package's other branches that are not merged.
     """
 
     number: int
@@ -58,6 +60,7 @@ class Order(NamedTuple):
     is_busy: bool = False
     refreshes: bool = False
     has_unknown_age: bool = False
+    others: tuple[Request, ...] = ()
 
     @property
     def branch_name(self) -> str:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
+from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile.kptfile import format_upstream
 from pkgupdate.merge.decisions import Kind
@@ -23,30 +23,6 @@ if TYPE_CHECKING:
 
 _COUNT_KEYS = NAMES | {Kind.APPLIED: "arrived"}
 """The keys of `counts` in a FleetReport, which must stay stable."""
-
-
-class UpdateState(StrEnum):
-    """The state of a package's update. The values are part of the JSON report."""
-
-    FAILED = "failed"
-    REFUSED = "to be decided"
-    """The policy refuses the update, because of a collision or a warning."""
-    TAKEN_OVER = "taken over"
-    """A person has pushed to the branch; it is left alone."""
-    PLANNED = "to hand in"
-    HANDED_IN = "handed in"
-    IN_REVIEW = "in review"
-    """An earlier run submitted the same update."""
-    WAITING = "waiting"
-    """It waits for an earlier wave, its parent package or a concurrent run."""
-    CURRENT = "up to date"
-    MERGING = "merging"
-    """The host merges it when the required checks pass."""
-    MERGED = "merged"
-    DECLINED = "declined"
-    """Its pull request was closed without a merge."""
-    HELD_BACK = "held back"
-    """A newer version exists, but is too young or outside the range."""
 
 
 @dataclass(frozen=True, slots=True)

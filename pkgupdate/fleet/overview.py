@@ -7,7 +7,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Final, TypeAlias
 
-from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, count_states
+from pkgupdate.bot.states import UpdateState
+from pkgupdate.fleet.outcome import PackageOutcome, count_states
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.report.display import align_columns, count, fit_table
 from pkgupdate.report.fitting import Page

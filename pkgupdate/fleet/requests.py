@@ -1,14 +1,4 @@
-"""Identify update branches and reviews by their commit trailers.
-
-    Pkgupdate-Package: apps/shop       the package's directory in its repository
-    Pkgupdate-Base: main               the target branch
-    Pkgupdate-Version: v1.1.0          the target version
-    Pkgupdate-Plan: 1f0c…              a hash of the update's inputs
-    Pkgupdate-Seal: 93ab…              a hash of the rest of the commit: tree, parents, authors
-
-Amending, rebasing or adding a commit breaks the seal. Only sealed branches are ever replaced or
-deleted, regardless of their names, so no other record of them is needed.
-"""
+"""Identify update branches and reviews by their commit trailers. See `bot/seal.py`."""
 
 from __future__ import annotations
 
@@ -19,6 +9,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import count
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from pkgupdate.bot.seal import PURPOSE, RequestPurpose, before_branch_updates, read_seal
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.upstream.address import normalize_directory
@@ -35,26 +26,9 @@ PENDING: Final = "refs/pkgupdate/pending/"
 LANDED: Final = "refs/pkgupdate/landed/"
 """Records, as SECONDS-COMMIT, when a commit was first seen on its target branch."""
 
-_PURPOSE: Final = (
-    r"Pkgupdate-Package: (?P<package>.*)\nPkgupdate-Base: (?P<base>.*)\n"
-    r"Pkgupdate-Version: (?P<version>.*)\n"
-)
-_TRAILERS = regex(
-    rf"{_PURPOSE}Pkgupdate-Plan: (?P<plan>[0-9a-f]+)\n"
-    r"(?P<last>Pkgupdate-Seal: (?P<seal>[0-9a-f]+)\n)\Z"
-)
-_PURPOSE_LINES = regex(f"^{_PURPOSE}", re.MULTILINE)
+_PURPOSE_LINES = regex(f"^{PURPOSE}", re.MULTILINE)
 _CHANGE = regex(r"^Change-Id: (I[0-9a-f]{40})$", re.MULTILINE)
-_SEAL_LENGTH = 20
 _INVALID_IN_REF = regex(r"[^\w.+/-]+|\.{2,}|/(?=/)|(?<=/)\.|\.(?=/)|\.lock(?=/)")
-
-
-class RequestPurpose(NamedTuple):
-    """An update's package directory (`.` for the root), target branch and version."""
-
-    package: str = ""
-    base: str = ""
-    version: str = ""
 
 
 class Request(NamedTuple):
@@ -73,6 +47,11 @@ class Request(NamedTuple):
     has_landed: bool = False
 
     @property
+    def name(self) -> str:
+        """The ref without `refs/heads/`."""
+        return self.ref.removeprefix("refs/heads/")
+
+    @property
     def is_branch(self) -> bool:
         """Whether it is a branch rather than a review."""
         return self.ref.startswith(BRANCHES)
@@ -86,22 +65,6 @@ class Request(NamedTuple):
     def has_manual_commits(self) -> bool:
         """Whether it has manual commits that are not merged."""
         return not self.is_managed and not self.has_landed
-
-
-def with_trailers(message: str, purpose: RequestPurpose, plan: str) -> str:
-    """Append all trailers except the seal to a message."""
-    # Trailers must form one paragraph, including an existing Change-Id.
-    text = f"{message.rstrip()}\n"
-    if not re.search(r"\n\n(?:[\w-]+: .*\n)+\Z", text):
-        text += "\n"
-    about = "".join(f"Pkgupdate-{name.title()}: {v}\n" for name, v in purpose._asdict().items())
-    return f"{text}{about}Pkgupdate-Plan: {plan}\n"
-
-
-def message_with_checksum(repository: Downstream, commit: str) -> str:
-    """Return a commit's message with the seal, for recreating that commit."""
-    head, text = repository.read_commit_message(commit)
-    return f"{text}Pkgupdate-Seal: {_compute_message_checksum(head, text)}\n"
 
 
 def gerrit_change_id(*words: str) -> str:
@@ -137,24 +100,26 @@ def read_requests(
 
 def has_valid_checksum(repository: Downstream, commit: str) -> bool:
     """Return whether a cached commit has a valid seal."""
-    return _parse_managed_request(repository, "", commit, "").is_managed
+    trailers = read_seal(*repository.read_commit_message(commit))
+    return trailers is not None and trailers.is_intact
 
 
 def _parse_managed_request(repository: Downstream, ref: str, commit: str, tip: str) -> Request:
     """Parse a sealed request. Its `has_landed` is provisional if true."""
-    head, message = repository.read_commit_message(commit)
-    found = _TRAILERS.search(message)
-    if found and _compute_message_checksum(head, message[: found.start("last")]) == found["seal"]:
-        change = _CHANGE.search(message)
-        return Request(
-            ref,
-            commit,
-            RequestPurpose(found["package"], found["base"], found["version"]),
-            found["plan"],
-            change[1] if change else "",
-            has_landed=f"\nparent {tip}\n" not in head,
-        )
-    return Request(ref, commit)
+    own = before_branch_updates(repository, commit, tip) if ref.startswith(BRANCHES) else commit
+    head, message = repository.read_commit_message(own)
+    trailers = read_seal(head, message)
+    if trailers is None or not trailers.is_intact:
+        return Request(ref, commit)
+    change = _CHANGE.search(message)
+    return Request(
+        ref,
+        commit,
+        trailers.purpose,
+        trailers.plan,
+        change[1] if change else "",
+        has_landed=f"\nparent {tip}\n" not in head,
+    )
 
 
 def _read_unmanaged_request(request: Request, messages: Sequence[str]) -> Request:
@@ -168,11 +133,6 @@ def _read_unmanaged_request(request: Request, messages: Sequence[str]) -> Reques
         change=change[1] if change else "",
         has_landed=True,
     )
-
-
-def _compute_message_checksum(head: str, text: str) -> str:
-    digest = hashlib.sha256(f"{head}\n\n{text}".encode("utf-8", "surrogateescape"))
-    return digest.hexdigest()[:_SEAL_LENGTH]
 
 
 def group_by_package(

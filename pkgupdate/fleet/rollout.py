@@ -15,14 +15,17 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate import __version__
+from pkgupdate.bot.publish import Published
+from pkgupdate.bot.seal import RequestPurpose
+from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.fleet.hosted import reconcile_without_pushing
 from pkgupdate.fleet.orders import Batch, Detail, Needs, Order
-from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, new_outcome
+from pkgupdate.fleet.outcome import PackageOutcome, new_outcome
 from pkgupdate.fleet.requests import (
     BRANCHES,
     LANDED,
     PENDING,
-    RequestPurpose,
     branch_prefix,
     gerrit_change_id,
     has_valid_checksum,
@@ -33,6 +36,7 @@ from pkgupdate.fleet.requests import (
 )
 from pkgupdate.fleet.survey import open_member_repository
 from pkgupdate.fleet.targets import packages_updated_by_parent
+from pkgupdate.fleet.unwanted import unwanted_branches
 from pkgupdate.fleet.updating import update_repository
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.sources import path_in
@@ -89,6 +93,8 @@ class Rollout:
     """The outcomes so far, without details, by package index."""
     notes: dict[str, str] = field(default_factory=dict)
     """Why packages of a group have to wait."""
+    exit_code: int = 0
+    """Not zero if a pull request that should not merge may still do so."""
     _orders: dict[int, Order] = field(default_factory=dict)
     _states: dict[int, UpdateState] = field(default_factory=dict)
     _first_with_details: dict[str, int] = field(default_factory=dict)
@@ -141,6 +147,8 @@ class Rollout:
     def update_packages(self, engine: Engine, *, dry_run: bool) -> Iterator[PackageOutcome]:
         """Yield outcomes as updates complete. A dry run includes waves that have to wait."""
         self._is_dry = dry_run
+        if not dry_run:  # first, because the host does not wait for the updates
+            self._reconcile_unwanted(self.outcomes, with_orphans=True)
         for wave in sorted({self.packages[number].wave for number in self._orders}):
             numbers = [n for n in self._orders if self.packages[n].wave == wave]
             groups = {self.packages[n].group for n in numbers}
@@ -176,23 +184,32 @@ class Rollout:
                 self._first_with_details[outcome.details] = min(first, number)
                 yield replace(outcome, details=sys.intern(outcome.details))  # most are equal
         if not dry_run:
-            self._hand_over_manual_branches()
+            # The workers have reconciled the packages with these states.
+            done = (*_SUBMITTED, UpdateState.DECLINED)
+            left = {n: self.outcomes[n] for n in self._orders if self.outcomes[n].state not in done}
+            self._reconcile_unwanted(left, with_orphans=False)
 
-    def _hand_over_manual_branches(self) -> None:
-        """No verdict covers a person's commit, so the host must not merge it automatically."""
-        for number, outcome in self.outcomes.items():
-            package = self.packages[number]
-            if not (outcome.taken_over and package.group and package.group.hand_in.merge_method):
-                continue
-            from pkgupdate.fleet.hosted import hand_over_branches
-
-            batch = self._new_batch(uuid.uuid4().hex, package.survey, [], {}, dry_run=False)
+    def _reconcile_unwanted(
+        self, outcomes: Mapping[int, PackageOutcome], *, with_orphans: bool
+    ) -> None:
+        """Report in notes, because the outcomes of these packages are already reported."""
+        unwanted = unwanted_branches(self.packages, outcomes, with_orphans=with_orphans)
+        for survey, settings, wanted in unwanted:
+            batch = self._new_batch(uuid.uuid4().hex, survey, [], {}, dry_run=False)
             try:
-                hand_over_branches(batch, package.group.hand_in, outcome.taken_over)
-            except PkgUpdateError as error:  # the outcome is already reported, and exits 1
-                name = package.survey.member.name
-                problem = f"{name} may merge a manual commit: {error.what}: {error.why}"
-                self.notes[f"auto-merge of {name}"] = printable(redact(problem))
+                results = reconcile_without_pushing(batch, settings, wanted)
+            except PkgUpdateError as error:
+                results = [Published(error=error)]
+            for result in results:
+                if result.error:
+                    name, why = survey.member.name, f"{result.error.what}: {result.error.why}"
+                    problem = f"{name} may merge an update that is not wanted: {why}"
+                    self.notes[f"auto-merge of {name}"] = printable(redact(problem))
+                    self.exit_code = result.error.exit_code
+                else:
+                    self.notes |= {
+                        url: printable(f"{url}: {text}") for url, text in result.unwanted
+                    }
 
     def package_pages(self, engine: Engine) -> dict[str, PackagePage]:
         """After a run, return the documents of the first package with each distinct report."""
@@ -330,6 +347,7 @@ class Rollout:
             pending if group.hand_in.command and seconds <= 0 else "",
             seconds > 0,
             has_unknown_age=package.has_unknown_age,
+            others=tuple(request for request in package.open_branches if request.ref != branch),
         )
 
     def _required_upstream_reads(self) -> Needs:

@@ -9,16 +9,18 @@ from dataclasses import replace
 from typing import Final
 
 from pkgupdate.bot.hosts.commands import TIMEOUT
+from pkgupdate.bot.seal import makes_same_changes, with_seal
+from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.hosted import HostedRepository, pull_request_body
+from pkgupdate.fleet.hosted import publish_updates, pull_request_body
 from pkgupdate.fleet.orders import Batch, Order, Prepared
-from pkgupdate.fleet.outcome import PackageOutcome, UpdateState
+from pkgupdate.fleet.outcome import PackageOutcome
 from pkgupdate.fleet.request_command import (
     RequestCommand,
     fill_placeholders,
     request_failed_error,
 )
-from pkgupdate.fleet.requests import BRANCHES, PENDING, message_with_checksum, read_requests
+from pkgupdate.fleet.requests import BRANCHES, PENDING, read_requests
 from pkgupdate.git.commit import commit_title
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.upstream.downstream import (
@@ -52,41 +54,61 @@ def submit_updates(
     A branch that changed since the survey is left alone. A dry run only detects updates that are
     already submitted.
     """
-    drafts: list[CommitDraft] = []
-    ends: dict[int, int] = {}
-    for number, update in enumerate(prepared):
-        for step, draft in enumerate(update.drafts):
-            draft = draft._replace(edits=repository.normalize_line_endings(batch.tip, draft.edits))
-            drafts.append(draft._replace(parent=f":{len(drafts)}") if step else draft)
-        if update.drafts:
-            ends[number] = len(drafts) - 1
-    tips = _make_commits(repository, drafts, ends)
+    tips = _commit_updates(batch, repository, prepared)
     outcomes = [update.outcome for update in prepared]
-    hosted = HostedRepository(batch, repository)
-    for number, order in [(number, prepared[number].order) for number in tips]:
-        if order.hand_in.host and not batch.dry_run:
-            tip = tips.pop(number)
-            is_unchanged = order.is_open and _is_request_unchanged(batch, repository, order, tip)
-            outcomes[number] = hosted.publish_update(
-                prepared[number], tip, is_unchanged=is_unchanged
-            )
-            continue
-        if not order.present or not order.is_open:
-            continue
-        if _is_request_unchanged(batch, repository, order, tips[number]):
+    unchanged = {
+        number
+        for number, tip in tips.items()
+        if _is_request_unchanged(batch, repository, prepared[number].order, tip)
+    }
+
+    # A known host has its own way to open pull requests. The others need commands or push options.
+    if not batch.dry_run:
+        hosted = {n: tips.pop(n) for n in list(tips) if prepared[n].order.hand_in.host}
+        for number, outcome in publish_updates(batch, repository, prepared, hosted, unchanged):
+            outcomes[number] = outcome
+
+    # An open request that makes the same change keeps its commit, and with it its approvals.
+    for number in unchanged & tips.keys():
+        order = prepared[number].order
+        assert order.present
+        if _needs_request_command(order):
             tips[number] = order.present.commit
-            if not _needs_request_command(order):
-                outcomes[number] = replace(outcomes[number], state=UpdateState.IN_REVIEW)
-                del tips[number]
-                continue
-        refreshes = _needs_description_update(repository, order)
-        prepared[number] = replace(prepared[number], order=order._replace(refreshes=refreshes))
+        else:
+            outcomes[number] = replace(outcomes[number], state=UpdateState.IN_REVIEW)
+            del tips[number]
     if batch.dry_run:
         return outcomes
+
+    for number in tips:
+        prepared[number] = _with_refresh_decided(repository, prepared[number])
     for number, state in _concurrently_pushed_updates(batch, repository, prepared, tips).items():
         outcomes[number] = replace(outcomes[number], state=state)
         del tips[number]
     return _push_and_open_requests(batch, repository, prepared, outcomes, tips)
+
+
+def _commit_updates(
+    batch: Batch, repository: Downstream, prepared: Sequence[Prepared]
+) -> dict[int, str]:
+    """Commit all updates together, and return the tip of each one that has commits."""
+    drafts: list[CommitDraft] = []
+    last_drafts: dict[int, int] = {}
+    for number, update in enumerate(prepared):
+        for draft in update.drafts:
+            edits = repository.normalize_line_endings(batch.tip, draft.edits)
+            follows_a_step = number in last_drafts
+            parent = f":{len(drafts)}" if follows_a_step else draft.parent
+            last_drafts[number] = len(drafts)
+            drafts.append(draft._replace(parent=parent, edits=edits))
+    return _make_commits(repository, drafts, last_drafts)
+
+
+def _with_refresh_decided(repository: Downstream, update: Prepared) -> Prepared:
+    if not update.order.is_open:
+        return update
+    refreshes = _needs_description_update(repository, update.order)
+    return replace(update, order=update.order._replace(refreshes=refreshes))
 
 
 def _push_and_open_requests(
@@ -211,21 +233,20 @@ def _make_commits(
         return {}
     plain = repository.make_commits(drafts)
     for end in ends.values():
-        drafts[end] = drafts[end]._replace(message=message_with_checksum(repository, plain[end]))
+        sealed = with_seal(*repository.read_commit_message(plain[end]))
+        drafts[end] = drafts[end]._replace(message=sealed)
     commits = repository.make_commits(drafts)
     return {number: commits[end] for number, end in ends.items()}
 
 
 def _is_request_unchanged(batch: Batch, repository: Downstream, order: Order, tip: str) -> bool:
     """Return whether the open request makes the same change, so that its approvals can stay."""
-    if not order.replaces_open_request or order.present is None:
+    if order.present is None or not order.is_open:
+        return False
+    if not order.replaces_open_request:  # it was built from the same inputs
         return True
-    present, place = order.present.commit, order.fork.directory
-    start = repository.merge_base(batch.tip, present)
-    repository.fetch_trees(filter(None, [start]))
-    return bool(start) and all(
-        repository.tree_id(one, place) == repository.tree_id(other, place)
-        for one, other in ((tip, present), (batch.tip, start))
+    return makes_same_changes(
+        repository, order.present.commit, tip, batch.tip, order.fork.directory
     )
 
 

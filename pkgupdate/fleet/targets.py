@@ -8,6 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.bot.versions import VersionChoice, VersionRules, choose_version
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches_directory
 from pkgupdate.fleet.survey import Fork, Survey, parent_directories
@@ -16,11 +17,9 @@ from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.tracking.selected_files import is_earlier_commit
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.versions.locks import is_downgrade
-from pkgupdate.planning.versions.release_age import AgedTarget, old_enough_target
 from pkgupdate.planning.versions.version_range import newer_in_range, range_to_constraint
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import SettingsFile, parse_policy
-from pkgupdate.sources.versions import VersionList
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.gateway import run_concurrently
 from pkgupdate.upstream.refs import ResolvedRef, is_commit_id
@@ -28,6 +27,7 @@ from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.versions import LATEST, higher_version, is_constraint
 
 if TYPE_CHECKING:
+    from pkgupdate.fleet.requests import Request
     from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.settings.config import Config
@@ -61,6 +61,12 @@ class Package(NamedTuple):
     def name(self) -> str:
         """The repository URL and the directory."""
         return f"{self.survey.member.name} {self.fork.directory or '.'}"
+
+    @property
+    def open_branches(self) -> list[Request]:
+        """Its update branches that are not merged, for any version."""
+        requests = self.survey.requests.get(self.fork.trailer_directory, ())
+        return [request for request in requests if request.is_branch and not request.has_landed]
 
     @property
     def is_at_target_version(self) -> bool:
@@ -113,7 +119,7 @@ def find_fleet_packages(
     targeted = [_assign_target(package, repositories, flags, found) for package in chosen]
     targeted = _ignore_unrelated_commits(targeted, repositories)
     if holds_back:
-        aged: dict[tuple[object, ...], AgedTarget] = {}
+        aged: dict[tuple[object, ...], VersionChoice] = {}
         targeted = [_hold_back(package, repositories, flags, aged) for package in targeted]
     return _assign_waves(targeted)
 
@@ -122,33 +128,32 @@ def _hold_back(
     package: Package,
     repositories: Repositories,
     flags: Mapping[str, object],
-    cache: dict[tuple[object, ...], AgedTarget],
+    cache: dict[tuple[object, ...], VersionChoice],
 ) -> Package:
     """Apply the group's minimum release age, and name a newer version that is not the target."""
     fork, group, target = package.fork, package.group, package.target
     if not (group and target and fork.follows and fork.lock):
         return package
-    upstream = repositories.open(fork.follows.repo)
-    has_dates = not isinstance(upstream, VersionList)
     key = (fork.follows, fork.lock, group, fork.policies)
     try:
         if key not in cache:
             versions = group_settings(group, flags, fork.policies)["range"]
             wanted = group.target or range_to_constraint(versions or LATEST, fork.lock.ref)
-            constraint = wanted if is_constraint(wanted) and wanted != target.ref else ""
-            seconds = group.minimum_release_age if has_dates else 0
-            aged = old_enough_target(upstream, fork.lock, target, constraint, seconds)
-            if versions and not (group.target or aged.held_back):
-                newest = _resolve_target(fork.follows, fork.lock, "", repositories, False)
-                if higher_version(newest.ref, target.ref) == newest.ref != target.ref:
-                    aged = AgedTarget(target, f"{newest.ref} is outside the range {versions}")
-            cache[key] = aged
+            newest = ""
+            if versions and not group.target:
+                newest = _resolve_target(fork.follows, fork.lock, "", repositories, False).ref
+            is_newer = higher_version(newest, target.ref) == newest
+            rules = VersionRules(wanted, f"the range {versions}", group.minimum_release_age)
+            upstream = repositories.open(fork.follows.repo)
+            cache[key] = choose_version(
+                upstream, fork.lock, target, newest if is_newer else "", rules
+            )
     except PkgUpdateError as error:
         return package._replace(error=error, target=None)
     return package._replace(
         target=cache[key].target or ResolvedRef(fork.lock.commit, fork.lock.ref, target.kind),
         held_back=cache[key].held_back,
-        has_unknown_age=bool(group.minimum_release_age) and not has_dates,
+        has_unknown_age=cache[key].has_unknown_age,
     )
 
 

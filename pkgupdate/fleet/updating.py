@@ -14,14 +14,15 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from pkgupdate.bot.hosts.publish import flags_for_review
+from pkgupdate.bot.seal import with_trailers
+from pkgupdate.bot.states import UpdateState
+from pkgupdate.bot.updating import flags_for_review
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.builds import check_builds_at_commit
 from pkgupdate.fleet.engine import report_task, reportable_error
 from pkgupdate.fleet.orders import Batch, Detail, Order, Prepared
-from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, new_outcome
+from pkgupdate.fleet.outcome import PackageOutcome, new_outcome
 from pkgupdate.fleet.overview import text_details
-from pkgupdate.fleet.requests import with_trailers
 from pkgupdate.fleet.submit import submit_updates
 from pkgupdate.fleet.survey import open_member_repository
 from pkgupdate.git.commit import commit_message, stepwise_commit_message

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Mapping
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 
 from pkgupdate.errors import Location, PackageError, UpstreamError, UsageError
@@ -25,7 +25,15 @@ def open_version_list(repo: str, options: UpdateOptions, open_git: OpenRepositor
     address = SourceAddress(*repo.split("::", 1))
     if address.type == "generator":
         return VersionList(repo, list)
-    return VersionList(repo, lambda: _make_adapter(address, options, open_git).versions())
+    adapter = cache(partial(_make_adapter, address, options, open_git))
+
+    def release_times() -> Mapping[str, int]:
+        from pkgupdate.sources.helm import HelmSource
+
+        source = adapter()
+        return source.release_times() if isinstance(source, HelmSource) else {}
+
+    return VersionList(repo, lambda: adapter().versions(), release_times)
 
 
 def fetch_source(

@@ -31,6 +31,7 @@ from pkgupdate.sources.helm_effects import (
     values_with_source_file,
 )
 from pkgupdate.sources.helm_hooks import is_never_deployed, is_one_time_hook, is_teardown_hook
+from pkgupdate.sources.helm_index import creation_times
 from pkgupdate.sources.helm_notes import chart_notes
 from pkgupdate.sources.helm_upgrade import UpgradeDifferences, upgrade_differences
 from pkgupdate.sources.oci import OciSource
@@ -121,6 +122,7 @@ class HelmSource:
     options: Mapping[str, Any] = field(default_factory=dict)
     values: Mapping[str, bytes] = field(default_factory=dict)
     note: Callable[[str], None] | None = None
+    _index: bytes = field(default=b"", init=False, repr=False)
 
     def versions(self) -> list[str]:
         """List the chart's versions. Helm cannot list a registry, so that takes `oras`."""
@@ -137,7 +139,12 @@ class HelmSource:
             found = self._run_helm(
                 "search", "repo", chart, *flags, "--versions", "--devel", "-ojson"
             )
+            self._index = b"".join(map(Path.read_bytes, Path(folder).glob("cache/*-index.yaml")))
         return [entry["version"] for entry in json.loads(found) if entry["name"] == chart]
+
+    def release_times(self) -> dict[str, int]:
+        """Return the dates in the index that `versions` downloaded. A registry has none."""
+        return creation_times(self._index, self.source.rpartition("/")[2])
 
     def _list_registry_tags(self) -> list[str]:
         """List a registry with helm's login, or else with Docker's, as helm does."""

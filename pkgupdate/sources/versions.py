@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from contextlib import suppress
+from functools import cache
 from typing import Any, NoReturn
 
 from pkgupdate.errors import UpstreamError
@@ -26,8 +27,22 @@ class VersionList(Upstream):
     A version's "commit" is the id of the base if it is the locked one, else a hash of its name.
     """
 
-    def __init__(self, repo: str, versions: Callable[[], list[str]]) -> None:
-        self.repo, self._versions = repo, versions
+    def __init__(
+        self,
+        repo: str,
+        versions: Callable[[], list[str]],
+        dates: Callable[[], Mapping[str, int]] = dict,
+    ) -> None:
+        self.repo, self._versions, self._dates = repo, versions, cache(dates)
+
+    def release_times(self) -> Mapping[str, int]:
+        """Return the Unix time of each version that the source dates."""
+        self.refs()
+        return self._dates()
+
+    def release_time(self, version: ResolvedRef) -> int:
+        """Return the time of a version that is in `release_times`."""
+        return self.release_times()[version.ref]
 
     def close(self) -> None:
         """Do nothing: no process is running."""

@@ -13,7 +13,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from pkgupdate.bot.runner import BODY_LIMIT, shorten
+from pkgupdate.bot.description import BODY_LIMIT, shorten
+from pkgupdate.bot.runner import job_url
 from pkgupdate.planning.versions.version_range import range_to_constraint
 from pkgupdate.upstream.versions import is_constraint, parse_constraint
 from tests.docs.console_blocks import ROOT, UPSTREAM, make_sandbox
@@ -232,7 +233,7 @@ def test_long_pull_request_body_is_truncated_with_a_pointer(
     ):
         monkeypatch.setenv(f"GITHUB_{name}", value)
     text = "| ü | 🚀 |\n" * 10_000
-    body = shorten(text, BODY_LIMIT)
+    body = shorten(text, BODY_LIMIT, job_url())
     assert BODY_LIMIT - 200 < len(body) < BODY_LIMIT and body.endswith("| ü | 🚀 |\n")
     assert "https://github.com/a/b/actions/runs/5" in body.splitlines()[0]
     assert shorten("short", BODY_LIMIT) == "short"

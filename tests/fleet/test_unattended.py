@@ -63,7 +63,7 @@ def test_a_manual_commit_withdraws_auto_merge(fleet, run, monkeypatch):
     fleet.add_to_inventory(f"{GROUP}  handIn: {{host: gitlab, autoMerge: true}}\n")
     run("update")
     (host,) = (host for name, host in hosts.items() if "team-0" in name)
-    fleet.commit("team-0", host.branches[0], "notes.txt", "mine")
+    fleet.commit("team-0", host.requests[0].branch, "notes.txt", "mine")
     run("plan")
     assert host.requests[0].may_auto_merge
     assert packages(run)[0]["state"] == "taken over"

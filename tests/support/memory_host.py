@@ -1,24 +1,37 @@
 """A Git host that keeps its pull requests in a list."""
 
-from pkgupdate.bot.hosts.host import PullRequest
+from pkgupdate.bot.hosts.host import PullRequest, outdated_labels
 
 
 class MemoryHost:
     """Implements `Host`. `calls` names the calls that change something, in order."""
 
     def __init__(self):
-        self.requests, self.branches, self.calls = [], [], []
+        self.requests, self.calls = [], []
 
     def change(self, number, **fields):
         self.requests[int(number)] = self.requests[int(number)]._replace(**fields)
 
+    def cancel_auto_merge(self, number):
+        if self.requests[int(number)].may_auto_merge:
+            self.change(number, may_auto_merge=False, was_cancelled=True)
+
     def find(self, branch):
-        return [r for r in self.requests if self.branches[int(r.id)] == branch]
+        return [request for request in self.requests if request.branch == branch]
+
+    def open_requests(self):
+        return [request for request in self.requests if request.state == "open"]
+
+    def merged_requests(self, prefix):
+        return [r for r in self.requests if r.state == "merged" and r.branch.startswith(prefix)]
+
+    def read_auto_merge(self, request):
+        return request
 
     def create(self, branch, description):
         self.calls.append("create")
-        self.branches.append(branch)
-        self.requests.append(PullRequest(str(len(self.requests)), **description._asdict()))
+        number = str(len(self.requests))
+        self.requests.append(PullRequest(number, branch=branch, **description._asdict()))
         return self.requests[-1]
 
     def edit(self, request, description):
@@ -27,13 +40,19 @@ class MemoryHost:
 
     def set_label(self, request, label):
         self.calls.append("label")
-        self.change(request.id, labels=(label,))
+        present = self.requests[int(request.id)].labels
+        kept = [old for old in present if old not in (label, *outdated_labels(request, label))]
+        self.change(request.id, labels=(*kept, label))
+
+    def close(self, request):
+        self.calls.append("close")
+        self.change(request.id, state="closed")
 
     def enable_auto_merge(self, request, commit, method):
         self.calls.append(method)
-        self.change(request.id, may_auto_merge=True, commit=commit)
+        self.change(request.id, may_auto_merge=True, was_cancelled=False, commit=commit)
         return False
 
     def disable_auto_merge(self, request):
         self.calls.append("withdraw")
-        self.change(request.id, may_auto_merge=False)
+        self.cancel_auto_merge(request.id)

@@ -2,15 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+import time
+from collections.abc import Iterable, Iterator, Mapping
 from http import HTTPStatus
-from itertools import count, islice
+from itertools import islice
 from typing import Any, Final, Literal
 from urllib.parse import quote
 
-from pkgupdate.bot.hosts.host import LABEL_COLORS, Description, PullRequest, outdated_labels
-from pkgupdate.bot.hosts.rest import Api
+from pkgupdate.bot.hosts import rest
+from pkgupdate.bot.hosts.host import (
+    LABEL_COLORS,
+    Description,
+    PullRequest,
+    expected_answer,
+    host_error,
+    outdated_labels,
+)
 
+_SCHEDULED: Final = "pull_scheduled_merge"
+_CANCELLED: Final = "pull_cancel_scheduled_merge"
 _MAX_CLOSED: Final = 1000
 """The API cannot filter by head branch, so only the latest closed pull requests are read."""
 
@@ -19,24 +29,49 @@ class Gitea:
     """api_url: ends in `/api/v1`. repository: `OWNER/NAME`."""
 
     def __init__(self, api_url: str, repository: str, token: str) -> None:
-        self._api = Api(f"{api_url}/repos/{quote(repository)}", "Authorization", f"token {token}")
-        self._listed: list[Any] | None = None
+        url = f"{api_url}/repos/{quote(repository)}"
+        self._api = rest.Api(url, "Authorization", f"token {token}")
+        self._open: list[PullRequest] | None = None
+        self._closed: list[PullRequest] | None = None
 
     def find(self, branch: str) -> list[PullRequest]:
-        """Return the pull requests from a branch, as they were at the first call."""
-        if self._listed is None:
-            action = "list pull requests"
-            closed = self._pages(action, "/pulls?state=closed&sort=recentupdate&")
-            self._listed = [*self._pages(action, "/pulls?state=open&")]
-            self._listed += islice(closed, _MAX_CLOSED)
-        requests = []
-        for data in self._listed:
-            head, base = data["head"], data["base"]
-            # Unlike `ref`, `label` still names a branch that was deleted.
-            if head["label"] == branch and head["repo_id"] == base["repo_id"]:
-                requests.append(_read_request(data))
-        return requests
+        """Return the pull requests from a branch, as of the last listing."""
+        still_open = self.open_requests() if self._open is None else self._open
+        return [r for r in (*still_open, *self._closed_requests()) if r.branch == branch]
 
+    def open_requests(self) -> list[PullRequest]:
+        """List the open pull requests again."""
+        before = {request.id for request in self._open or ()}
+        self._open = _own_requests(self._pages("list pull requests", "/pulls?state=open&"))
+        if before - {request.id for request in self._open}:
+            self._closed = None
+        return self._open
+
+    def merged_requests(self, prefix: str) -> list[PullRequest]:
+        """Return the merged ones among the latest closed pull requests."""
+        closed = self._closed_requests()
+        return [r for r in closed if r.state == "merged" and r.branch.startswith(prefix)]
+
+    def _closed_requests(self) -> list[PullRequest]:
+        if self._closed is None:
+            listed = self._pages("list pull requests", "/pulls?state=closed&sort=recentupdate&")
+            self._closed = _own_requests(islice(listed, _MAX_CLOSED))
+        return self._closed
+
+    @expected_answer("read the pull request")
+    def read_auto_merge(self, request: PullRequest) -> PullRequest:
+        """Read the timeline, which alone shows a scheduled merge."""
+        timeline = self._pages("read the pull request", f"/issues/{request.id}/timeline?")
+        events = [event["type"] for event in timeline if event["type"] in (_SCHEDULED, _CANCELLED)]
+        last = events[-1] if events else ""
+        return request._replace(may_auto_merge=last == _SCHEDULED, was_cancelled=last == _CANCELLED)
+
+    def close(self, request: PullRequest) -> None:
+        """Close a pull request."""
+        path = f"/pulls/{request.id}"
+        self._api.call("close the pull request", "PATCH", path, {"state": "closed"})
+
+    @expected_answer("open the pull request")
     def create(self, branch: str, description: Description) -> PullRequest:
         """Open a pull request. Gitea may not know a branch right after its push."""
         action = "open the pull request"
@@ -50,6 +85,7 @@ class Gitea:
         path = f"/pulls/{request.id}"
         self._api.call("refresh the pull request", "PATCH", path, description._asdict())
 
+    @expected_answer("label the pull request")
     def set_label(self, request: PullRequest, label: str) -> None:
         """Replace the verdict's label, and create it on first use."""
         action, path = "label the pull request", f"/issues/{request.id}/labels"
@@ -62,9 +98,11 @@ class Gitea:
                 self._api.call(action, "DELETE", f"{path}/{ids[old]}")
         self._api.call(action, "POST", path, {"labels": [ids[label]]})
 
+    @expected_answer("enable auto-merge")
     def enable_auto_merge(self, request: PullRequest, commit: str, method: str) -> bool:
         """Schedule the merge. Gitea carries it out in the background."""
         action, path = "enable auto-merge", f"/pulls/{request.id}"
+        self._require_head(path, commit)
         self._api.call(
             action,
             "POST",
@@ -75,17 +113,27 @@ class Gitea:
         )
         return bool(self._api.call(action, "GET", path)["merged"])
 
+    def _require_head(self, path: str, commit: str) -> None:
+        """Gitea ignores `head_commit_id` when it schedules a merge."""
+        action = "enable auto-merge"
+        for delay in (0, *rest.RETRY_DELAYS):  # it may not have seen our push yet
+            time.sleep(delay)
+            if self._api.call(action, "GET", path)["head"]["sha"] == commit:
+                return
+        raise host_error(action, "someone else has pushed to the branch")
+
     def disable_auto_merge(self, request: PullRequest) -> None:
         """Cancel the scheduled merge, if there is one."""
         path = f"/pulls/{request.id}/merge"
         self._api.call("withdraw auto-merge", "DELETE", path, accept=[HTTPStatus.NOT_FOUND])
 
     def _pages(self, action: str, path: str) -> Iterator[Any]:
-        for page in count(1):
-            items = self._api.call(action, "GET", f"{path}limit=50&page={page}")
-            if not items:
-                return
-            yield from filter(None, items)
+        return self._api.pages(action, f"{path}limit=50")
+
+
+@expected_answer("list pull requests")
+def _own_requests(listed: Iterable[Any]) -> list[PullRequest]:
+    return [_read_request(d) for d in listed if d["head"]["repo_id"] == d["base"]["repo_id"]]
 
 
 def _read_request(data: Mapping[str, Any]) -> PullRequest:
@@ -95,9 +143,11 @@ def _read_request(data: Mapping[str, Any]) -> PullRequest:
         state,
         data["html_url"],
         data["title"],
-        data["body"],
+        data["body"] or "",
         data["base"]["ref"],
         data["head"]["sha"],
         tuple(label["name"] for label in data["labels"] or ()),
-        may_auto_merge=True,  # the API does not say
+        may_auto_merge=True,  # only the timeline says
+        branch=data["head"]["label"],  # unlike `ref`, it still names a branch that was deleted
+        is_draft=bool(data.get("draft")),
     )

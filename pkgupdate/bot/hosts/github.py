@@ -3,23 +3,38 @@
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final
+from urllib.parse import urlsplit
 
+from pkgupdate.bot.hosts import rest
 from pkgupdate.bot.hosts.commands import last_lines, run_command
 from pkgupdate.bot.hosts.host import (
     LABEL_COLORS,
     Description,
     PullRequest,
+    expected_answer,
     host_error,
     outdated_labels,
 )
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.util.regex import regex
 
 _FIELDS: Final = (
-    "number,state,url,title,body,baseRefName,headRefOid,labels,"
-    "isCrossRepository,autoMergeRequest,mergeStateStatus"
+    "id,number,state,url,title,body,baseRefName,headRefName,headRefOid,labels,"
+    "isCrossRepository,isDraft,autoMergeRequest"
 )
+_MAX_LISTED: Final = "1000"
+_READ_AUTO_MERGE: Final = """query($id: ID!) { node(id: $id) { ... on PullRequest {
+  mergeQueueEntry { id }
+  timelineItems(last: 1, itemTypes: [AUTO_MERGE_DISABLED_EVENT, REMOVED_FROM_MERGE_QUEUE_EVENT]) {
+    nodes { __typename }
+  }
+} } }"""
+_DEQUEUE: Final = "mutation($id: ID!) { dequeuePullRequest(input: {id: $id}) { clientMutationId } }"
+_NOT_READY: Final = regex(r"(?i)is in \w+ status|branch was modified|pull request is not mergeable")
+"""GitHub's refusals while it has not yet examined a new pull request or commit."""
 
 
 class GitHub:
@@ -35,16 +50,41 @@ class GitHub:
 
     def find(self, branch: str) -> list[PullRequest]:
         """Return the newest 30 pull requests from a branch."""
-        action = "list pull requests"
-        listing = self._gh(
-            action, "pr", "list", "--head", branch, "--state", "all", "--json", _FIELDS
+        listed = self._list(
+            "--head", branch, "--state", "all", "--json", f"{_FIELDS},mergeStateStatus"
         )
-        try:
-            # `--head` also matches a stranger's fork that has a branch of this name.
-            own = [data for data in json.loads(listing) if not data.get("isCrossRepository")]
-            return [_read_request(data) for data in own]
-        except (ValueError, KeyError, AttributeError) as error:
-            raise host_error(action, "gh did not print the expected JSON") from error
+        return [request._replace(branch=branch) for request in listed]
+
+    def open_requests(self) -> list[PullRequest]:
+        """Return the open pull requests, without `must_be_rebased`, which is slow to find."""
+        return self._list("--state", "open", "--limit", _MAX_LISTED, "--json", _FIELDS)
+
+    def merged_requests(self, prefix: str) -> list[PullRequest]:
+        """Search for merged pull requests. `head:` matches the start of a branch name."""
+        search = ("--search", f"head:{prefix}", "--limit", _MAX_LISTED)
+        return self._list("--state", "merged", *search, "--json", _FIELDS)
+
+    @expected_answer("list pull requests")
+    def _list(self, *flags: str) -> list[PullRequest]:
+        listed = json.loads(self._gh("list pull requests", "pr", "list", *flags))
+        # `--head` also matches a stranger's fork that has a branch of this name.
+        return [_read_request(data) for data in listed if not data.get("isCrossRepository")]
+
+    @expected_answer("read the pull request")
+    def read_auto_merge(self, request: PullRequest) -> PullRequest:
+        """Ask about the merge queue and cancellations, which `gh pr` does not show."""
+        if not request.node_id:
+            return request
+        answer = self._graphql("read the pull request", _READ_AUTO_MERGE, request)
+        node = json.loads(answer)["data"]["node"]
+        if node["mergeQueueEntry"]:
+            return request._replace(may_auto_merge=True, is_queued=True)
+        has_ended = bool(node["timelineItems"]["nodes"])
+        return request._replace(was_cancelled=has_ended and not request.may_auto_merge)
+
+    def close(self, request: PullRequest) -> None:
+        """Close a pull request."""
+        self._gh("close the pull request", "pr", "close", request.id)
 
     def create(self, branch: str, description: Description) -> PullRequest:
         """Open a pull request."""
@@ -73,16 +113,35 @@ class GitHub:
         """Enable auto-merge. `gh` merges at once if nothing is required."""
         action = "enable auto-merge"
         flags = ("--auto", f"--{method}", "--match-head-commit", commit)
-        self._gh(action, "pr", "merge", request.id, *flags)
+        for delay in (*rest.RETRY_DELAYS, None):
+            try:
+                self._gh(action, "pr", "merge", request.id, *flags)
+                break
+            except PkgUpdateError as error:
+                if delay is None or not _NOT_READY.search(error.why):
+                    raise
+                time.sleep(delay)
         state = self._gh(action, "pr", "view", request.id, "--json", "state", "--jq", ".state")
         return state.strip() == "MERGED"
 
     def disable_auto_merge(self, request: PullRequest) -> None:
-        """Withdraw auto-merge."""
-        self._gh("withdraw auto-merge", "pr", "merge", request.id, "--disable-auto")
+        """Withdraw auto-merge. `--disable-auto` does nothing in a merge queue."""
+        action = "withdraw auto-merge"
+        if request.is_queued:
+            self._graphql(action, _DEQUEUE, request)
+        else:
+            self._gh(action, "pr", "merge", request.id, "--disable-auto")
+
+    def _graphql(self, action: str, query: str, request: PullRequest) -> str:
+        server = ("--hostname", urlsplit(request.url).netloc)
+        fields = ("-f", f"query={query}", "-f", f"id={request.node_id}")
+        return self._output(action, ["gh", "api", "graphql", *server, *fields])
 
     def _gh(self, action: str, *words: str, stdin: str = "") -> str:
-        failed, output = self._run(["gh", *words, *self._repository], stdin)
+        return self._output(action, ["gh", *words, *self._repository], stdin)
+
+    def _output(self, action: str, command: Sequence[str], stdin: str = "") -> str:
+        failed, output = self._run(command, stdin)
         if failed:
             raise host_error(action, f"gh: {last_lines(output)}")
         return output
@@ -105,4 +164,7 @@ def _read_request(data: Mapping[str, Any]) -> PullRequest:
         tuple(label["name"] for label in data.get("labels", ())),
         may_auto_merge=bool(data.get("autoMergeRequest")),
         must_be_rebased=data.get("mergeStateStatus") == "BEHIND",
+        branch=data.get("headRefName", ""),
+        is_draft=bool(data.get("isDraft")),
+        node_id=data.get("id", ""),
     )

@@ -2,16 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
+from itertools import islice
 from typing import Any, Final, Literal
 from urllib.parse import quote, urlencode
 
-from pkgupdate.bot.hosts.host import Description, PullRequest, host_error, outdated_labels
+from pkgupdate.bot.hosts.host import (
+    Description,
+    PullRequest,
+    expected_answer,
+    host_error,
+    outdated_labels,
+)
 from pkgupdate.bot.hosts.rest import Api
 
 _STATES: Final[dict[str, Literal["closed", "merged"]]] = {"closed": "closed", "merged": "merged"}
 _NOT_READY: Final = (405, 406, 409, 422)
 """GitLab refuses to merge until it has seen the push and checked for conflicts."""
+_PAGE: Final = 100
+_MAX_MERGED: Final = 1000
+_CANCELLED: Final = (
+    "canceled the automatic merge",
+    "canceled automatic add to merge train",
+    "removed this merge request from the merge train",
+)
+"""How the system notes start. When GitLab ends auto-merge by itself, they say "aborted"."""
+_ENABLED: Final = ("enabled an automatic merge", "enabled automatic add to merge train")
 
 
 class GitLab:
@@ -22,11 +38,39 @@ class GitLab:
 
     def find(self, branch: str) -> list[PullRequest]:
         """Return the newest 100 merge requests from a branch."""
-        query = urlencode({"source_branch": branch, "state": "all", "per_page": 100})
-        listed = self._api.call("list merge requests", "GET", f"/merge_requests?{query}")
-        own = [d for d in listed if d.get("source_project_id") == d.get("target_project_id")]
-        return [_read_request(data) for data in own]
+        listed = self._list(source_branch=branch, state="all")
+        return [r._replace(branch=branch) for r in _own_requests(islice(listed, _PAGE))]
 
+    def open_requests(self) -> list[PullRequest]:
+        """Return all open merge requests."""
+        return _own_requests(self._list(state="opened"))
+
+    def merged_requests(self, prefix: str) -> list[PullRequest]:
+        """Search for our hidden line, since the API cannot match a part of a branch name."""
+        listed = self._list(state="merged", search="pkgupdate-versions")
+        merged = _own_requests(islice(listed, _MAX_MERGED))
+        return [request for request in merged if request.branch.startswith(prefix)]
+
+    def _list(self, **filters: str) -> Iterable[Any]:
+        query = urlencode({**filters, "per_page": _PAGE})
+        return self._api.pages("list merge requests", f"/merge_requests?{query}", _PAGE - 1)
+
+    @expected_answer("read the merge request")
+    def read_auto_merge(self, request: PullRequest) -> PullRequest:
+        """Look for a cancellation in the system notes, which are listed newest first."""
+        if request.may_auto_merge:
+            return request
+        path = f"{_path(request)}/notes?per_page={_PAGE}"
+        for note in self._api.pages("read the merge request", path, _PAGE - 1):
+            if note.get("system") and note["body"].startswith(_CANCELLED + _ENABLED):
+                return request._replace(was_cancelled=note["body"].startswith(_CANCELLED))
+        return request
+
+    def close(self, request: PullRequest) -> None:
+        """Close a merge request."""
+        self._api.call("close the merge request", "PUT", _path(request), {"state_event": "close"})
+
+    @expected_answer("open the merge request")
     def create(self, branch: str, description: Description) -> PullRequest:
         """Open a merge request."""
         action = "open the merge request"
@@ -43,6 +87,7 @@ class GitLab:
         fields = {"add_labels": label, "remove_labels": ",".join(outdated_labels(request, label))}
         self._api.call("label the merge request", "PUT", _path(request), fields)
 
+    @expected_answer("enable auto-merge")
     def enable_auto_merge(self, request: PullRequest, commit: str, method: str) -> bool:
         """Enable auto-merge. Whether to rebase is a setting of the project."""
         fields = {
@@ -55,6 +100,7 @@ class GitLab:
         answer = self._api.call("enable auto-merge", "PUT", path, fields, retry=_NOT_READY)
         return bool(answer.get("state") == "merged")
 
+    @expected_answer("withdraw auto-merge")
     def disable_auto_merge(self, request: PullRequest) -> None:
         """Withdraw auto-merge."""
         action, path = "withdraw auto-merge", _path(request)
@@ -75,6 +121,12 @@ def _fields(description: Description) -> dict[str, str]:
     return fields
 
 
+@expected_answer("list merge requests")
+def _own_requests(listed: Iterable[Any]) -> list[PullRequest]:
+    own = [d for d in listed if d.get("source_project_id") == d.get("target_project_id")]
+    return [_read_request(data) for data in own]
+
+
 def _read_request(data: Mapping[str, Any]) -> PullRequest:
     return PullRequest(
         str(data["iid"]),
@@ -87,4 +139,6 @@ def _read_request(data: Mapping[str, Any]) -> PullRequest:
         tuple(data.get("labels", ())),
         may_auto_merge=bool(data.get("merge_when_pipeline_succeeds")),
         must_be_rebased=data.get("detailed_merge_status") == "need_rebase",
+        branch=data.get("source_branch", ""),
+        is_draft=bool(data.get("draft")),
     )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Final, Literal, NamedTuple, Protocol
 
 from pkgupdate.errors import PkgUpdateError
@@ -19,6 +21,8 @@ class PullRequest(NamedTuple):
     id: what the host's calls take. commit: the head.
     may_auto_merge: false only if the host says that auto-merge is off.
     must_be_rebased: the host merges it only after it has caught up with its target branch.
+    was_cancelled: auto-merge was on, and someone turned it off. It may have been us.
+    node_id, is_queued: GitHub's global id, and whether it is in a merge queue.
     """
 
     id: str
@@ -31,6 +35,11 @@ class PullRequest(NamedTuple):
     labels: tuple[str, ...] = ()
     may_auto_merge: bool = False
     must_be_rebased: bool = False
+    branch: str = ""
+    is_draft: bool = False
+    was_cancelled: bool = False
+    node_id: str = ""
+    is_queued: bool = False
 
 
 class Description(NamedTuple):
@@ -46,6 +55,18 @@ class Host(Protocol):
 
     def find(self, branch: str) -> list[PullRequest]:
         """Return the pull requests from a branch, in any state."""
+
+    def open_requests(self) -> list[PullRequest]:
+        """Return all pull requests that are open now."""
+
+    def merged_requests(self, prefix: str) -> list[PullRequest]:
+        """Return the latest merged pull requests from branches with this prefix."""
+
+    def read_auto_merge(self, request: PullRequest) -> PullRequest:
+        """Complete an open pull request with what listings do not say about auto-merge."""
+
+    def close(self, request: PullRequest) -> None:
+        """Close a pull request, and keep its branch."""
 
     def create(self, branch: str, description: Description) -> PullRequest:
         """Open a pull request."""
@@ -74,6 +95,15 @@ def merge_method(setting: str) -> str:
     if method and method not in MERGE_METHODS:
         raise ValueError(f"use true, false, {', '.join(MERGE_METHODS)}")
     return method
+
+
+@contextmanager
+def expected_answer(action: str) -> Iterator[None]:
+    """Report an answer of the wrong shape, such as a proxy's, as a failed call."""
+    try:
+        yield
+    except (LookupError, TypeError, AttributeError, ValueError) as error:
+        raise host_error(action, "the host's answer does not have the expected form") from error
 
 
 def host_error(action: str, why: str) -> PkgUpdateError:

@@ -6,17 +6,23 @@ import json
 import time
 import urllib.error
 import urllib.request
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import suppress
+from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 from http.client import HTTPException
+from itertools import count
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.bot.hosts.host import host_error
 from pkgupdate.secrets.printable import environment_secrets, sanitize_lines
 
 _TIMEOUT: Final = 60
-_DELAYS: Final = (0.5, 1, 2, 4, 8, 15)
+RETRY_DELAYS: Final = (0.5, 1, 2, 4, 8, 15)
 """The seconds before each retry."""
+_MAX_WAIT: Final = 300
+"""A longer `Retry-After` fails the call; the next run tries again."""
+_MAX_PAGES: Final = 200
 _MAX_MESSAGE: Final = 300
 
 
@@ -41,7 +47,7 @@ class Api(NamedTuple):
 
         retry: statuses that mean "not yet". accept: statuses that mean "already so", and give None.
         """
-        delays = iter(_DELAYS)
+        delays = iter(RETRY_DELAYS)
         while True:
             try:
                 return self._send(method, path, data)
@@ -50,16 +56,30 @@ class Api(NamedTuple):
                     message = error.read().decode("utf-8", "replace")
                 if error.code in accept:
                     return None
-                is_temporary = error.code in retry or error.code == HTTPStatus.TOO_MANY_REQUESTS
-                delay = next(delays, None) if is_temporary else None
-                if delay is None:
+                asked = _seconds_to_wait(error.headers.get("Retry-After", ""))
+                is_limited = error.code == HTTPStatus.TOO_MANY_REQUESTS or asked is not None
+                delay = next(delays, None) if error.code in retry or is_limited else None
+                if delay is None or (asked or 0) > _MAX_WAIT:
                     shown = sanitize_lines(message, environment_secrets()).strip()[:_MAX_MESSAGE]
                     raise host_error(action, f"HTTP {error.code}: {shown}") from error
-                time.sleep(delay)
+                time.sleep(max(delay, asked or 0))
             except (OSError, HTTPException) as error:
                 raise host_error(action, sanitize_lines(str(error))) from error
             except ValueError as error:  # its text may quote the token
                 raise host_error(action, "the address, token or answer is malformed") from error
+
+    def pages(self, action: str, path: str, last_size: int = 0) -> Iterator[Any]:
+        """Yield the items of a listing. A page of at most `last_size` items is the last.
+
+        path: has a query, to which the page's number is added.
+        """
+        for page in count(1):
+            items = self.call(action, "GET", f"{path}&page={page}") or []
+            if not isinstance(items, list) or page > _MAX_PAGES:
+                raise host_error(action, "the host's answer is not a list that ends")
+            yield from filter(None, items)
+            if len(items) <= last_size:
+                return
 
     def _send(self, method: str, path: str, data: Mapping[str, Any] | None) -> Any:
         content = None if data is None else json.dumps(data).encode()
@@ -68,3 +88,12 @@ class Api(NamedTuple):
         request.add_unredirected_header(self.header, self.token.strip())
         with urllib.request.urlopen(request, timeout=_TIMEOUT) as answer:
             return json.loads(answer.read() or "null")
+
+
+def _seconds_to_wait(retry_after: str) -> float | None:
+    """Read the header, which has seconds or a date."""
+    if retry_after.strip().isdecimal():
+        return int(retry_after)
+    with suppress(ValueError):
+        return parsedate_to_datetime(retry_after).timestamp() - time.time()
+    return None

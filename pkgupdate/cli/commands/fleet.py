@@ -273,7 +273,7 @@ def _run_fleet_update(
     if interrupted:
         run.print_errors(outcomes)
         raise KeyboardInterrupt(interrupted)
-    return max(code, run.print_errors(outcomes))
+    return max(code, rollout.exit_code, run.print_errors(outcomes))
 
 
 def _open_log_file(path: Path | None) -> AbstractContextManager[TextIO | None]:

@@ -7,6 +7,7 @@ import time
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.secrets.printable import printable
+from pkgupdate.sources.versions import VersionList
 from pkgupdate.upstream.refs import ResolvedRef, package_versions
 from pkgupdate.upstream.versions import compare_versions, parse_constraint, parse_version
 
@@ -14,7 +15,7 @@ if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import LockSection
     from pkgupdate.upstream.repository import Upstream
 
-UNKNOWN_AGE: Final = "the release age is unknown, because the source is not a Git repository"
+UNKNOWN_AGE: Final = "the release age is unknown, because the source does not date its versions"
 _UNITS: Final = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
@@ -32,6 +33,18 @@ def duration_seconds(text: str) -> int:
     return int(text.rstrip("smhd")) * _UNITS.get(text[-1], 1)
 
 
+def release_age_seconds(text: str) -> int:
+    """Parse a minimum age. Other bots read a bare `3` as days, so it needs a unit."""
+    if text.isdecimal() and int(text):
+        raise ValueError(f"a duration with a unit, such as {text}d")
+    return duration_seconds(text)
+
+
+def has_release_date(upstream: Upstream, version: ResolvedRef) -> bool:
+    """Return whether a version's age is known. Of the other sources, only chart indexes say."""
+    return not isinstance(upstream, VersionList) or version.ref in upstream.release_times()
+
+
 def old_enough_target(
     upstream: Upstream, lock: LockSection, newest: ResolvedRef, constraint: str, seconds: int
 ) -> AgedTarget:
@@ -47,13 +60,14 @@ def old_enough_target(
         return AgedTarget(newest)
     date = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(ready))
     held_back = f"{printable(newest.ref)} reaches the minimum release age on {date}"
-    for earlier in _versions_between(upstream, lock, newest, constraint):
-        if upstream.release_time(earlier) + seconds <= time.time():
+    for earlier in versions_between(upstream, lock, newest, constraint):
+        is_dated = has_release_date(upstream, earlier)
+        if is_dated and upstream.release_time(earlier) + seconds <= time.time():
             return AgedTarget(earlier, held_back)
     return AgedTarget(None, held_back)
 
 
-def _versions_between(
+def versions_between(
     upstream: Upstream, lock: LockSection, newest: ResolvedRef, constraint: str
 ) -> list[ResolvedRef]:
     """Return the matching versions after the lock and before `newest`, the highest first."""

@@ -32,7 +32,7 @@ class Gh:
 def test_github_ignores_a_forks_branch_of_the_same_name():
     listed = [{"number": 1, "isCrossRepository": True}, {"number": 2, "state": "CLOSED"}]
     found = GitHub(run=Gh((False, json.dumps(listed)))).find("up")
-    assert found == [PullRequest("2", "closed")]
+    assert found == [PullRequest("2", "closed", branch="up")]
 
 
 def test_github_creates_a_missing_label():
@@ -92,7 +92,7 @@ def test_gitlab_ignores_forks_and_targets_the_default_branch():
 
 
 def test_gitlab_is_asked_again_until_it_has_checked_the_merge_request(monkeypatch):
-    monkeypatch.setattr(rest, "_DELAYS", (0, 0))
+    monkeypatch.setattr(rest, "RETRY_DELAYS", (0, 0))
     with api((405, {}), (200, {"state": "opened"})) as (url, seen):
         assert not GitLab(url, "5", "t").enable_auto_merge(OPEN, "abc", "squash")
     assert seen[1][1].items() >= {"sha": "abc", "squash": True, "auto_merge": True}.items()
@@ -140,7 +140,11 @@ def test_gitea_reads_all_pages_and_ignores_forks():
 
 def test_gitea_replaces_the_label_and_accepts_a_merge_that_is_already_scheduled():
     labels = (200, [{"name": "pkgupdate:clean", "id": 7}]), (200, []), (201, {"id": 8})
-    with api(*labels, (200, None), (200, []), (409, {}), (200, {"merged": False})) as (url, seen):
+    head = (200, gitea_request(3))
+    with api(*labels, (200, None), (200, []), head, (409, {}), (200, {"merged": False})) as (
+        url,
+        seen,
+    ):
         host = Gitea(url, "o/r", "t")
         host.set_label(OPEN, "pkgupdate:review")
         assert not host.enable_auto_merge(OPEN._replace(may_auto_merge=True), "abc", "merge")

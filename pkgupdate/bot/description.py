@@ -1,0 +1,71 @@
+"""The title and the text of a pull request."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from typing import Final
+
+from pkgupdate.bot.hosts.host import PullRequest
+from pkgupdate.report.markdown import escape_prose, render_markdown, render_verdict
+from pkgupdate.report.report import Report
+from pkgupdate.report.verdict import decide_verdict
+from pkgupdate.verdict.decide import UpdateVerdict, combine_verdicts
+
+BODY_LIMIT: Final = 65_536
+"""The characters of a pull request's body on GitHub."""
+_MAX_NOTICE: Final = 300
+_RESERVED: Final = 4000
+"""Room for the hidden lines and an escaped notice."""
+_KEY_ROOM: Final = 40
+"""What each package adds to the hidden lines."""
+_NOTICE: Final = re.compile(r"\A> \*\*pkgupdate:\*\* .*\s*")
+_DRAFT_PREFIX: Final = re.compile(r"(?i)\s*(?:(?:draft|wip):|\[(?:draft|wip)\]|\(draft\))\s*")
+"""How GitLab and Gitea mark a draft."""
+
+
+def verdict_of(reports: Sequence[Report]) -> UpdateVerdict:
+    """Return the verdict of a pull request."""
+    if len(reports) == 1:
+        return decide_verdict(reports[0])
+    return combine_verdicts((report.directory, decide_verdict(report)) for report in reports)
+
+
+def describe(reports: Sequence[Report], full_report_url: str = "") -> str:
+    """Return the reports as Markdown that fits into a pull request."""
+    text = "\n".join(map(render_markdown, reports))
+    if len(reports) > 1:
+        text = f"{render_verdict(verdict_of(reports))}\n\n{text}"
+    packages = sum(len(report.packages) for report in reports)
+    return shorten(text, BODY_LIMIT - _RESERVED - _KEY_ROOM * packages, full_report_url)
+
+
+def shorten(
+    text: str, limit: int, full_report_url: str = "", size: Callable[[str], int] = len
+) -> str:
+    """Keep the first lines that fit into `limit`, and say so. size: how the host measures."""
+    if size(text) < limit:
+        return text
+    link = f" The full report is in [the job]({full_report_url})." if full_report_url else ""
+    kept = [f"> Truncated.{link}\n\n"]
+    room = limit - size(kept[0])
+    for line in text.split("\n"):
+        room -= size(line) + 1
+        if room <= 0:
+            break
+        kept.append(f"{line}\n")
+    return "".join(kept)
+
+
+def with_notice(text: str, notice: str) -> str:
+    """Replace the first line, which says why a pull request is not merged or is closed."""
+    text = _NOTICE.sub("", text)
+    return f"> **pkgupdate:** {escape_prose(notice[:_MAX_NOTICE])}\n\n{text}" if notice else text
+
+
+def title_for(request: PullRequest, title: str) -> str:
+    """Return a new title for a pull request that does not end its draft state."""
+    if prefix := _DRAFT_PREFIX.match(request.title):
+        return prefix[0] + title
+    # A Gitea server can define prefixes of its own.
+    return request.title if request.is_draft else title

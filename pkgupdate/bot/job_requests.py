@@ -1,0 +1,231 @@
+"""Turn a job's update branches into goals, and reconcile its pull requests with them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence, Set
+from dataclasses import dataclass, field
+from itertools import chain
+from typing import Final
+
+from pkgupdate.bot import branches
+from pkgupdate.bot.branches import JobCheckout, RemoteBranch
+from pkgupdate.bot.description import describe, verdict_of
+from pkgupdate.bot.hosts.host import Description, Host, PullRequest
+from pkgupdate.bot.publish import Published, publish
+from pkgupdate.bot.reconcile import Drop, Goal, LeaveToPerson, Pause, Propose
+from pkgupdate.bot.records import (
+    folder_key,
+    key_of,
+    read_record,
+    record_of,
+)
+from pkgupdate.bot.runner import job_url
+from pkgupdate.bot.states import UpdateState
+from pkgupdate.bot.summary import Outcome
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.report.markdown import escape_prose
+from pkgupdate.report.report import Report
+from pkgupdate.verdict.decide import CLEAN
+
+PATCH_SUFFIX: Final = ".patch"
+"""Ends the branch of a patch while a minor step waits. No package's suffix has a dot."""
+
+
+@dataclass
+class UpdateBranch:
+    """An update branch with its packages. commit, title: set if any of them has an update."""
+
+    name: str
+    outcomes: Sequence[Outcome] = ()
+    commit: str = ""
+    title: str = ""
+    updated: list[Outcome] = field(default_factory=list)
+
+    @property
+    def reports(self) -> list[Report]:
+        """The updates that it has."""
+        return [outcome.report for outcome in self.updated if outcome.report]
+
+    def leave_to_person(self, url: str = "") -> None:
+        """Report that it has a commit that we did not make."""
+        for outcome in self.updated:
+            outcome.state, outcome.url = UpdateState.IN_REVIEW, url
+            outcome.reason = f"{self.name} has a reviewer's commit and is left alone"
+
+
+Fail = Callable[[str, Sequence[Outcome], PkgUpdateError], None]
+"""Receives an error with its branch and the packages that it affects."""
+
+
+class JobRequests:
+    """The pull requests of one step. name: its `branch` option. notes: Markdown for the summary."""
+
+    def __init__(
+        self, host: Host, checkout: JobCheckout, name: str, merge_method: str, fail: Fail
+    ) -> None:
+        self._host, self._checkout, self._fail = host, checkout, fail
+        self._name, self._merge_method = name, merge_method
+        self._remotes: dict[str, RemoteBranch] = {}
+        self.notes: list[str] = []
+
+    def history(self, name: str) -> list[PullRequest]:
+        """Return the pull requests of a branch. A version can move to or from its patch branch."""
+        names = [name] if name == self._name else [name, name + PATCH_SUFFIX]
+        return [request for branch in names for request in self._host.find(branch)]
+
+    def pause_all(self, cause: PkgUpdateError) -> None:
+        """Pause all, since a run that cannot read its settings would enable no auto-merge."""
+        pause = Pause(f"the job failed: {cause.what}")
+        try:
+            requests = list(filter(self._is_from_this_job, self._host.open_requests()))
+            names = dict.fromkeys(request.branch for request in requests)
+            results = publish(self._host, [{name: pause} for name in names], requests, self._push)
+        except PkgUpdateError as error:
+            results = [Published(error=error)]
+        for result in results:
+            if result.error:
+                self._fail(self._name, (), result.error)
+
+    def reconcile(self, groups: list[list[UpdateBranch]], versions: Set[str]) -> None:
+        """Push the branches, bring the host in line with them, and complete their outcomes.
+
+        groups: the branches of each package. versions: as in `Pause`.
+        """
+        # The updates took time, so this reads again what people have done.
+        by_branch: dict[str, list[PullRequest]] = defaultdict(list)
+        for request in self._open_requests(groups):
+            by_branch[request.branch].append(request)
+        selected = {folder_key(o.folder) for group in groups for o in group[0].outcomes}
+        existing = set(map(folder_key, branches.package_folders(self._checkout.start)))
+        ours = [
+            r for own in by_branch.values() for r in own if self._is_ours(r, existing - selected)
+        ]
+        _add_leftover_branches(groups, filter(self._is_from_this_job, ours))
+        our_branches = {request.branch for request in ours}
+
+        wanted = []
+        for group in groups:
+            goals: dict[str, Goal] = {}
+            for branch in group:
+                try:
+                    if branch.commit:
+                        by_branch[branch.name] = self._host.find(branch.name)
+                        goals[branch.name] = self._goal(branch, by_branch[branch.name])
+                    elif branch.name in our_branches:
+                        outcomes = branch.outcomes or group[0].outcomes
+                        goals[branch.name] = self._goal_without_update(branch, outcomes, versions)
+                except PkgUpdateError as error:
+                    self._fail(branch.name, branch.updated, error)
+                    goals[branch.name] = Pause(f"the job failed: {error.what}")
+            wanted.append(goals)
+        results = publish(self._host, wanted, chain(*by_branch.values()), self._push)
+        for group, goals, result in zip(groups, wanted, results, strict=True):
+            self._report(group, goals, result)
+
+    def _open_requests(self, groups: Sequence[Sequence[UpdateBranch]]) -> list[PullRequest]:
+        try:
+            return self._host.open_requests()
+        except PkgUpdateError as error:  # a long listing can time out where short ones do not
+            problem = (
+                f"Pull requests of deleted packages were not checked: {error.what}: {error.why}"
+            )
+            self.notes.append(escape_prose(problem))
+        return [r for group in groups for r in self.history(group[0].name) if r.state == "open"]
+
+    def _is_ours(self, request: PullRequest, unselected: Set[str]) -> bool:
+        """Return whether this step may pause or close a pull request from one of its branches."""
+        record = read_record(request)
+        is_of_another_job = record.job not in ("", key_of(self._name))
+        is_of_another_step = not unselected.isdisjoint(record.packages)
+        # A step that runs on the update branch itself sees no update, since the branch has it.
+        return not (is_of_another_job or is_of_another_step or self._checkout.continues)
+
+    def _is_from_this_job(self, request: PullRequest) -> bool:
+        has_our_base = self._checkout.base in ("", request.base)
+        return has_our_base and read_record(request).job == key_of(self._name)
+
+    def _goal(
+        self, branch: UpdateBranch, history: Sequence[PullRequest]
+    ) -> Propose | LeaveToPerson:
+        still_open = [request for request in history if request.state == "open"]
+        remote = self._remote(branch.name)
+        # A finished pull request preserves its head, also if a person made that.
+        is_preserved = not still_open and any(r.commit == remote.commit for r in history)
+        is_foreign = not is_preserved and remote.has_foreign_commits()
+        if is_foreign and (still_open or not remote.was_squashed(branch.commit)):
+            return LeaveToPerson()
+        # A push resets reviews and checks, so an open pull request keeps its older base.
+        may_stay = bool(still_open) and not any(r.must_be_rebased for r in still_open)
+        stays = may_stay and remote.has_changes_of(branch.commit)
+        stays = stays or (remote.has_files_of(branch.commit) and not is_preserved)
+        reports = branch.reports
+        base = "" if self._checkout.base == branch.name else self._checkout.base
+        return Propose(
+            remote.commit if stays else branch.commit,
+            not stays,
+            Description(base, branch.title, describe(reports, job_url())),
+            record_of(reports, key_of(self._name)),
+            verdict_of(reports).status == CLEAN,
+            self._merge_method,
+        )
+
+    def _goal_without_update(
+        self, branch: UpdateBranch, outcomes: Sequence[Outcome], versions: Set[str]
+    ) -> Goal:
+        if self._remote(branch.name).has_foreign_commits():
+            return LeaveToPerson()
+        if not outcomes:
+            return Drop("its package no longer exists, or now uses a different branch")
+        for outcome in outcomes:
+            if outcome.state not in (UpdateState.CURRENT, UpdateState.AVAILABLE):
+                why = outcome.reason or outcome.held_back
+                return Pause(f"{outcome.folder}: {outcome.state}: {why}", versions)
+        is_replaced = any(outcome.state is UpdateState.AVAILABLE for outcome in outcomes)
+        return Drop(
+            "a different pull request replaces it" if is_replaced else "the package is up to date"
+        )
+
+    def _report(
+        self, group: Sequence[UpdateBranch], goals: dict[str, Goal], result: Published
+    ) -> None:
+        if result.error:
+            self._fail(group[0].name, [o for branch in group for o in branch.updated], result.error)
+            if not any(branch.updated for branch in group):
+                problem = f"{group[0].name} may still be merged: {result.error.what}"
+                self.notes.append(escape_prose(problem))
+            return
+        for branch in group:
+            if isinstance(goals.get(branch.name), LeaveToPerson):
+                branch.leave_to_person(result.url_of(branch.name))
+            elif isinstance(goals.get(branch.name), Propose):
+                for outcome in branch.updated:
+                    outcome.state, outcome.url = (
+                        result.state_of(branch.name),
+                        result.url_of(branch.name),
+                    )
+                    outcome.reason = result.note_of(branch.name)
+        self.notes += (f"<{url}>: {escape_prose(notice)}" for url, notice in result.unwanted)
+
+    def _remote(self, name: str) -> RemoteBranch:
+        if name not in self._remotes:
+            self._remotes[name] = RemoteBranch(name, self._checkout.start)
+        return self._remotes[name]
+
+    def _push(self, name: str, commit: str) -> None:
+        self._remotes[name].push(commit)
+
+
+def _add_leftover_branches(
+    groups: list[list[UpdateBranch]], requests: Iterable[PullRequest]
+) -> None:
+    """Add branches that this run does not use: of a deleted package, a patch, or another mode."""
+    used = {branch.name: group for group in groups for branch in group}
+    for request in requests:
+        if request.branch not in used:
+            group = used.get(request.branch.removesuffix(PATCH_SUFFIX))
+            if group is None:
+                group = []
+                groups.append(group)
+            group.append(UpdateBranch(request.branch))
+            used[request.branch] = group

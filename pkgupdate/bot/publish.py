@@ -1,0 +1,129 @@
+"""Apply what `reconcile` decides to a host."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass, field
+
+from pkgupdate.bot.hosts.host import Host, PullRequest
+from pkgupdate.bot.reconcile import Action, Reconciliation, Target, Verb, Wanted, reconcile
+from pkgupdate.bot.records import Status
+from pkgupdate.bot.states import UpdateState
+from pkgupdate.errors import PkgUpdateError
+
+Push = Callable[[str, str], None]
+"""Replaces a branch with a commit, unless someone has pushed since it was read."""
+
+
+@dataclass
+class Published:
+    """The result for one `Wanted`.
+
+    error: what stopped it. problem: a failure that did not.
+    created, merged: by branch.
+    """
+
+    targets: Sequence[Target] = ()
+    error: PkgUpdateError | None = None
+    problem: str = ""
+    created: dict[str, PullRequest] = field(default_factory=dict)
+    merged: set[str] = field(default_factory=set)
+
+    def target_of(self, branch: str) -> Target | None:
+        """Return the first target of a branch. Any others are duplicates."""
+        return next((target for target in self.targets if target.branch == branch), None)
+
+    def url_of(self, branch: str) -> str:
+        """Return the address of a branch's pull request; empty if it has none."""
+        target = self.target_of(branch)
+        request = self.created.get(branch) or (target and target.request)
+        return request.url if request else ""
+
+    def state_of(self, branch: str) -> UpdateState:
+        """Return the state of an update that was proposed without an error."""
+        target = self.target_of(branch)
+        if branch in self.merged:
+            return UpdateState.MERGED
+        is_merging = target is not None and target.record.status is Status.MERGING
+        return UpdateState.MERGING if is_merging else UpdateState.IN_REVIEW
+
+    def note_of(self, branch: str) -> str:
+        """Return why a proposed update is not merged although it is clean, and any problem."""
+        target = self.target_of(branch)
+        notice = target.notice.removesuffix(".") if target else ""
+        return "; ".join(filter(None, (notice, self.problem)))
+
+    @property
+    def unwanted(self) -> list[tuple[str, str]]:
+        """The address of each pull request that proposes nothing now, and what became of it."""
+        return [(t.request.url, t.notice) for t in self.targets if t.request and not t.proposal]
+
+
+def publish(
+    host: Host, wanted: Sequence[Wanted], requests: Iterable[PullRequest], push: Push
+) -> list[Published]:
+    """Bring the open pull requests in line with the goals. One failure stops only its package."""
+    open_requests = [request for request in requests if request.state == "open"]
+    results, plans = [], []
+    for goals in wanted:
+        result, own = Published(), []
+        for request in open_requests:
+            if request.branch in goals:
+                own.append(_read_auto_merge(host, request, result))
+        (plan,) = reconcile([goals], own)
+        result.targets = plan.targets
+        results.append(result)
+        plans.append(plan)
+    for plan, result in zip(plans, results, strict=True):
+        for withdrawal in plan.withdrawals:
+            _try(host, withdrawal, result, push)
+    for plan, result in zip(plans, results, strict=True):
+        _apply_in_order(host, plan, result, push)
+    return results
+
+
+def _read_auto_merge(host: Host, request: PullRequest, result: Published) -> PullRequest:
+    try:
+        return host.read_auto_merge(request)
+    except PkgUpdateError as error:  # only withdrawals run after an error, and they are safe
+        result.error = error
+        return request
+
+
+def _apply_in_order(host: Host, plan: Reconciliation, result: Published, push: Push) -> None:
+    for action in plan.actions:
+        if result.error:
+            return
+        _try(host, action, result, push)
+
+
+def _try(host: Host, action: Action, result: Published, push: Push) -> None:
+    try:
+        _apply(host, action, result, push)
+    except PkgUpdateError as error:
+        if action.may_fail:
+            result.problem = f"{error.what}: {error.why}"
+        else:
+            result.error = result.error or error
+
+
+def _apply(host: Host, action: Action, result: Published, push: Push) -> None:
+    if action.verb is Verb.PUSH:
+        push(action.branch, action.commit)
+        return
+    if action.verb is Verb.CREATE:
+        result.created[action.branch] = host.create(action.branch, action.description)
+        return
+    request = action.request or result.created[action.branch]
+    match action.verb:
+        case Verb.WITHDRAW:
+            host.disable_auto_merge(request)
+        case Verb.EDIT:
+            host.edit(request, action.description)
+        case Verb.LABEL:
+            host.set_label(request, action.value)
+        case Verb.CLOSE:
+            host.close(request)
+        case Verb.MERGE:
+            if host.enable_auto_merge(request, action.commit, action.value):
+                result.merged.add(action.branch)

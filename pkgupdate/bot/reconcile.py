@@ -1,0 +1,283 @@
+"""Decide what to do with our pull requests. The job and the fleet both run this.
+
+The rule: our auto-merge is on only if this run would turn it on, and no person has objected.
+
+Nothing here reads or writes. The actions are ordered so that a run can end after any of them, and
+the next run still distinguishes what we did from what a person did:
+
+- Auto-merge is withdrawn before anything else happens, and that is recorded at once.
+- Auto-merge and the review label are recorded as ours before we add them, and until we have
+  removed them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from enum import Enum, auto
+from typing import Final, NamedTuple, TypeAlias
+
+from pkgupdate.bot.description import title_for, with_notice
+from pkgupdate.bot.hosts.host import LABELS, Description, PullRequest
+from pkgupdate.bot.records import Hold, Record, Status, read_record, with_record, without_record
+from pkgupdate.verdict.decide import REVIEW
+
+_HOLD_TEXTS: Final = {
+    Hold.DRAFT: "it is a draft",
+    Hold.LABEL: f"someone added the label `{LABELS[REVIEW]}`",
+    Hold.CANCELLED: "its auto-merge was cancelled",
+    Hold.INHERITED: "someone held the pull request that it replaces",
+}
+_EDITED: Final = "this branch has a reviewer's commit, so it is no longer updated or merged."
+
+
+class Propose(NamedTuple):
+    """The branch should have a pull request for an update.
+
+    commit: the head that it should have. needs_push: the host does not have that head yet.
+    description: without the hidden lines. merge_method: empty for no auto-merge.
+    """
+
+    commit: str
+    needs_push: bool
+    description: Description
+    record: Record
+    is_clean: bool
+    merge_method: str = ""
+
+
+class Pause(NamedTuple):
+    """The update is not wanted now, but may be later: it failed or is held back.
+
+    versions: the keys of the versions on the target branch, if they are known.
+    """
+
+    why: str
+    versions: Set[str] = frozenset()
+
+
+class Drop(NamedTuple):
+    """The update will never be wanted again."""
+
+    why: str
+
+
+class LeaveToPerson(NamedTuple):
+    """The branch has a person's commit, which no verdict covers."""
+
+
+Goal: TypeAlias = Propose | Pause | Drop | LeaveToPerson
+Wanted: TypeAlias = Mapping[str, Goal]
+"""The goal for each branch of one package, or of packages that share a pull request."""
+
+
+class Verb(Enum):
+    """The kinds of action."""
+
+    WITHDRAW = auto()
+    PUSH = auto()
+    CREATE = auto()
+    EDIT = auto()
+    LABEL = auto()
+    MERGE = auto()
+    CLOSE = auto()
+
+
+class Action(NamedTuple):
+    """One change on the host.
+
+    request: None until the branch's pull request is created.
+    value: the label or the merge method.
+    may_fail: later actions do not depend on it.
+    """
+
+    verb: Verb
+    branch: str
+    request: PullRequest | None = None
+    description: Description = Description("", "", "")
+    commit: str = ""
+    value: str = ""
+    may_fail: bool = False
+
+
+class Target(NamedTuple):
+    """What one pull request should become. notice: why it is not merged, or is closed."""
+
+    branch: str
+    request: PullRequest | None
+    record: Record
+    notice: str = ""
+    proposal: Propose | None = None
+
+
+class Reconciliation(NamedTuple):
+    """The result for one `Wanted`. If an action fails, the later ones must not run.
+
+    withdrawals: run before the other actions of all packages, and even if others fail.
+    """
+
+    targets: Sequence[Target]
+    withdrawals: Sequence[Action]
+    actions: Sequence[Action]
+
+
+def reconcile(wanted: Iterable[Wanted], requests: Sequence[PullRequest]) -> list[Reconciliation]:
+    """Compare the goals with the open pull requests. Those from other branches are ignored."""
+    results = []
+    for goals in wanted:
+        targets = _targets(goals, [request for request in requests if request.branch in goals])
+        withdrawn = list(filter(_must_withdraw, targets))
+        withdrawals = [Action(Verb.WITHDRAW, t.branch, t.request) for t in withdrawn]
+        actions = [action for t in targets for action in _actions(t, t in withdrawn)]
+        results.append(Reconciliation(targets, withdrawals, actions))
+    return results
+
+
+def _targets(goals: Wanted, requests: Sequence[PullRequest]) -> list[Target]:
+    """Return new pull requests first, so that they take over a hold before its owner changes."""
+    oldest = {request.branch: request for request in sorted(requests, key=_age, reverse=True)}
+    others = []
+    for request in requests:
+        goal = goals[request.branch]
+        is_duplicate = request is not oldest[request.branch]
+        if is_duplicate and isinstance(goal, Propose):
+            goal = Drop("an earlier pull request has the same branch")
+        if not isinstance(goal, Propose):
+            others.append(_target_without_update(request, goal))
+    dropped = [t.request for t in others if t.request and t.record.status is Status.OBSOLETE]
+    replaced = [r for r in requests if not _keeps_versions(r, goals[r.branch])]
+    proposed = []
+    for branch, goal in goals.items():
+        if isinstance(goal, Propose):
+            present = oldest.get(branch)
+            predecessors = dropped if present else replaced
+            inherits_hold = any(map(_holds, predecessors))
+            proposed.append(_target_of_update(branch, present, goal, inherits_hold))
+    return [*sorted(proposed, key=lambda target: target.request is not None), *others]
+
+
+def _age(request: PullRequest) -> tuple[int, str]:
+    return len(request.id), request.id  # hosts count upwards
+
+
+def _keeps_versions(request: PullRequest, goal: Goal) -> bool:
+    return isinstance(goal, Propose) and goal.record.versions == read_record(request).versions
+
+
+def _holds(request: PullRequest) -> frozenset[Hold]:
+    """Return the ways in which people object to merging a pull request."""
+    record, holds = read_record(request), set()
+    if request.is_draft:
+        holds.add(Hold.DRAFT)
+    label_is_ours = record.status.label == LABELS[REVIEW] and Hold.LABEL not in record.holds
+    if LABELS[REVIEW] in request.labels and not label_is_ours:
+        holds.add(Hold.LABEL)
+    if not request.may_auto_merge:  # enabling it again lifts these
+        holds |= record.holds & {Hold.CANCELLED, Hold.INHERITED}
+        if request.was_cancelled and record.status.may_be_merging:
+            holds.add(Hold.CANCELLED)
+    return frozenset(holds)
+
+
+def _target_of_update(
+    branch: str, request: PullRequest | None, proposal: Propose, inherits_hold: bool
+) -> Target:
+    holds = _holds(request) if request else frozenset()
+    if inherits_hold:
+        holds |= {Hold.INHERITED}
+    notice = ""
+    if not proposal.is_clean:
+        status = Status.REVIEW
+    elif not proposal.merge_method:
+        status = Status.CLEAN
+    elif holds:
+        status = Status.CLEAN
+        why = " and ".join(text for hold, text in _HOLD_TEXTS.items() if hold in holds)
+        notice = f"this is not merged automatically, because {why}."
+    else:
+        status = Status.MERGING
+    record = proposal.record._replace(status=status, holds=holds)
+    return Target(branch, request, record, notice, proposal)
+
+
+def _target_without_update(request: PullRequest, goal: Pause | Drop | LeaveToPerson) -> Target:
+    record = read_record(request)
+    if isinstance(goal, Pause) and _is_overtaken(record, goal):
+        goal = Drop("the package has been updated in another way")
+    if isinstance(goal, Drop):
+        status, notice = Status.OBSOLETE, f"closed, because {goal.why}."
+    elif isinstance(goal, Pause):
+        status, notice = Status.PAUSED, f"paused: {goal.why}"
+    else:
+        status, notice = Status.EDITED, _EDITED
+    record = record._replace(status=status, holds=_holds(request))
+    return Target(request.branch, request, record, notice)
+
+
+def _is_overtaken(record: Record, pause: Pause) -> bool:
+    return bool(record.starts and pause.versions) and pause.versions.isdisjoint(record.starts)
+
+
+def _must_withdraw(target: Target) -> bool:
+    if not (target.request and target.request.may_auto_merge):
+        return False
+    if target.record.status is Status.MERGING:
+        return False
+    # A person's own auto-merge stays for as long as nothing about their decision has changed.
+    before = read_record(target.request)
+    is_unchanged = before.status is target.record.status and before.holds >= target.record.holds
+    is_pushed = target.proposal is not None and target.proposal.needs_push
+    return is_pushed or not is_unchanged or target.record.status is Status.OBSOLETE
+
+
+def _actions(target: Target, is_withdrawn: bool) -> Iterator[Action]:
+    branch, request, record, _, proposal = target
+    label = LABELS[REVIEW] if Hold.LABEL in record.holds else record.status.label
+    needs_label = record.status is not Status.OBSOLETE and not _has_only_label(request, label)
+    if request and needs_label and LABELS[REVIEW] in request.labels and label != LABELS[REVIEW]:
+        # Once the record says "clean", our own review label would look like a person's.
+        yield Action(Verb.LABEL, branch, request, value=label)
+        needs_label = False
+    if proposal and proposal.needs_push:
+        if request and is_withdrawn:
+            # The push may be refused, and our withdrawal must not look like a person's then.
+            paused = read_record(request)._replace(status=Status.PAUSED, holds=record.holds)
+            yield Action(Verb.EDIT, branch, request, _description(Target(branch, request, paused)))
+        yield Action(Verb.PUSH, branch, commit=proposal.commit)
+    description = _description(target)
+    was_edited = bool(proposal and proposal.needs_push and is_withdrawn)
+    if request is None:
+        yield Action(Verb.CREATE, branch, description=description)
+    elif was_edited or not _has_description(request, description):
+        yield Action(Verb.EDIT, branch, request, description)
+    if needs_label:  # a token may be allowed to open pull requests, but not to label them
+        yield Action(Verb.LABEL, branch, request, value=label, may_fail=True)
+    if record.status is Status.OBSOLETE:
+        yield Action(Verb.CLOSE, branch, request)
+    # GitLab ends auto-merge at a push.
+    stays_on = request and request.may_auto_merge and not (proposal and proposal.needs_push)
+    if proposal and record.status is Status.MERGING and not stays_on:
+        method = proposal.merge_method
+        yield Action(Verb.MERGE, branch, request, commit=proposal.commit, value=method)
+
+
+def _has_only_label(request: PullRequest | None, label: str) -> bool:
+    """A person adds the review label beside the clean one, which can stay."""
+    if request is None or label not in request.labels:
+        return False
+    return label == LABELS[REVIEW] or LABELS[REVIEW] not in request.labels
+
+
+def _description(target: Target) -> Description:
+    request = target.request
+    if target.proposal:
+        base, title, text = target.proposal.description
+        title = title_for(request, title) if request else title
+    else:
+        assert request
+        base, title, text = request.base, request.title, without_record(request.body)
+    return Description(base, title, with_record(with_notice(text, target.notice), target.record))
+
+
+def _has_description(request: PullRequest, wanted: Description) -> bool:
+    has_body = request.body.split() == wanted.body.split()  # hosts normalize white space
+    return has_body and request.title == wanted.title and wanted.base in ("", request.base)

@@ -1,0 +1,219 @@
+"""What we record in the hidden lines of a pull request's description.
+
+    <!-- pkgupdate-state: v=1 status=merging holds=label job=… packages=… from=… -->
+    <!-- pkgupdate-versions: KEY KEY -->
+
+The host is the only store. Releases before 0.5 wrote only the second line. Names and versions are
+hashed, so that none of them can end the comment.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterable, Sequence
+from enum import StrEnum
+from posixpath import join, normpath
+from typing import Final, NamedTuple
+
+from pkgupdate.bot.hosts.host import LABELS, PullRequest
+from pkgupdate.git.commit import commit_title
+from pkgupdate.report.report import PackageLine, Report, with_reason
+from pkgupdate.verdict.decide import CLEAN, REVIEW
+from pkgupdate.verdict.reasons import ReasonName
+
+RETRY: Final = "[retry]"
+"""In the title of a closed pull request, asks for its update again."""
+_FORMAT: Final = "1"
+_VERSIONS: Final = re.compile(r"^<!-- pkgupdate-versions: ([0-9a-f ]+) -->\s*$", re.MULTILINE)
+_STATE: Final = re.compile(r"^<!-- pkgupdate-state: ([\w=, -]+) -->\s*$", re.MULTILINE)
+_REVERTED: Final = "an update from this version was merged before, and then reverted"
+
+
+class Status(StrEnum):
+    """What the last run made of a pull request."""
+
+    UNKNOWN = "unknown"
+    """It is from an earlier release, or someone rewrote its description."""
+    MERGING = "merging"
+    CLEAN = "clean"
+    """It is clean, but we do not merge it."""
+    REVIEW = "review"
+    EDITED = "edited"
+    PAUSED = "paused"
+    OBSOLETE = "obsolete"
+
+    @property
+    def label(self) -> str:
+        """The label that we give it."""
+        is_clean = self in (Status.UNKNOWN, Status.MERGING, Status.CLEAN)
+        return LABELS[CLEAN if is_clean else REVIEW]
+
+    @property
+    def may_be_merging(self) -> bool:
+        """Whether we may have enabled its auto-merge. If not, only a person can have."""
+        return self in (Status.UNKNOWN, Status.MERGING)
+
+
+class Hold(StrEnum):
+    """How a person objects to auto-merge."""
+
+    DRAFT = "draft"
+    LABEL = "label"
+    CANCELLED = "cancelled"
+    INHERITED = "inherited"
+    """They objected to the pull request that this one replaces."""
+
+
+class Record(NamedTuple):
+    """The hidden lines.
+
+    job: the key of the job's `branch` option; empty in a fleet.
+    packages: the key of each package. versions: the key of each package's update.
+    starts: the key of each version that the update leaves, including those of subpackages.
+    """
+
+    status: Status = Status.UNKNOWN
+    holds: frozenset[Hold] = frozenset()
+    job: str = ""
+    packages: tuple[str, ...] = ()
+    starts: tuple[str, ...] = ()
+    versions: tuple[str, ...] = ()
+
+
+def key_of(*words: str) -> str:
+    """Return the form in which a name or a version is recorded."""
+    return hashlib.sha256("\0".join(words).encode("utf-8", "surrogateescape")).hexdigest()[:12]
+
+
+def folder_key(folder: str, *words: str) -> str:
+    """Return the key of a package, or of one of its versions. The root is empty or `.`."""
+    return key_of(normpath(folder), *words)
+
+
+def record_of(reports: Sequence[Report], job: str = "") -> Record:
+    """Return the record of a pull request for these updates."""
+    return Record(
+        job=job,
+        packages=tuple(folder_key(report.directory) for report in reports),
+        starts=tuple(key for report in reports for key in _start_keys(report)),
+        versions=tuple(_update_key(report, _moved_subpackages(report)) for report in reports),
+    )
+
+
+def read_record(request: PullRequest) -> Record:
+    """Read the hidden lines. The last ones count, since upstream's text precedes them."""
+    versions = tuple("".join(_VERSIONS.findall(request.body)[-1:]).split())
+    words = "".join(_STATE.findall(request.body)[-1:]).split()
+    fields = {name: value for name, _, value in (word.partition("=") for word in words)}
+    if fields.get("v") != _FORMAT or fields.get("status") not in tuple(Status):
+        return Record(_status_without_record(request), versions=versions)
+
+    def values(name: str) -> tuple[str, ...]:
+        return tuple(filter(None, fields.get(name, "").split(",")))
+
+    holds = frozenset(hold for hold in Hold if hold in values("holds"))
+    job = fields.get("job", "")
+    return Record(
+        Status(fields["status"]), holds, job, values("packages"), values("from"), versions
+    )
+
+
+def _status_without_record(request: PullRequest) -> Status:
+    """Earlier releases labelled a pull request only after they had withdrawn auto-merge."""
+    needed_review = "\n**Verdict: review.**" in f"\n{request.body}"
+    return Status.REVIEW if needed_review and LABELS[REVIEW] in request.labels else Status.UNKNOWN
+
+
+def with_record(text: str, record: Record) -> str:
+    """Append the hidden lines to a description."""
+    fields = {
+        "v": _FORMAT,
+        "status": record.status.value,
+        "holds": ",".join(sorted(record.holds)),
+        "job": record.job,
+        "packages": ",".join(record.packages),
+        "from": ",".join(record.starts),
+    }
+    state = " ".join(f"{name}={value}" for name, value in fields.items() if value)
+    versions = f"<!-- pkgupdate-versions: {' '.join(record.versions)} -->\n"
+    return f"{text.rstrip()}\n\n<!-- pkgupdate-state: {state} -->\n" + (
+        versions if record.versions else ""
+    )
+
+
+def without_record(body: str) -> str:
+    """Return the visible part of a description."""
+    return _STATE.sub("", _VERSIONS.sub("", body)).rstrip()
+
+
+def declining_request(requests: Iterable[PullRequest], report: Report) -> PullRequest | None:
+    """Return the pull request for exactly this update that a person closed without a merge."""
+    same = [request for request in requests if _proposes(request, report)]
+    if any(request.state == "open" for request in same):
+        return None
+    for request in same:
+        is_closed_by_us = read_record(request).status is Status.OBSOLETE
+        if request.state == "closed" and not is_closed_by_us and RETRY not in request.title:
+            return request
+    return None
+
+
+def with_revert_noted(requests: Iterable[PullRequest], report: Report) -> Report:
+    """Add the fact that a package is back at a version that a merged update had left.
+
+    Any later version brings back what was reverted. The fact ends when the package moves on.
+    """
+    if any(request.state == "merged" and _has_same_start(request, report) for request in requests):
+        return with_reason(report, ReasonName.REVERTED, _REVERTED)
+    return report
+
+
+def _has_same_start(request: PullRequest, report: Report) -> bool:
+    if starts := read_record(request).starts:
+        return not set(starts).isdisjoint(_start_keys(report))
+    from_this_version, has_versions, _ = commit_title([report]).rpartition(" to ")
+    is_in_title = " from " in from_this_version and request.title.startswith(
+        from_this_version + has_versions
+    )
+    return is_in_title or _proposes(request, report)
+
+
+def _proposes(request: PullRequest, report: Report) -> bool:
+    record, subpackages = read_record(request), _moved_subpackages(report)
+    if not record.versions:  # someone rewrote the description
+        return _moves(report.packages[0]) and request.title == commit_title([report])
+    if _update_key(report, subpackages) in record.versions:
+        return True
+    # The keys of earlier releases leave out subpackages, but their descriptions name the commits.
+    is_earlier_key = not record.packages and _update_key(report, []) in record.versions
+    return is_earlier_key and all(line.to_commit[:7] in request.body for line in subpackages)
+
+
+def _moves(line: PackageLine) -> bool:
+    return (line.from_ref, line.from_commit) != (line.to_ref, line.to_commit)
+
+
+def _moved_subpackages(report: Report) -> list[PackageLine]:
+    return list(filter(_moves, report.packages[1:]))
+
+
+def _old_and_new(line: PackageLine) -> tuple[str, str]:
+    # A branch keeps its name, so each of its commits is another version.
+    if line.from_ref == line.to_ref:
+        return line.from_commit, line.to_commit
+    return line.from_ref, line.to_ref
+
+
+def _update_key(report: Report, subpackages: Iterable[PackageLine]) -> str:
+    words = [report.directory, _old_and_new(report.packages[0])[1]]
+    for line in subpackages:
+        words += [line.directory, _old_and_new(line)[1]]
+    return key_of(*words)
+
+
+def _start_keys(report: Report) -> list[str]:
+    return [
+        folder_key(join(report.directory, line.directory), _old_and_new(line)[0])
+        for line in filter(_moves, report.packages)
+    ]
