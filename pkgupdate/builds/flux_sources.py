@@ -15,26 +15,32 @@ from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.regex import regex
 
-_WHOLE_FOLDER: Final = regex(r"@(?P<alias>[^/]+)/(?P<folder>(?:[^*?\[{]+/)?)\*\*")
+_FOLDER: Final = r"@(?P<alias>[^/]+)/(?P<folder>(?:[^*?\[{]+/)?)"
+_FIXED_FOLDER: Final = regex(_FOLDER)
+_WHOLE_FOLDER: Final = regex(rf"{_FOLDER}\*\*")
 
 
 class GitFolder(NamedTuple):
-    """A folder of the repository at `url`, which is empty if unknown."""
+    """A folder of the repository at `url`, which is empty if unknown.
+
+    ignore: the GitRepository's patterns of files to leave out.
+    """
 
     url: str
     path: str
+    ignore: str = ""
 
 
 class FluxSources:
     """The GitRepositories and ArtifactGenerators among some resources."""
 
     def __init__(self, resources: Sequence[Manifest]) -> None:
-        self._git_urls: dict[str, str] = {}
+        self._git_specs: dict[str, Any] = {}
         self._generators: list[Manifest] = []
         for resource in resources:
             resource_type = resource.group, resource.kind
             if resource_type == ("source.toolkit.fluxcd.io", "GitRepository"):
-                self._git_urls[resource.name] = str(value_at_path(resource.data, "spec.url") or "")
+                self._git_specs[resource.name] = value_at_path(resource.data, "spec")
             elif resource_type == ("source.extensions.fluxcd.io", "ArtifactGenerator"):
                 self._generators.append(resource)
 
@@ -52,10 +58,23 @@ class FluxSources:
         ((generator, artifact),) = artifacts
         return self._copied_from(generator, artifact, path)
 
+    def possible_origins(self, kustomization: Manifest) -> Iterator[GitFolder]:
+        """Yield each Git folder from which files are copied into a Kustomization's artifact."""
+        reference = value_at_path(kustomization.data, "spec.sourceRef")
+        if value_at_path(reference, "kind") != "ExternalArtifact":
+            return
+        for generator, artifact in self._artifacts(value_at_path(reference, "name")):
+            for pattern in field_values(artifact, "copy.*.from"):
+                if origin := _FIXED_FOLDER.match(str(pattern)):
+                    folder = origin["folder"].rstrip("/")
+                    yield from filter(None, [self._by_alias(generator, origin["alias"], folder)])
+
     def _in_git(self, source: Any, path: str) -> GitFolder | None:
         if value_at_path(source, "kind") != "GitRepository":
             return None
-        return GitFolder(self._git_urls.get(str(value_at_path(source, "name")), ""), path)
+        spec = self._git_specs.get(str(value_at_path(source, "name")))
+        url, ignore = (str(value_at_path(spec, key) or "") for key in ("url", "ignore"))
+        return GitFolder(url, path, ignore)
 
     def _artifacts(self, name: object) -> Iterator[tuple[Manifest, Any]]:
         for generator in self._generators:
@@ -77,7 +96,10 @@ class FluxSources:
         if not origin or not is_below(f"{path}/", destination):
             return None
         folder = origin["folder"] + path.removeprefix(destination).lstrip("/")
+        return self._by_alias(generator, origin["alias"], folder)
+
+    def _by_alias(self, generator: Manifest, alias: str, folder: str) -> GitFolder | None:
         for source in field_values(generator.data, "spec.sources.*"):
-            if value_at_path(source, "alias") == origin["alias"]:
+            if value_at_path(source, "alias") == alias:
                 return self._in_git(source, folder)
         return None

@@ -73,6 +73,6 @@ def with_gitops_files(
         return users
     from pkgupdate.builds.gitops import GitOpsOverlays
 
-    overlays = GitOpsOverlays(files, paths, remote_urls)
-    folders = users.folders + overlays.folders_using(package, users.folders, users.after)
+    overlays = GitOpsOverlays(package, files, paths, remote_urls)
+    folders = users.folders + overlays.folders_using(users.folders, users.after)
     return Users(folders, overlays.reader(users.before), overlays.reader(users.after))

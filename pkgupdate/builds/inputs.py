@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, Final
 
-from pkgupdate.builds.usage import Reader, RepositoryFile
+from pkgupdate.builds.usage import DeployerBuild, Reader, RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.package.model.kustomization import (
     Kustomization,
@@ -53,6 +53,7 @@ class BuildInputs:
     is_component: bool = False
     kustomization: str = ""
     changes_resources: bool = False
+    deployer: DeployerBuild = field(default_factory=DeployerBuild)
 
     @property
     def non_resource_files(self) -> set[str]:
@@ -64,6 +65,9 @@ def find_build_inputs(folder: str, read: Reader) -> BuildInputs:
     """Follow the references of the kustomization in a folder."""
     collector = _InputCollector(BuildInputs(folder), read)
     collector.add_folder(folder, None)
+    if generated := collector.inputs.files.get(f"{folder}/kustomization.yaml"):
+        collector.inputs.deployer = generated.deployer
+        collector.inputs.obstacle = generated.deployer.obstacle or collector.inputs.obstacle
     return collector.inputs
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import posixpath
 import re
 import shutil
 import subprocess
@@ -18,7 +19,7 @@ from typing import Final, NamedTuple
 from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.document.stream import Stream
-from pkgupdate.secrets.printable import sanitize_program_output
+from pkgupdate.secrets.printable import printable, sanitize_program_output
 from pkgupdate.util.regex import regex
 from pkgupdate.util.scratch import scratch_folder
 
@@ -96,13 +97,13 @@ class Builder:
         """Build a kustomization. Raises BuildSkipped."""
         if inputs.obstacle:
             raise BuildSkipped(inputs.obstacle)
+        if inputs.deployer.refusal:
+            return BuildOutput(error=printable(inputs.deployer.refusal))
         if time.monotonic() > self._deadline:
             raise BuildSkipped(f"the limit of {SECONDS_IN_TOTAL} seconds for all builds is reached")
         options = ("--load-restrictor=LoadRestrictionsNone",) if is_unrestricted else ()
         try:
-            output = _run_kustomize(
-                (*self.command, *options), inputs.folder, tuple(inputs.files.items())
-            )
+            output = _run_kustomize((*self.command, *options), *_folder_and_files(inputs))
         except subprocess.TimeoutExpired:
             raise BuildSkipped(f"takes more than {SECONDS_PER_BUILD} seconds") from None
         except OSError as error:
@@ -110,6 +111,16 @@ class Builder:
         if _DENIED.search(output.error):
             raise BuildSkipped("references a remote address")
         return BuildOutput(error=_error_message(output.error, inputs)) if output.error else output
+
+
+def _folder_and_files(inputs: BuildInputs) -> tuple[str, Sequence[tuple[str, RepositoryFile]]]:
+    """Return what to build. Flux and Argo CD build the kustomization that they have edited."""
+    path, content = inputs.deployer.edited_path, inputs.deployer.edited_content
+    # Behind a symlink, the path is not among the files. The generated overlay is close enough.
+    folder = posixpath.dirname(path)
+    if not path or not (path in inputs.files and folder in inputs.folders):
+        return inputs.folder, tuple(inputs.files.items())
+    return folder, tuple((inputs.files | {path: RepositoryFile(content)}).items())
 
 
 @lru_cache(maxsize=128)  # prompts, reviews and walks plan the same files repeatedly

@@ -25,6 +25,19 @@ _PATH: Final = regex(r"\x00(?:\? |[^\t\x00]*\t)([^\x00]+)")
 _UNTRACKED: Final = regex(r"\x00\? ([^\x00]+)")
 
 
+class DeployerBuild(NamedTuple):
+    """How the build of a Flux or Argo CD resource differs from that of its generated overlay.
+
+    refusal: why the tool would fail. obstacle: why we cannot build it.
+    edited_path, edited_content: the kustomization that it edits, and builds instead.
+    """
+
+    refusal: str = ""
+    obstacle: str = ""
+    edited_path: str = ""
+    edited_content: bytes = b""
+
+
 class RepositoryFile(NamedTuple):
     """A file's content, or a symlink's target.
 
@@ -34,6 +47,7 @@ class RepositoryFile(NamedTuple):
     content: bytes
     is_link: bool = False
     generated_from: str = ""
+    deployer: DeployerBuild = DeployerBuild()
 
 
 Reader = Callable[[str], RepositoryFile | None]

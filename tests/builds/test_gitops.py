@@ -1,10 +1,17 @@
 """Flux and Argo CD resources, and overlays behind symlinks, are built like other overlays."""
 
 import json
+import subprocess
+from functools import partial
 from pathlib import Path
 
 import pytest
 
+from pkgupdate.builds.gitops import GitOpsOverlays
+from pkgupdate.builds.inputs import find_build_inputs
+from pkgupdate.builds.kustomize import Builder
+from pkgupdate.builds.usage import disk_reader
+from tests.support.conda_programs import program
 from tests.support.example import git
 from tests.support.forks import config_map
 
@@ -205,4 +212,171 @@ def test_patch_is_followed_through_an_artifact_generator(site, path, generators)
 )
 def test_artifact_that_is_not_a_copy_of_one_folder_is_not_built(site, generators):
     site.prepare(BASE, NEW_TAG, flux("./", "ExternalArtifact") | generators)
+    assert builds(site) == {"base": "changed"}
+
+
+def reasons(site):
+    return {reason["name"] for reason in site.report()["verdict"]["reasons"]}
+
+
+IN_SHOP = {"web.yaml": WEB.replace("name: web\n", "name: web\n  namespace: shop\n")}
+SHOP_PATCHES = [{"target": PATCHES[0]["target"] | {"namespace": "shop"}, "patch": SCALE}]
+
+
+@pytest.mark.parametrize("deployer", [flux, argo])
+def test_patches_run_before_the_packages_own_namespace(site, deployer):
+    upstream = PLAIN | {"kustomization.yaml": "namespace: shop\nresources: [web.yaml]\n"}
+    site.prepare(BASE | IN_SHOP, upstream, deployer(patches=SHOP_PATCHES))
+    assert lost_overrides(site, "prod/app.yaml#app") == ["spec.replicas"]
+
+
+OWN_EDITS = """\
+namePrefix: own-
+commonLabels: {own: label}
+images: [{name: example.com/web, newName: cdn.example.com/web, newTag: own}]
+replicas: [{name: web, count: 2}]
+resources: [web.yaml]
+"""
+
+
+@pytest.mark.parametrize(
+    ("options", "command"),
+    [
+        ({"namePrefix": "a-"}, "set nameprefix a-"),
+        ({"images": ["example.com/web:3"]}, "set image example.com/web:3"),
+        ({"images": ["example.com/web=*:3"]}, "set image example.com/web=*:3"),
+        ({"images": ["example.com/web=m/web:*"]}, "set image example.com/web=m/web:*"),
+        ({"replicas": [{"name": "web", "count": "3"}]}, "set replicas web=3"),
+        ({"commonLabels": {"a": "b"}}, "add label a:b"),
+        (
+            {"commonLabels": {"a": "b"}, "labelWithoutSelector": True},
+            "add label --without-selector a:b",
+        ),
+    ],
+)
+@pytest.mark.usefixtures("processes")
+def test_argo_build_is_that_of_kustomize_edit(tmp_path, options, command):
+    files = {"base/web.yaml": WEB, "base/kustomization.yaml": OWN_EDITS} | argo(**options)
+    for path, text in files.items():
+        (tmp_path / path).parent.mkdir(exist_ok=True)
+        (tmp_path / path).write_text(text)
+    read = GitOpsOverlays("base", ["prod/app.yaml"], files, list).reader(disk_reader(tmp_path))
+    builder = Builder()
+    builder.command = (program("kustomize"), "build")
+    ours = builder.build(find_build_inputs("prod/app.yaml#app", read), is_unrestricted=False)
+    kustomize = partial(subprocess.check_output, cwd=tmp_path / "base", text=True)
+    kustomize([program("kustomize"), "edit", *command.split()])
+    assert [document.text for document in ours.documents] == [kustomize(builder.command)]
+
+
+SETTINGS = {"settings.yaml": "logLevel: info\n"}
+KUSTOMIZATION = {
+    "kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n"
+    "resources: [web.yaml]\n"
+}
+RECURSE = {"recurse": True}
+
+
+def git_source(ignore):
+    spec = {"url": URL, "ignore": ignore}
+    return {"source.yaml": resource("source.toolkit.fluxcd.io/v1", "GitRepository", spec)}
+
+
+@pytest.mark.parametrize(
+    ("added", "local", "is_refused"),
+    [
+        (SETTINGS, flux(), True),
+        ({"empty.yaml": "# nothing\n"}, flux(), False),
+        ({".github/ci.yaml": "on: push\n"}, flux(), False),
+        (SETTINGS, flux() | {".sourceignore": "settings.*\n"}, False),
+        (SETTINGS, flux() | {"base/.sourceignore": "/settings.yaml\n"}, False),
+        (SETTINGS, flux() | {"prod/.sourceignore": "settings.yaml\n"}, True),
+        (SETTINGS, flux() | git_source("/base/settings.yaml"), False),
+        (SETTINGS, argo(), False),
+        ({"new.yaml": NEW_FILE["new.yaml"] + "---\na: b\n"}, argo(), True),
+        (KUSTOMIZATION, argo(directory=RECURSE), True),
+        (KUSTOMIZATION, argo(directory={"exclude": "{kustomization,other}.yaml"}), False),
+        (KUSTOMIZATION, argo(directory={"recurse": False}), False),
+        ({".argocd-source.yaml": "kustomize: [\n"}, argo(), True),
+    ],
+)
+def test_folder_that_the_deployer_would_refuse_fails_the_build(site, added, local, is_refused):
+    site.prepare(PLAIN, NEW_TAG | added, local)
+    assert builds(site) == {"prod/app.yaml#app": "failed" if is_refused else "changed"}
+
+
+MOVED_IMAGE = {"web.yaml": WEB.replace("com/web:1", "com/server:2")}
+PIN = {"images": ["example.com/web=mirror.example.com/web:1"]}
+
+
+@pytest.mark.parametrize("name", [".argocd-source.yaml", ".argocd-source-app.yaml"])
+def test_override_in_an_argo_source_file_is_checked(site, name):
+    site.prepare(BASE, MOVED_IMAGE, argo() | {f"base/{name}": json.dumps({"kustomize": PIN})})
+    (path,) = lost_overrides(site, "prod/app.yaml#app")
+    assert path.endswith(".image")
+
+
+def application_set(generator, path="base", spec=None, **source):
+    source = {"repoURL": URL, "path": path, **source}
+    template = {"metadata": {"name": "{{name}}"}, "spec": {"source": source}}
+    spec = {"generators": [generator], "template": template, **(spec or {})}
+    return {"prod/app.yaml": resource("argoproj.io/v1alpha1", "ApplicationSet", spec)}
+
+
+CLUSTERS = {"clusters": {}}
+TEMPLATED_PIN = {"images": ["example.com/web={{ .mirror }}/web:1"]}
+
+
+@pytest.mark.parametrize(
+    "local",
+    [
+        application_set(CLUSTERS, kustomize=PIN),
+        application_set({"git": {"directories": [{"path": "*"}]}}, "{{path}}", kustomize=PIN),
+        application_set({"list": {"elements": [{"mirror": "m"}] * 2}}, kustomize=TEMPLATED_PIN),
+    ],
+    ids=["clusters", "directories", "list"],
+)
+def test_application_set_with_known_overrides_is_built(site, local):
+    site.prepare(BASE, MOVED_IMAGE, local)
+    (path,) = lost_overrides(site, "prod/app.yaml#app")
+    assert path.endswith(".image")
+
+
+def broken(local):
+    return {path: f"{text}\tprune: true\n" for path, text in local.items()}
+
+
+@pytest.mark.parametrize("package", [BASE, PLAIN], ids=["kustomization", "plain"])
+@pytest.mark.parametrize(
+    "local",
+    [
+        application_set(CLUSTERS, kustomize=TEMPLATED_PIN),
+        application_set(CLUSTERS, "{{folder}}", kustomize=PIN),
+        application_set(CLUSTERS, spec={"templatePatch": "spec: {source: {kustomize: {}}}"}),
+        application_set(CLUSTERS, plugin={"name": "envsubst"}),
+        flux("./${DIR}", patches=PATCHES),
+        flux("./", "ExternalArtifact", patches=PATCHES) | generator(("base/*.yaml", "")),
+        broken(flux()),
+    ],
+    ids=["parameter", "path", "patch", "plugin", "variable", "artifact", "invalid"],
+)
+def test_deployer_that_may_use_the_package_but_is_not_built_needs_a_review(site, package, local):
+    site.prepare(package, NEW_TAG, local)
+    assert builds(site)["prod/app.yaml#app"] == "skipped"
+    assert "not-checked" in reasons(site)
+
+
+@pytest.mark.parametrize(
+    "local",
+    [
+        application_set(CLUSTERS),
+        application_set(CLUSTERS, "{{folder}}"),
+        application_set(CLUSTERS, "other/{{folder}}", kustomize=TEMPLATED_PIN),
+        application_set({"git": {"directories": [{"path": "x/*"}]}}, "{{path}}", kustomize=PIN),
+        broken(flux("./other")),
+    ],
+    ids=["no-override", "any-path", "other-path", "other-directories", "invalid"],
+)
+def test_deployer_that_cannot_change_the_package_is_no_reason(site, local):
+    site.prepare(BASE, NEW_TAG, local)
     assert builds(site) == {"base": "changed"}

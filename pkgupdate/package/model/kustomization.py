@@ -87,15 +87,6 @@ class Kustomization(NamedTuple):
                 labels.update(labels_at_path(entry, "pairs"))
         return labels
 
-    @property
-    def new_image_names(self) -> dict[str, str]:
-        """The images that it renames, with their new names."""
-        names = {}
-        for entry in field_values(self.data, "images.*"):
-            if new_name := value_at_path(entry, "newName"):
-                names[str(value_at_path(entry, "name"))] = str(new_name)
-        return names
-
     def listed_paths(self) -> Iterator[str]:
         """Yield every file and folder that it references."""
         for reference in path_references(self.data):

@@ -1,0 +1,205 @@
+"""Read an Argo CD Application.
+
+The cited functions are in reposerver/repository/repository.go of Argo CD, unless a file is named.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from fnmatch import fnmatchcase
+from functools import partial
+from typing import Any, Final
+
+from pkgupdate.builds.gitops_deployer import (
+    ANY_TEXT,
+    Deployer,
+    Listing,
+    Repository,
+    existing_components,
+    folder_in_repository,
+    known_url,
+    unbuilt_deployer,
+)
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.references.fields import field_values, value_at_path
+from pkgupdate.references.index import Manifest
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.regex import regex
+
+SOURCE_FILE: Final = ".argocd-source"
+OVERRIDING_TYPES: Final = ("kustomize", "helm", "plugin")
+_FIELDS: Final = (
+    *("namePrefix", "nameSuffix", "namespace", "patches", "replicas"),
+    *("components", "commonAnnotations"),
+)
+_IMAGE: Final = regex(
+    r"(?:(?P<old>[^=]+)=)?(?P<name>[^@]+?)(?::(?P<tag>[^:/@]+))?(?:@(?P<digest>.+))?"
+)
+_ALTERNATIVES: Final = regex(r"\{([^{}]*)\}")
+_SKIP_MARKER: Final = "+argocd:skip-file-rendering"
+_RESOURCE_WORDS: Final = ("apiVersion:", "kind:", "metadata:")
+
+
+def application_deployers(resource: Manifest, repository: Repository) -> Iterator[Deployer]:
+    """Yield a deployer for each Git source of an Application."""
+    if (resource.group, resource.kind) == ("argoproj.io", "Application"):
+        for source in sources_of(resource.data):
+            yield from source_deployers(resource, resource.name, source, repository)
+
+
+def sources_of(application: Any) -> list[dict[str, Any]]:
+    """Follow `ApplicationSpec.GetSources`: `source` counts only if there are no `sources`."""
+    sources = field_values(application, "spec.sources.*")
+    return [s for s in sources or field_values(application, "spec.source") if _has_path(s)]
+
+
+def _has_path(source: Any) -> bool:
+    return bool(value_at_path(source, "path"))
+
+
+def source_deployers(
+    resource: Manifest, name: str, source: dict[str, Any], repository: Repository
+) -> Iterator[Deployer]:
+    """Yield the deployer of one source of the Application `name`, if it has one."""
+    path, url = folder_in_repository(source["path"]), known_url(source.get("repoURL"))
+    if path is None:
+        return
+    if ANY_TEXT in path:
+        if any(map(source.get, OVERRIDING_TYPES)):
+            yield unbuilt_deployer(resource, url, path, "its path has a variable")
+        return
+    deployer = Deployer(resource.file, name, url, path, {})
+    # `InstanceName` in types.go: outside Argo CD's own namespace, the name includes the namespace.
+    for suffix in ("", f"-{name}", f"-{resource.namespace}_{name}"):
+        file = path_in(path, f"{SOURCE_FILE}{suffix}.yaml")
+        # `mergeSourceParameters` applies the files as JSON merge patches.
+        for document in split_manifests(file, repository.text(file))[:1]:
+            if isinstance(document.data, dict):
+                source = _merge_patch(source, document.data)
+            elif not document.part.is_empty:
+                yield _refusing(deployer, f"Argo CD cannot read {file}")
+                return
+    yield _by_source_type(deployer, source, repository)
+
+
+def _merge_patch(data: Any, patch: Any) -> Any:
+    if not isinstance(patch, dict):
+        return patch
+    merged = dict(data) if isinstance(data, dict) else {}
+    for key, value in patch.items():
+        merged[key] = _merge_patch(merged.get(key), value)
+    return {key: value for key, value in merged.items() if value is not None}
+
+
+def _refusing(deployer: Deployer, refusal: str) -> Deployer:
+    return deployer._replace(scan=partial(Listing, [deployer.path], refusal))
+
+
+def _by_source_type(deployer: Deployer, source: dict[str, Any], repository: Repository) -> Deployer:
+    """Follow `GetAppSourceType`. `NormalizeSource` in util/argo/argo.go drops empty options."""
+    types = [key for key in ("kustomize", "helm", "directory") if _is_set(source.get(key))]
+    types += ["plugin"] if source.get("plugin") is not None else []
+    if len(types) > 1:
+        return _refusing(deployer, f"Argo CD allows only one of {' and '.join(types)}")
+    has_kustomization = repository.has_kustomization(deployer.path)
+    if not types and has_kustomization:
+        return deployer
+    is_chart = not types and repository.read(path_in(deployer.path, "Chart.yaml"))
+    if is_chart or types in (["helm"], ["plugin"]):
+        return deployer._replace(obstacle="needs Helm or a plugin", is_recursive=True)
+    if types != ["kustomize"]:
+        options = source.get("directory")
+        scan = partial(_scan, deployer.path, options, repository)
+        return deployer._replace(scan=scan, is_recursive=bool(value_at_path(options, "recurse")))
+    if not has_kustomization:
+        return _refusing(deployer, f"{deployer.path or '.'} has no kustomization for Argo CD")
+    return deployer._replace(edits=_edits(source["kustomize"], deployer.path, repository))
+
+
+def _is_set(options: Any) -> bool:
+    if isinstance(options, dict):
+        return any(map(_is_set, options.values()))
+    return bool(options)
+
+
+def _edits(options: Any, folder: str, repository: Repository) -> dict[str, Any]:
+    """Follow `kustomize.Build` in util/kustomize/kustomize.go."""
+    if not isinstance(options, dict):
+        return {}
+    edits = {field: options[field] for field in _FIELDS if options.get(field)}
+    if "replicas" in edits:  # Argo CD also takes the count as a string
+        edits["replicas"] = list(map(_with_integer_count, field_values(options, "replicas.*")))
+    if options.get("ignoreMissingComponents") and "components" in edits:
+        names = field_values(edits, "components.*")
+        edits["components"] = existing_components(names, folder, repository)
+    if pairs := options.get("commonLabels"):
+        if options.get("labelWithoutSelector"):
+            in_templates = bool(options.get("labelIncludeTemplates"))
+            edits["labels"] = [{"pairs": pairs, "includeTemplates": in_templates}]
+        else:
+            edits["commonLabels"] = pairs
+    for text in field_values(options, "images.*"):
+        if match := _IMAGE.fullmatch(str(text)):
+            image = {
+                "name": match["old"] or match["name"],
+                "newName": match["name"] if match["old"] else None,
+                "newTag": match["tag"],
+                "digest": match["digest"],
+            }
+            edits.setdefault("images", []).append({k: v for k, v in image.items() if v})
+    return edits
+
+
+def _with_integer_count(entry: Any) -> Any:
+    count = str(value_at_path(entry, "count"))
+    return entry | {"count": int(count)} if count.isdecimal() else entry
+
+
+def _scan(folder: str, options: Any, repository: Repository) -> Listing:
+    """Follow `findManifests` and `getPotentiallyValidManifestFile`."""
+    include, exclude = (str(value_at_path(options, key) or "") for key in ("include", "exclude"))
+    listed, refusal, obstacle = [], "", ""
+    for path in repository.files_below(folder):
+        inner = path.removeprefix(path_in(folder, ""))
+        if "/" in inner and not value_at_path(options, "recurse"):
+            continue
+        if not path.endswith((*MANIFEST_SUFFIXES, ".jsonnet")):
+            continue
+        if _matches(inner, exclude) or not _matches(inner, include or "*"):
+            continue
+        file, text = repository.read(path), repository.text(path)
+        if _SKIP_MARKER in text:
+            continue
+        if path.endswith(".jsonnet"):
+            obstacle = "needs Jsonnet"
+        elif file and not file.is_link:
+            documents = [m for m in split_manifests(path, text) if not m.part.is_empty]
+            problem = _problem(documents, text)
+            refusal = refusal or (problem and f"Argo CD reads {path} as a manifest, but {problem}")
+            if not problem and not (documents and documents[0].name):
+                continue
+        listed.append(path)
+    return Listing(listed, refusal, obstacle)
+
+
+def _matches(path: str, pattern: str) -> bool:
+    """Follow `Match` in util/glob/glob.go, where `*` also matches a slash."""
+    if choice := _ALTERNATIVES.search(pattern):
+        head, tail = pattern[: choice.start()], pattern[choice.end() :]
+        return any(_matches(path, head + one + tail) for one in choice[1].split(","))
+    return fnmatchcase(path, pattern)
+
+
+def _problem(documents: list[Manifest], text: str) -> str:
+    """Follow `getObjsFromYAMLOrJSON`, which skips a file only if it looks unrelated."""
+    for index, document in enumerate(documents):
+        if not document.kind:
+            looks_like_resource = index > 0 or all(word in text for word in _RESOURCE_WORDS)
+            return "it has a document that is no resource" if looks_like_resource else ""
+        if document.group == "kustomize.config.k8s.io":
+            return "it is a kustomization, which a `directory` source does not build"
+        is_named = document.name or value_at_path(document.data, "metadata.generateName")
+        if not is_named and not document.kind.endswith("List"):
+            return f"its {document.kind} has no name"
+    return ""
