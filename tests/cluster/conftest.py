@@ -39,8 +39,9 @@ class ApiServer:
             f"--cache-dir={certificate.parent}/kubectl",
         ]
 
-    def request(self, method, path, body=None, media="json"):
+    def request(self, method, path, body=None, media="json", user=""):
         headers = {"Authorization": f"Bearer {self._token}", "Content-Type": f"application/{media}"}
+        headers |= {"Impersonate-User": user} if user else {}
         self.connection.request(method, path, body and json.dumps(body), headers)
         response = self.connection.getresponse()
         self.answer = answer = json.loads(response.read())

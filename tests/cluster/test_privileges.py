@@ -24,6 +24,7 @@ ROLES = f"/apis/{RBAC}/v1"
 REVIEWS = "/apis/authorization.k8s.io/v1"
 ACCOUNT = "system:serviceaccount:shop:"
 ANONYMOUS, ANYBODY = "system:anonymous", "anybody"
+SCOPES = ["shop", "kube-system", ""]
 OTHER_USERS = ["alice", "viewer", f"{ACCOUNT}default", ANONYMOUS, ANYBODY]
 
 
@@ -50,9 +51,7 @@ class Cluster:
         namespaces = [resource("Namespace", level, None, {ENFORCE: level}) for level in LEVELS]
         for namespace in (*namespaces, resource("Namespace", "shop", None)):
             self._call("POST", "/api/v1/namespaces", namespace)
-        user = {"kind": "User", "name": "marker"}
-        self._put(binding("marker", "marker", user))
-        self._put(binding("marker", "marker", user, namespace="shop", kind="Role"))
+        self._put(binding("own-rules", "system:basic-user", {"kind": "User", "name": ANONYMOUS}))
         self._put(binding("viewer", "view", {"kind": "User", "name": "viewer"}))
 
     def _call(self, method, path, body=None, **options):
@@ -106,6 +105,12 @@ class Cluster:
         answer = self._call("POST", f"{REVIEWS}/subjectaccessreviews", {"spec": spec})
         return answer["status"]["allowed"]
 
+    def rules(self, user, scope):
+        """Return the rules that the server finds for a user. No scope has only the cluster's."""
+        body = {"spec": {"namespace": scope or "baseline"}}
+        answer = self._call("POST", f"{REVIEWS}/selfsubjectrulesreviews", body, user=user)
+        return answer["status"]["resourceRules"]
+
     def violations(self, pod, level="baseline"):
         """Return each violated control with each value that admission names."""
         body = resource("Pod", "a", level) | {"spec": pod}
@@ -145,19 +150,26 @@ def has_access_gain(cluster, old, new):
         users = [(was, now) for was, now in users if was != now]
     if not users:
         return False
+    cluster.load(old)
+    old_rules = {(was, scope): cluster.rules(was, scope) for was, _ in users for scope in SCOPES}
     cluster.load(new)
     allowed = []
-    for (was, now), (group, name), verb in product(users, TARGETS, VERBS):
-        # Only the narrowest request can show that none of its wider forms is allowed.
-        for scope in ("shop", "kube-system"):
-            if not cluster.allows(now, scope, verb, group, name, "one"):
-                continue
-            for place, object_name in product((scope, ""), ("one", "")):
-                request = place, verb, group, name, object_name
-                if is_sensitive(now, *request[:-1]) and cluster.allows(now, *request):
-                    allowed.append((was, *request))
-    cluster.load(old)
-    return not all(cluster.allows(*request) for request in dict.fromkeys(allowed))
+    for (was, now), scope in product(users, SCOPES):
+        added = [one for one in cluster.rules(now, scope) if one not in old_rules[was, scope]]
+        for (group, name), verb, object_name in product(TARGETS, VERBS, ("one", "")):
+            request = scope, verb, group, name, object_name
+            is_candidate = any(may_allow(one, verb, name) for one in added)
+            if is_candidate and is_sensitive(now, *request[:-1]) and cluster.allows(now, *request):
+                allowed.append((was, *request))
+    if allowed:
+        cluster.load(old)
+    return not all(cluster.allows(*request) for request in allowed)
+
+
+def may_allow(listed_rule, verb, name):
+    """Save reviews that cannot succeed."""
+    has_resource = any("*" in one or one == name for one in listed_rule["resources"])
+    return has_resource and not {verb, "*"}.isdisjoint(listed_rule["verbs"])
 
 
 def has_pod_gain(cluster, old, new):
@@ -181,6 +193,7 @@ def test_built_in_roles_are_those_of_the_server(api_server):
     assert profile(items) == (TOP / "pkgupdate/profiles/built_in_roles.toml").read_text()
 
 
+@pytest.mark.timeout(900)
 def test_no_gain_is_missed_and_nothing_else_stops(api_server):
     cluster, outcomes, wrong = Cluster(api_server), Counter(), []
     for seed in range(PAIRS):
