@@ -162,6 +162,14 @@ GAINS = {
         {"a.yaml": [role("r", SECRETS)], "b.yaml": [binding("b", "r", WEB)]},
         "for ServiceAccount/shop/web",
     ),
+    "crd-in-a-built-in-group": (
+        [role("r", PODS)],
+        [
+            resource("CustomResourceDefinition", "roles.rbac.authorization.k8s.io", None),
+            role("r", rule("bind", "roles", "rbac.authorization.k8s.io")),
+        ],
+        "r: escalating RBAC",
+    ),
     "unknown-role": (APP, [*APP, binding("b", "scc", WEB)], "b: a binding to a role that"),
     "unknown-account": (APP, [*APP[:2], workload("web", "x")], "web: an account that"),
     "writable": (host_path("/a", readOnly=True), host_path("/a"), "(hostPath /a writable)"),

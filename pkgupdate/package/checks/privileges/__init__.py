@@ -6,6 +6,7 @@ Every update loads this module, so it only decides what can be skipped. The anal
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING, Final
@@ -30,7 +31,7 @@ def privileges_of_changes(
     before, after = {}, {}
     for change in changes:
         old, new = _text(change.before), _text(change.after)
-        if _without_images(old) != _without_images(new) and "apiVersion" in old + new:
+        if _without_images(old) != _without_images(new) and "kind" in old + new:
             before[change.path], after[change.path] = old, new
     if not before:
         return []
@@ -58,14 +59,15 @@ def new_privileges(
     before, after: all documents of the files that may have changed.
     all_resources: the whole result. It is read only if RBAC or a guard changed.
     """
+    before, after = list(before), list(after)
+    old, new = (
+        Counter((m.file, _without_images(m.text)) for m in side) for side in (before, after)
+    )
+    if old == new:
+        return []
     from pkgupdate.package.checks.privileges.rows import may_matter
 
-    before, after = list(before), list(after)
-    old_texts, new_texts = (
-        sorted((m.file, _without_images(m.text)) for m in side if may_matter(m.text))
-        for side in (before, after)
-    )
-    if old_texts == new_texts:
+    if not any(may_matter(text) for _, text in (old - new) + (new - old)):
         return []
     from pkgupdate.package.checks.privileges.comparison import compare_privileges
 

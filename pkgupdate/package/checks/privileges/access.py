@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
@@ -66,8 +66,17 @@ class _AccessComparison:
         old_namespaces, new_namespaces = own_namespaces(old), own_namespaces(new)
         self._sensitivity = Sensitivity(new, new_namespaces)
         self._old_namespace = self._moved_namespaces(old_namespaces, new_namespaces)
-        self._old_accounts = _declared_accounts(old) + [a for m in old for a in _accounts(m)]
-        self._old_accounts += [s for binding in self._old.bindings for s in binding.subjects]
+        bound = [subject for binding in self._old.bindings for subject in binding.subjects]
+        used = [account for resource in old for account in _accounts(resource)]
+        self._old_accounts = defaultdict(list)
+        for account in (*_declared_accounts(old), *bound, *used):
+            self._old_accounts[account.name].append(account)
+        self._declared, self._changed_users = defaultdict(list), defaultdict(list)
+        for resource in versions.changed:
+            if resource.kind == ACCOUNT:
+                self._declared[resource.name].append(resource)
+            for name in account_names(resource):
+                self._changed_users[name].append(resource)
 
     def _moved_namespaces(self, old: set[str], new: set[str]) -> dict[str, str]:
         """Map each namespace that the package moves to, to the one that it leaves."""
@@ -110,25 +119,29 @@ class _AccessComparison:
             return [subject._replace(name=name)]
         if subject.kind != ACCOUNT:
             return [subject]
-        namespace = self._old_namespace.get(subject.namespace, subject.namespace)
-        unmoved = subject._replace(namespace=namespace)
+        unmoved = self._unmoved(subject)
         if self._has_existed(unmoved):
             return [unmoved]
         originals = []
-        for resource in self._versions.changed:
-            if _has_account(_accounts(resource), subject):
-                original = self._versions.original_of(resource)
+        for workload in self._changed_users[subject.name]:
+            if _has_account(_accounts(workload), subject):
+                original = self._versions.original_of(workload)
                 originals += (original and _accounts(original)) or [unmoved]
         if originals:
             return list(dict.fromkeys(originals))
-        for resource in self._versions.changes.added:
+        for resource in self._declared[subject.name]:
             if _has_account(_declared_accounts([resource]), subject):
                 original = self._versions.original_of(resource)
                 originals += _declared_accounts([original] if original else [])
         return originals or [unmoved]
 
+    def _unmoved(self, account: Subject) -> Subject:
+        namespace = self._old_namespace.get(account.namespace, account.namespace)
+        return account._replace(namespace=namespace)
+
     def _has_existed(self, account: Subject) -> bool:
-        return account.name == DEFAULT_ACCOUNT or _has_account(self._old_accounts, account)
+        namesakes = self._old_accounts[account.name]
+        return account.name == DEFAULT_ACCOUNT or _has_account(namesakes, account)
 
     def _workloads(self) -> Iterator[_Holder]:
         """Yield the workloads that take over an account, with what that account could do."""
@@ -164,19 +177,19 @@ class _AccessComparison:
                 binding = Binding(CLUSTER, role.kind, name, (), None)
                 grants = self._old.grants_through(binding), self._new.grants_through(binding)
                 yield _Holder(f"holders of {name}", *grants)
-        old_roles = {role.manifest: role for role in self._old.roles}
-        old_by_text = {(m.file, m.text): role for m, role in old_roles.items() if m}
+        old_by_text = {(r.manifest.file, r.manifest.text): r for r in self._old.roles if r.manifest}
+        variants = Counter(role.identity for role in self._new.roles)
         for role in self._new.roles:
             original = role.manifest and self._versions.original_of(role.manifest)
             old = old_by_text.get((original.file, original.text)) if original else None
-            if old and self._needs_own_comparison(role, old):
+            if not old:
+                continue
+            is_bound = (
+                role.manifest in self._new.bound_roles or old.manifest in self._old.bound_roles
+            )
+            # A role without a binding is bound elsewhere. Of several variants, any may be deployed.
+            if not is_bound or variants[role.identity] > 1:
                 yield _Holder("", _own_grants(self._old, old), _own_grants(self._new, role))
-
-    def _needs_own_comparison(self, role: Role, old: Role) -> bool:
-        """A role without a binding is bound elsewhere. Of several variants, any may be deployed."""
-        variants = [other for other in self._new.roles if other[:3] == role[:3]]
-        is_bound = role.manifest in self._new.bound_roles
-        return len(variants) > 1 or not (is_bound or old.manifest in self._old.bound_roles)
 
     def _gained_permissions(self, holder: _Holder) -> Iterator[_GainedPermission]:
         held = {(grant.scope, grant.rule) for grant in holder.old}
@@ -228,7 +241,7 @@ class _AccessComparison:
         if not any(rule.covers(permission) for rule in rules):
             return role
         old_binding = self._versions.original_of(binding)
-        is_same = old_binding and Rbac([old_binding]).bindings[0][:4] == grant.binding[:4]
+        is_same = old_binding and Rbac([old_binding]).bindings[0].effect == grant.binding.effect
         return role if is_same else binding
 
     def unknown_roles(self) -> Iterator[Gain]:
@@ -250,11 +263,11 @@ class _AccessComparison:
 
     def unknown_accounts(self) -> Iterator[Gain]:
         """Yield the workloads that take over an account whose bindings we cannot know."""
-        known = _declared_accounts(self._versions.new) + self._old_accounts
         for workload, account, _ in self._account_changes():
-            namespace = self._old_namespace.get(account.namespace, account.namespace)
-            names = account, account._replace(namespace=namespace)
-            if account.name != DEFAULT_ACCOUNT and not any(_has_account(known, a) for a in names):
+            declared = _declared_accounts(self._declared[account.name])
+            if not self._has_existed(self._unmoved(account)) and not _has_account(
+                declared, account
+            ):
                 yield Gain(workload, _UNKNOWN_ACCOUNT, str(account))
 
 

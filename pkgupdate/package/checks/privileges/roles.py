@@ -63,6 +63,11 @@ class Role(NamedTuple):
     selectors: list[Any]
     manifest: Manifest | None
 
+    @property
+    def identity(self) -> tuple[str, str, str]:
+        """The kind, namespace and name."""
+        return self.kind, self.namespace, self.name
+
 
 class Binding(NamedTuple):
     """A RoleBinding or ClusterRoleBinding. `manifest` is None for one outside the package."""
@@ -72,6 +77,11 @@ class Binding(NamedTuple):
     role_name: str
     subjects: tuple[Subject, ...]
     manifest: Manifest | None
+
+    @property
+    def effect(self) -> Binding:
+        """What it gives to whom, apart from the document that says so."""
+        return self._replace(manifest=None)
 
 
 class Grant(NamedTuple):
@@ -100,11 +110,17 @@ class Rbac:
         # The API server adds the rules of a built-in role again if a package replaces it.
         for role in (*self.roles, *built_in_roles()):
             self._roles_by_name[role.kind, role.name].append(role)
+        # Only a group includes subjects with other names.
+        self._bindings_by_name: dict[str | None, dict[Binding, None]] = defaultdict(dict)
+        for binding in (*self.bindings, *_built_in_bindings()):
+            for subject in binding.subjects:
+                name = None if subject.kind == "Group" else subject.name
+                self._bindings_by_name[name][binding] = None
         self.grants_of = cache(self._find_grants)
 
     def bindings_of(self, subject: Subject) -> Iterator[Binding]:
         """Yield the bindings that apply to a subject, also through its groups."""
-        for binding in (*self.bindings, *_built_in_bindings()):
+        for binding in self._bindings_by_name[subject.name] | self._bindings_by_name[None]:
             if any(bound.includes(subject) for bound in binding.subjects):
                 yield binding
 

@@ -8,9 +8,9 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.privileges.accounts import account_names
-from pkgupdate.package.checks.privileges.roles import ACCOUNT, CLUSTER
+from pkgupdate.package.checks.privileges.roles import ACCOUNT, CLUSTER, built_in_roles
 from pkgupdate.profiles import Row
-from pkgupdate.references.index import Manifest, is_built_in_group
+from pkgupdate.references.index import Manifest
 from pkgupdate.references.rbac import ALL, Permission, resource_matches
 
 _CRD: Final = "CustomResourceDefinition"
@@ -36,7 +36,10 @@ class Sensitivity:
         self._namespaces = namespaces
         # The API server requires a CRD to be named PLURAL.GROUP.
         self._crds = {resource.name for resource in resources if resource.kind == _CRD}
-        self._groups = {name.partition(".")[2] for name in self._crds}
+        # A CRD in one of Kubernetes' own groups does not make that group the package's.
+        rules = (rule for role in built_in_roles() for rule in role.rules)
+        reserved = {group for rule in rules for group in rule.groups}
+        self._groups = {name.partition(".")[2] for name in self._crds} - reserved
 
     def parts(
         self, permission: Permission, scope: str, *, is_public: bool
@@ -57,9 +60,8 @@ class Sensitivity:
 
     def _is_on_own_crd(self, permission: Permission) -> bool:
         plural = permission.resource.partition("/")[0]
-        if plural == ALL:
-            return permission.group in self._groups and not is_built_in_group(permission.group)
-        return f"{plural}.{permission.group}" in self._crds
+        is_defined = plural == ALL or f"{plural}.{permission.group}" in self._crds
+        return is_defined and permission.group in self._groups
 
 
 def _intersection(permission: Permission, row: Row) -> Iterator[Permission]:
