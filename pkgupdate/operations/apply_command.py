@@ -152,10 +152,31 @@ def steps_after_update(folder: str, old: PackageManifests, new: PackageManifests
     is_plain = not old.kustomizations and not new.kustomizations
     if is_plain and (delete := _delete_command(old, _changed_hook_jobs(old, new))):
         yield f"{delete}   # lets the changed hooks run again"
+    if old.needs_server_side != new.needs_server_side:
+        yield _hand_over_step(folder, old, new)
     is_changed = command != _apply_command(folder, old)
     yield f"{command}   # {_apply_effect(new)}{'; this command has changed' if is_changed else ''}"
     if is_plain:
         yield from _removal_steps(old, new)
+
+
+def _hand_over_step(folder: str, old: PackageManifests, new: PackageManifests) -> str:
+    """Apply the new version once in the old mode, which alone can remove the fields that it set.
+
+    Otherwise a port that changes its number stays beside its successor, and the API server refuses
+    the duplicate name. That happened to KEDA from 2.10.2 to 2.11.2.
+    """
+    if new.kustomizations:
+        mode = _SERVER_SIDE if old.needs_server_side else ()
+        command = join(["kubectl", "apply", *mode, "-k", folder])
+    else:
+        apply = _apply_words(new, new.documents, is_server_side=old.needs_server_side)
+        command = _context_command(new) + join([*apply, "-R", "-f", folder])
+    mode_name = "server-side" if new.needs_server_side else "client-side"
+    # It fails for what is too large or lacks its CRD. The next command reports any other error.
+    return (
+        f"{command} || true   # once, before the switch to {mode_name} apply; errors are expected"
+    )
 
 
 def _apply_effect(package: PackageManifests) -> str:
@@ -207,11 +228,15 @@ def _apply_command(folder: str, package: PackageManifests) -> str:
     if not package.documents or not all(document.kind for document in package.documents):
         return ""
     apply = _apply_words(package, package.documents)
-    command = ""
-    if _needs_context_namespace(package):
-        namespace = "--namespace", package.release_namespace
-        command = join(["kubectl", "config", "set-context", "--current", *namespace]) + " && "
-    return command + _prerequisites(folder, package, apply) + join([*apply, "-R", "-f", folder])
+    preparation = _context_command(package) + _prerequisites(folder, package, apply)
+    return preparation + join([*apply, "-R", "-f", folder])
+
+
+def _context_command(package: PackageManifests) -> str:
+    if not _needs_context_namespace(package):
+        return ""
+    namespace = "--namespace", package.release_namespace
+    return join(["kubectl", "config", "set-context", "--current", *namespace]) + " && "
 
 
 def _needs_context_namespace(package: PackageManifests) -> bool:
@@ -219,9 +244,12 @@ def _needs_context_namespace(package: PackageManifests) -> bool:
     return bool(package.release_namespace) and "-n" not in _apply_words(package, package.documents)
 
 
-def _apply_words(package: PackageManifests, resources: Iterable[Manifest]) -> list[str]:
+def _apply_words(
+    package: PackageManifests, resources: Iterable[Manifest], *, is_server_side: bool | None = None
+) -> list[str]:
+    """is_server_side: by default, as the package needs."""
     words = ["kubectl", "apply"]
-    if package.needs_server_side:
+    if package.needs_server_side if is_server_side is None else is_server_side:
         words += _SERVER_SIDE
     # kubectl refuses resources whose namespace differs from `-n`.
     namespaces = {package.namespace_of(resource) for resource in resources}

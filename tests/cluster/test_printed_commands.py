@@ -85,3 +85,47 @@ def test_adopted_release_keeps_its_password_and_gets_the_new_objects(shell, fork
     assert shell(read_password) == password
     objects = shell("kubectl get -n prod configmaps,widgets -o name").split()
     assert objects == ["configmap/new", "widget.example.com/first"]
+
+
+SERVICE = """\
+apiVersion: v1
+kind: Service
+metadata:
+  name: metrics
+spec:
+  ports:
+  - {{name: metrics, port: {port}}}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: metrics
+spec:
+  selector: {{matchLabels: {{app: metrics}}}}
+  template:
+    metadata: {{labels: {{app: metrics}}}}
+    spec:
+      containers:
+      - {{name: main, image: a, ports: [{{name: metrics, containerPort: {port}}}]}}
+---
+"""
+
+
+def test_ports_can_change_while_and_after_the_mode_of_apply_does(shell, fork, tmp_path):
+    sizes = [1, 300_000, 300_001, 2, 3]
+    shell("kubectl create namespace switch")
+    read_ports = "kubectl get -n switch service/metrics deploy/metrics -o jsonpath="
+    read_ports += "'{..ports[*].port} {..containerPort}'"
+    with helm_repository(tmp_path) as charts:
+        for step, size in enumerate(sizes):
+            text = config_map("large", a="x" * size)
+            version, port = f"1.{step}.0", 8080 + step
+            charts.publish(version, SERVICE.format(port=port) + text, name="app.yaml")
+            get = "get", "--chart", f"{charts.url}/app@{version}", "web", "--namespace", "switch"
+            shown = fork.ok(*(("update", f"web@{version}") if step else get))
+            fork.edit({})
+            commands = re.findall(r"(?m)^next: (kubectl .*)", shown)
+            assert len(commands) == (2 if step in (1, 3) else 1)
+            for command in commands:
+                shell(command)
+            assert shell(read_ports).split() == [str(port)] * 2
