@@ -1,4 +1,4 @@
-"""Update packages in a CI job. `action.yml` and the GitLab recipe in docs/ci.md run this."""
+"""Run `pkgupdate bot`. The action uses this script, which also works with earlier releases."""
 
 import sys
 

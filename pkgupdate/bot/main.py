@@ -14,7 +14,7 @@ from pkgupdate.bot.job import Job, JobOptions
 from pkgupdate.bot.runner import write_results
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import render_summary
-from pkgupdate.errors import PkgUpdateError
+from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.planning.versions.release_age import release_age_seconds
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.secrets.printable import printable, sanitize_lines
@@ -22,13 +22,17 @@ from pkgupdate.util.lines import plain_lines
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Run the job. Return 1 if any update failed."""
-    options = _parse_options(arguments)
+    """Run the job without the rest of the command line, as `tools/update_packages.py` does."""
+    return run_job(_parse_options(arguments))
+
+
+def run_job(options: JobOptions) -> int:
+    """Run the job, and print its reports. Return 1 if anything failed."""
     # Reports quote upstream text, and GitHub runs lines that start with `::` as commands.
     token = secrets.token_hex(16)
     print(f"::stop-commands::{token}", flush=True)
     try:
-        return _run_job(options)
+        return _run_and_report(options)
     except PkgUpdateError as error:
         _print_error("the packages", error)
         return 1
@@ -36,7 +40,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         print(f"::{token}::", flush=True)
 
 
-def _run_job(options: JobOptions) -> int:
+def _run_and_report(options: JobOptions) -> int:
     job = Job(options, _print_error)
     outcomes = job.run()
     table = render_summary(outcomes, job.notes)
@@ -58,7 +62,7 @@ def _parse_options(arguments: Sequence[str] | None) -> JobOptions:
     parser.add_argument("packages", nargs="*", help="folders, or FOLDER@REF; by default all")
     parser.add_argument("--branch", default="", help="commit to this branch; else only report")
     parser.add_argument(
-        "--requests", choices=("none", "one", "each"), default="none", help="pull requests to open"
+        "--requests", default="none", help="pull requests to open: none, one or each"
     )
     parser.add_argument("--range", default="", help="latest, minor, patch, kptfile or ^1")
     parser.add_argument(
@@ -67,15 +71,40 @@ def _parse_options(arguments: Sequence[str] | None) -> JobOptions:
     parser.add_argument("--minimum-release-age", default="", help="such as 12h or 3d")
     given = parser.parse_args(arguments)
     try:
-        method = merge_method(given.auto_merge)
-    except ValueError as error:
-        parser.error(f"auto-merge: {error}")
+        return job_options(
+            given.packages,
+            given.range,
+            given.branch,
+            given.requests,
+            given.auto_merge,
+            given.minimum_release_age,
+        )
+    except UsageError as error:
+        parser.error(f"{error.what}; {error.hint}")
+
+
+def job_options(
+    packages: Sequence[str], versions: str, branch: str, requests: str, auto_merge: str, age: str
+) -> JobOptions:
+    """Check the options as they were typed. Raises UsageError `usage`."""
+    if requests not in ("none", "one", "each"):
+        raise UsageError("usage", "--requests is not valid", hint="use none, one or each")
     try:
-        minimum_age = release_age_seconds(given.minimum_release_age or "0")
+        method = merge_method(auto_merge)
     except ValueError as error:
-        parser.error(f"minimum-release-age must be {error}")
-    if method and (not given.branch or given.requests == "none"):
-        parser.error("auto-merge needs a branch and pull requests")
-    lines = [line.strip() for text in given.packages for line in plain_lines(text)]
-    packages = [line for line in lines if line]
-    return JobOptions(packages, given.range, given.branch, given.requests, method, minimum_age)
+        raise UsageError("usage", "--auto-merge is not valid", hint=str(error)) from error
+    try:
+        minimum_age = release_age_seconds(age or "0")
+    except ValueError as error:
+        raise UsageError(
+            "usage", "--minimum-release-age is not valid", hint=f"use {error}"
+        ) from error
+    if method and (not branch or requests == "none"):
+        raise UsageError(
+            "usage",
+            "--auto-merge needs a branch and pull requests",
+            hint="add --branch and --requests",
+        )
+    # The action passes all of its packages in one argument.
+    lines = [line.strip() for text in packages for line in plain_lines(text)]
+    return JobOptions(list(filter(None, lines)), versions, branch, requests, method, minimum_age)

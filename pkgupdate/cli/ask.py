@@ -31,6 +31,7 @@ from pkgupdate.merge.decisions import (
     Subject,
 )
 from pkgupdate.merge.policy import Target
+from pkgupdate.merge.protection_targets import decision_to_protect, protection_target
 from pkgupdate.package.assemble.manual_values import value_source_text
 from pkgupdate.report.brief import Names, short_field_name
 from pkgupdate.report.collided import ALIKE, differs_only_in_hidden_values, has_values
@@ -45,10 +46,8 @@ from pkgupdate.review.answers import (
     allows_custom_value,
     answer_to_choice,
     can_share_answer,
-    decision_to_protect,
     enclosing_list,
     initial_edit_value,
-    protection_target,
     read_value,
 )
 from pkgupdate.secrets.documents import HIDDEN

@@ -102,6 +102,10 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
         ("fleet plan", "preview the changes and collisions"),
         ("fleet plan --format json", "for scripts"),
     ),
+    "bot": (
+        ("bot", "report the updates of all packages"),
+        ("bot --branch updates --requests each --auto-merge squash", "in a scheduled job"),
+    ),
     "fleet update": (
         ("fleet update --dry-run", "which branches would be pushed"),
         ("fleet update --yes --prune", "update a large fleet and delete merged branches"),

@@ -89,6 +89,7 @@ COMMANDS: dict[str, CommandEntry] = {
     "blame": CommandEntry(
         _COMMANDS + "blame:blame", "Show who set each value, and since when.", ("network",)
     ),
+    "bot": CommandEntry(_COMMANDS + "bot:bot", "Open and merge update pull requests in CI."),
     "fleet discover": CommandEntry(
         _COMMANDS + "fleet:discover", "Find packages in many repositories.", ("network",)
     ),
@@ -177,7 +178,7 @@ SECTIONS: dict[str, tuple[str, ...]] = {
         "eval",
     ),
     "Inspect packages": ("status", "outdated", "log", "diff", "blame", "bisect", "tree"),
-    "Manage many forks": ("fleet",),
+    "Manage many forks": ("bot", "fleet"),
     "Set merge policy": ("protect", "unprotect", "config"),
     "Merge in Git": ("git", "check", "resolve"),
     "Work on files and resources": ("init", "merge", "patch", "match", "fn"),

@@ -232,10 +232,18 @@ class Walk:
             for report, step in zip(self.reports, self.steps, strict=True)
             if step.made or (self.dry_run and step.outcome not in _WITHOUT_CHANGES)
         ]
+        # A step between two commits has no release notes, so finding none proves nothing.
+        excerpts = tuple(
+            n for report in done for p in report.packages[:1] for n in p.release_notes or ()
+        )
         packages = tuple(
-            start._replace(to_ref=end.to_ref, to_commit=end.to_commit)
+            start._replace(
+                to_ref=end.to_ref, to_commit=end.to_commit, release_notes=excerpts or None
+            )
             if done
-            else start._replace(to_ref=start.from_ref, to_commit=start.from_commit)
+            else start._replace(
+                to_ref=start.from_ref, to_commit=start.from_commit, release_notes=None
+            )
             for start, end in zip(first.packages[:1], (done or [first])[-1].packages, strict=False)
         )
         return last._replace(

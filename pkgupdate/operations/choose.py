@@ -10,13 +10,13 @@ from pkgupdate.field_paths import format_path
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.policy import Target
+from pkgupdate.merge.protection_targets import protection_target
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.policy.policies import add_protection_changes
 from pkgupdate.planning.write_file import store_schema
 from pkgupdate.report.report import Report, make_report
-from pkgupdate.review.answers import protection_target
 
 
 def amend_last_update(

@@ -14,10 +14,10 @@ from pkgupdate.field_paths import Wildcard, format_path, parse_pattern, position
 from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.policy import Target
+from pkgupdate.merge.protection_targets import protection_target
 from pkgupdate.planning.policy.package_places import NEAR, NamedEntry, PackagePlaces
 from pkgupdate.report.brief import kind_and_name, resource_location, short_field_name, short_name
 from pkgupdate.report.message import pipeline_location
-from pkgupdate.review.answers import protection_target
 from pkgupdate.schema.lists import is_list
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import parse_target

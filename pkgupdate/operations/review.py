@@ -14,6 +14,7 @@ from pkgupdate.git.open_files import OpenFile, resolve_files
 from pkgupdate.git.process import Git
 from pkgupdate.merge.decisions import Choice, Choices, DecisionKey, FreeValue, Rule
 from pkgupdate.merge.policy import Target
+from pkgupdate.merge.protection_targets import protection_target
 from pkgupdate.operations.choose import amend_last_update
 from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.next_steps import next_steps
@@ -44,7 +45,7 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.report.display import count
 from pkgupdate.report.report import Report, package_line, package_lines, report_plan
 from pkgupdate.report.verdict import summary_line
-from pkgupdate.review.answers import edit_value_from_result, protection_target
+from pkgupdate.review.answers import edit_value_from_result
 from pkgupdate.review.deciding import FirstFiles, Review
 from pkgupdate.review.git_conflicts import GitConflicts
 from pkgupdate.review.package_texts import upstream_versions

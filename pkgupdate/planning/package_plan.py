@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.policy.upstream_settings import UpstreamSettings
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization
+from pkgupdate.upstream.release_notes import ReleaseNote
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -28,6 +29,7 @@ class PackagePlan:
         as they are in a Git folder.
     remembered: the `customize` rules to add to its policy file.
     from_version: the version of the old lock's commit, if `from_ref` does not name it.
+    release_notes: None if none were searched for.
     has_new_rules: changed `customize` rules edited local files before the merge.
     """
 
@@ -47,6 +49,7 @@ class PackagePlan:
     remembered: Customization = field(default=NO_CUSTOMIZATION, kw_only=True)
     has_new_rules: bool = field(default=False, kw_only=True)
     from_version: str = field(default="", kw_only=True)
+    release_notes: tuple[ReleaseNote, ...] | None = field(default=None, repr=False, kw_only=True)
     upstream_settings: UpstreamSettings = field(default_factory=UpstreamSettings, kw_only=True)
     has_new_values: bool = field(default=False, kw_only=True)
     """Whether the same chart was rendered by the same Helm, so that only its values can differ."""

@@ -24,6 +24,7 @@ from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.merging import Narrow, PackageMerger
 from pkgupdate.planning.package_plan import PackagePlan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
+from pkgupdate.planning.release_notes import notes_finder, places_of_notes
 from pkgupdate.planning.repositories import Repositories, public_repo
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, find_strategy
 from pkgupdate.planning.tracking.selected_files import has_per_file_merge_bases, locked_tree
@@ -45,6 +46,7 @@ from pkgupdate.planning.versions.locks import (
 from pkgupdate.planning.versions.next_version import NextVersion, next_version
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import check_ref, normalize_directory
+from pkgupdate.upstream.release_notes import notes_step, select_notes
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.versions import LATEST
 from pkgupdate.util.preload import preload
@@ -156,6 +158,9 @@ class Planner:
         sides, version = self._fetch_upstream_versions(directory, request)
         has_same_content = sides.original.entries == sides.upstream.entries
         self._note_moved_tag(plan, kptfile, request, has_same_content=has_same_content)
+        is_same_repo = lock is not None and same_repo(lock.repo, follows.repo)
+        finder = lock and is_same_repo and notes_finder(upstream, lock, resolved, request.path)
+        plan.release_notes = finder.read(upstream) if finder else None
         self._merger.merge_into_workspace(plan, sides, left_out)
         if version.path != request.path:
             plan.upstream_directory = version.path
@@ -263,6 +268,13 @@ class Planner:
         plan.has_new_values = kptfile.source_type == "helm" and all(
             kptfile.tracking.get(key) == snapshot.tracking.get(key) for key in ("digest", "helm")
         )
+        if (
+            snapshot.documents is not None
+            and old.files
+            and (step := notes_step(old.version, new.version))
+        ):
+            files = ((path, None, text) for path, text in snapshot.documents.items())
+            plan.release_notes = select_notes(files, step)
         self.notes += snapshot.notes
         plan.warnings += snapshot.warnings
         self.workspace.rewrite_file(KPTFILE, set_tracking(kptfile, snapshot.tracking))
@@ -337,7 +349,10 @@ class Planner:
         path = normalize_directory(lock.directory)
         if not same_repo(lock.repo, upstream.repo):
             return self._find_lock_repository(lock, path, upstream), lock
-        upstream.ensure_all([(target, request.path), (lock.commit, path)])
+        places = [(target, request.path), (lock.commit, path)]
+        if not self._options.offline:
+            places += places_of_notes(upstream, lock, request.resolved, request.path)
+        upstream.ensure_all(places)
         if not upstream.content_id(lock.commit, path):  # `--original`, or an edited annotation
             path = upstream.path_at_commit(lock.commit, path, target)
             upstream.cache_commits([lock.commit], path)

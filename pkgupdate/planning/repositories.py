@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection, read_package_kptfile
+from pkgupdate.planning.release_notes import places_of_notes
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.remote import is_non_git_source, parse_remote, same_repo
@@ -86,7 +87,7 @@ class Repositories:
         self, group: tuple[Upstream, list[tuple[str, UpstreamSection, LockSection | None]]]
     ) -> None:
         upstream, wanted = group
-        places = []
+        places, steps = [], []
         with suppress(UpstreamError):
             upstream.refs()  # one ref listing serves all packages
             for ref, follows, lock in wanted:
@@ -96,8 +97,13 @@ class Repositories:
                         ref, directory, fetched=lock, prereleases=self._options.prereleases
                     )
                     places.append((found.commit, directory))
+                    if lock and same_repo(lock.repo, follows.repo):
+                        steps.append((lock, found, directory))
                 if lock and same_repo(lock.repo, follows.repo):
                     places.append((lock.commit, normalize_directory(lock.directory)))
+            if not self._options.offline:
+                upstream.fetch_trees(commit for commit, _ in places)
+                places += [place for step in steps for place in places_of_notes(upstream, *step)]
             upstream.ensure_all(places)
 
 

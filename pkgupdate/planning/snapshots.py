@@ -42,6 +42,7 @@ class Snapshot(NamedTuple):
     tracking: dict[str, str]
     notes: list[NamedNote]
     warnings: Sequence[MergeWarning] = ()
+    documents: Mapping[str, str] | None = None
 
 
 def fetch_non_git_versions(
@@ -112,7 +113,16 @@ def fetch_non_git_versions(
         "helm": download.helm,
     }
     warnings = apply_warning_rules(warnings, options.policy)
-    return Snapshot(MemoryTree(original), MemoryTree(files), old, new, tracking, notes, warnings)
+    return Snapshot(
+        MemoryTree(original),
+        MemoryTree(files),
+        old,
+        new,
+        tracking,
+        notes,
+        warnings,
+        download.documents,
+    )
 
 
 class _Findings(NamedTuple):

@@ -156,4 +156,5 @@ def _package_json(package: PackageLine) -> dict[str, Any]:
         "strategy": package.strategy,
         "from": version_json(package.from_ref, package.from_commit),
         "to": version_json(package.to_ref, package.to_commit),
+        "releaseNotes": [note._asdict() for note in package.release_notes or ()],
     }

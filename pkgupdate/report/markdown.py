@@ -5,10 +5,11 @@ from __future__ import annotations
 import html
 from bisect import bisect_right
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import accumulate
 from shlex import quote
 from typing import Final, NamedTuple
+from urllib.parse import quote as quote_url
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.merge.decisions import Decision, Kind
@@ -43,12 +44,14 @@ from pkgupdate.report.report import (
     step_text,
 )
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
+from pkgupdate.report.waivers import policy_lines
 from pkgupdate.report.warnings import group_warnings
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.remote import Remote, parse_remote
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.regex import regex
-from pkgupdate.verdict.decide import UpdateVerdict
+from pkgupdate.verdict.decide import UpdateVerdict, combine_verdicts
+from pkgupdate.verdict.reasons import ReasonName
 
 _VALUES_WIDTH: Final = 120
 """The character budget for the two values of a change."""
@@ -62,10 +65,12 @@ _MAX_NAMED: Final = 50
 """How many omitted collisions are still named."""
 _MAX_COMMITS: Final = 30
 _MAX_REASONS: Final = 30
+_MAX_POLICY_LINES: Final = 3
 _MAX_FILES: Final = 100
 _MAX_MEMBERS: Final = 3
 """How many members of a group are named."""
 _MARKUP = regex(r"[\\`*_~\[\]<>|#&$]")
+_LINK = regex(r"!?\[([^\[\]]*)\]\([^()]*\)")
 _QUOTED = regex(r"(?<!`)`([^`]+)`(?!`)")
 _LINKS = regex(r"[@#]|\bGH-|:(?=//)|\bwww(?=\.)")
 """Text that would become a mention, a link or an issue reference (which may close the issue)."""
@@ -75,7 +80,7 @@ def render_markdown(report: Report) -> str:
     """Return the report as GitHub-flavoured Markdown, with the words and counts of the text."""
     blocks = [
         f"## {_render_title(report)}",
-        render_verdict(decide_verdict(report)) if shows_verdict(report) else "",
+        render_verdict(decide_verdict(report), {"": report}) if shows_verdict(report) else "",
         f"**{escape(counts_line(report))}**",
         "\n".join(_render_packages(report.packages)),
         "\n".join(f"> **Note:** {escape_prose(note)}" for note in report.notes),
@@ -86,14 +91,29 @@ def render_markdown(report: Report) -> str:
     return "\n\n".join(filter(None, blocks)) + "\n"
 
 
-def render_verdict(verdict: UpdateVerdict) -> str:
-    """Render the verdict with its reasons."""
+def render_verdict(verdict: UpdateVerdict, reports: Mapping[str, Report]) -> str:
+    """Render the verdict with its reasons, each with the policy lines that would accept it.
+
+    reports: by the folder that the reasons name; empty for the report of a single package.
+    """
     if not verdict.reasons:
         return "**Verdict: clean.**"
+    accepting = {}
+    for folder, report in reports.items():
+        own = decide_verdict(report)
+        named = combine_verdicts([(folder, own)]) if folder else own
+        for reason, shown in zip(own.reasons[:_MAX_REASONS], named.reasons, strict=False):
+            accepting[shown] = policy_lines(reason, report)
     lines = ["**Verdict: review.**", ""]
     for reason in verdict.reasons[:_MAX_REASONS]:
         lines.append(f"- **{reason.name}**: {escape_prose(reason.text)}")
+        purpose = "always keep yours" if reason.name == ReasonName.COLLISION else "always accept"
+        policy = accepting.get(reason, [])
+        lines += (f"  - {purpose}: {inline_code(line)}" for line in policy[:_MAX_POLICY_LINES])
+        lines += (f"  {line}" for line in _omitted_count_line(len(policy) - _MAX_POLICY_LINES))
     lines += _omitted_count_line(len(verdict.reasons) - _MAX_REASONS)
+    if any(accepting.values()):
+        lines += ["", "Those lines go into the `pkgupdate.yaml` in the package's folder."]
     return "\n".join(lines)
 
 
@@ -126,7 +146,36 @@ def render_details(report: Report, most: int = _SECTION_SIZE) -> str:
         )
     )
     room = max(most - len(collisions + warnings) - sum(map(len, others)), _SECTION_SIZE)
-    return "\n\n".join(filter(None, (collisions, warnings, _render_applied(report, room), *others)))
+    notes = "\n\n".join(filter(None, map(_render_release_notes, report.packages)))
+    applied = _render_applied(report, room)
+    return "\n\n".join(filter(None, (collisions, warnings, notes, applied, *others)))
+
+
+def _render_release_notes(package: PackageLine) -> str:
+    """Quote upstream's notes as plain text, so that nothing in them links, notifies or closes."""
+    if package.release_notes is None:
+        return ""
+    of_package = f" of {escape(package.directory)}" if package.directory else ""
+    if not package.release_notes:
+        page = _host_url(package.repo, lambda host: host.releases)
+        see = f" See [its releases]({page})." if page else ""
+        return f"No release notes{of_package} were found in upstream's files.{see}"
+    blocks = [f"### Release notes{of_package}"]
+    for path, text in package.release_notes:
+        page = file_url(package.repo, package.to_commit, path)
+        blocks.append(f"[{inline_code(path)}]({page})" if page else inline_code(path))
+        blocks.append("\n".join(map(_quote_line, text.split("\n"))))
+    return "\n\n".join(blocks)
+
+
+def _quote_line(line: str) -> str:
+    """Keep headings and list items recognizable, and drop the targets of links."""
+    text = _LINK.sub(r"\1", line.expandtabs().strip())
+    if text.startswith("#") and (heading := text.lstrip("#")).startswith(" "):
+        return f"> **{escape(heading.strip())}**"
+    if text.startswith(("- ", "* ")):
+        return f"> - {escape(text[2:])}"
+    return f"> {escape(text)}".rstrip()
 
 
 def _render_warnings(report: Report) -> Iterator[str]:
@@ -364,20 +413,27 @@ class Host(NamedTuple):
 
     commit: str
     comparison: str
+    file: str
+    releases: str = "releases"
 
 
-_GITHUB: Final = Host("commit/{new}", "compare/{old}...{new}")
+_GITHUB: Final = Host("commit/{new}", "compare/{old}...{new}", "blob/{new}/{path}")
+_GITEA: Final = _GITHUB._replace(file="src/commit/{new}/{path}")
 _HOSTS: Final = {
     "github.com": _GITHUB,
-    "gitlab.com": Host("-/commit/{new}", "-/compare/{old}...{new}"),
-    "bitbucket.org": Host("commits/{new}", "branches/compare/{new}..{old}"),
-    "codeberg.org": _GITHUB,
+    "gitlab.com": Host(
+        "-/commit/{new}", "-/compare/{old}...{new}", "-/blob/{new}/{path}", "-/releases"
+    ),
+    "bitbucket.org": Host(
+        "commits/{new}", "branches/compare/{new}..{old}", "src/{new}/{path}", "downloads"
+    ),
+    "codeberg.org": _GITEA,
 }
 _FAMILIES: Final = {
     "github": _HOSTS["github.com"],
     "gitlab": _HOSTS["gitlab.com"],
-    "gitea": _GITHUB,
-    "forgejo": _GITHUB,
+    "gitea": _GITEA,
+    "forgejo": _GITEA,
 }
 """Self-hosted servers, recognized by their first DNS label (`gitlab.example.com`)."""
 _PATH = regex(r"[A-Za-z0-9._~-]+(/[A-Za-z0-9._~-]+)+")
@@ -386,6 +442,12 @@ _PATH = regex(r"[A-Za-z0-9._~-]+(/[A-Za-z0-9._~-]+)+")
 def commit_url(repo: str, commit: str) -> str:
     """Return a commit's web URL; empty if the host is unknown."""
     return _host_url(repo, lambda host: host.commit.format(new=commit))
+
+
+def file_url(repo: str, commit: str, path: str) -> str:
+    """Return a file's web URL; empty if the host is unknown."""
+    quoted = quote_url(path, errors="surrogateescape")
+    return _host_url(repo, lambda host: host.file.format(new=commit, path=quoted))
 
 
 def comparison_url(repo: str, old: str, new: str) -> str:

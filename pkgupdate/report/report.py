@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.plan import Plan
     from pkgupdate.upstream.commits import Commit
+    from pkgupdate.upstream.release_notes import ReleaseNote
     from pkgupdate.verdict.decide import UpdateVerdict
     from pkgupdate.verdict.versions import VersionStep
 
@@ -57,7 +58,8 @@ class PackageLine(NamedTuple):
     directory: relative to the root package, empty for that one.
     from_ref, from_commit: what was last fetched (empty: never fetched).
     newer: a later version, if the package is up to date. has_new_values: its Helm values changed.
-    may_be_outdated: its tag cannot be compared with the others. from_version: as in `PackagePlan`.
+    may_be_outdated: its tag cannot be compared with the others.
+    from_version, release_notes: as in `PackagePlan`.
     """
 
     directory: str
@@ -73,6 +75,7 @@ class PackageLine(NamedTuple):
     has_new_values: bool = False
     may_be_outdated: bool = False
     from_version: str = ""
+    release_notes: tuple[ReleaseNote, ...] | None = None
 
 
 class ReplayLine(NamedTuple):
@@ -186,6 +189,15 @@ class PackageReport(NamedTuple):
     report: Report | None = None
     error: PkgUpdateError | None = None
     policy: Policy | None = None
+
+
+def release_notes_lines(report: Report, folder: str = "") -> Iterator[str]:
+    """Name the files with upstream's release notes. folder: the package's, among several."""
+    for package in report.packages:
+        if package.release_notes:
+            place = "/".join(filter(None, (folder, package.directory)))
+            paths = ", ".join(note.path for note in package.release_notes)
+            yield printable(f"release notes{place and f' of {place}'}: {paths}")
 
 
 def package_line(package: PackageLine, dry_run: bool = False) -> str:
@@ -485,6 +497,7 @@ def package_lines(plan: Plan) -> list[PackageLine]:
             package.has_new_values,
             may_be_outdated=package.newer is None,
             from_version=package.from_version,
+            release_notes=package.release_notes,
         )
         for package in plan.packages
     ]

@@ -35,6 +35,7 @@ from pkgupdate.report.report import (
     PackageReport,
     Report,
     format_counts,
+    release_notes_lines,
 )
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import BY_VERBOSE, render_text_details
@@ -87,6 +88,9 @@ def render_text(
         "\n".join([*filter(None, [page.title(head)]), *rows]),
         "\n".join(f"build {b.report_line}" for p in packages if p.report for b in p.report.builds),
         "\n".join(f"note: {note}" for note in _package_notes(packages)),
+        "\n".join(
+            line for p in packages if p.report for line in release_notes_lines(p.report, p.folder)
+        ),
         "\n".join(line for p in packages if p.report for line in review_lines(p.report, p.folder)),
         page.title(summary_line(packages)),
         "\n".join(f"next: {step}" for step in next_steps),
@@ -146,7 +150,9 @@ def _shared_and_own_changes(members: Sequence[PackageReport]) -> Iterator[Report
     def partial_report(report: Report, items: Iterable[Item], *, is_rest: bool) -> Report:
         changes = (change for change in report.changes if (change.path in paths) != is_rest)
         commits = {} if is_rest else report.changelog
+        without_notes = tuple(line._replace(release_notes=None) for line in report.packages)
         return report._replace(
+            packages=without_notes if is_rest else report.packages,
             items=tuple(items),
             changes=tuple(changes),
             changelog=commits,
@@ -190,7 +196,9 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
     rows = [[inline_code(row[0]), *map(escape, row[1:])] for row in map(_table_row, packages)]
     verdict = _shown_verdict(packages)
     blocks = [
-        render_verdict(verdict) if verdict else "",
+        render_verdict(verdict, {p.folder: p.report for p in packages if p.report})
+        if verdict
+        else "",
         f"**{escape(counts_line(packages))}**",
         "\n".join(table_lines([cell.lower() for cell in _HEAD], rows)),
         "\n".join(f"> **Note:** {escape_prose(note)}" for note in _package_notes(packages)),

@@ -18,6 +18,7 @@ from pkgupdate.package.tree import MemoryTree
 from pkgupdate.report.as_json import SIDES
 from pkgupdate.report.report import Item, PackageLine, Report
 from pkgupdate.report.warnings import read_warning
+from pkgupdate.upstream.release_notes import ReleaseNote
 from pkgupdate.verdict.decide import Reason, UpdateVerdict
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import not_checked
@@ -142,4 +143,5 @@ def _read_package(data: Mapping[str, Any]) -> PackageLine:
         old["commit"],
         new["ref"],
         new["commit"],
+        release_notes=tuple(ReleaseNote(**note) for note in data.get("releaseNotes", ())) or None,
     )

@@ -52,6 +52,7 @@ from pkgupdate.report.report import (
     Report,
     counts_line,
     package_line,
+    release_notes_lines,
     status_letter,
     step_text,
 )
@@ -100,6 +101,7 @@ def render_text(
         *render_text_details(report, page, verbose=verbose),
         _wrap_lines((f"build {build.report_line}" for build in report.builds), "", page),
         _wrap_lines((f"note: {printable(note)}" for note in report.notes), "yellow", page),
+        _wrap_lines(release_notes_lines(report), "", page),
         _wrap_lines(review_lines(report), "yellow", page),
         _wrap_lines(_summary_lines(report, page), "bold", page),
         [Text(f"next: {step}") for step in report.next_steps],

@@ -11,6 +11,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Path, positional_segments
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.policy import Target
+from pkgupdate.merge.protection_targets import decision_to_protect
 from pkgupdate.report.message import winner_name
 
 _INT_OR_STRING: Final = ("port", "targetPort", "maxSurge", "maxUnavailable", "minAvailable")
@@ -24,14 +25,6 @@ def can_share_answer(one: Decision, other: Decision) -> bool:
     return (one.rule, one.subject) == (other.rule, other.subject)
 
 
-def decision_to_protect(decision: Decision) -> Decision:
-    """Return the decision that `protect` applies to; multi-line strings are protected whole."""
-    if decision.text is None or decision.config_format:
-        return decision
-    subject = Subject.VALUE if decision.text else Subject.FILE
-    return decision._replace(subject=subject, path=decision.text, text=None)
-
-
 def answer_to_choice(
     decision: Decision, choice: Choice, *, is_done: bool
 ) -> tuple[DecisionKey, Choice]:
@@ -42,14 +35,6 @@ def answer_to_choice(
     if choice != "protect":
         return decision.key, choice
     return (decision.key, "local") if is_done else (decision_to_protect(decision).key, choice)
-
-
-def protection_target(decision: Decision) -> Target:
-    """Return the target for a `protect` answer, addressing list items by key if possible."""
-    path = list(decision_to_protect(decision).path)
-    for position, key in zip(positional_segments(tuple(path)), decision.keys, strict=False):
-        path[position] = key or path[position]
-    return Target(decision.resource or decision.file, tuple(path))
 
 
 def enclosing_list(target: Target) -> Target | None:

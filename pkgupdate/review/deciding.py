@@ -18,6 +18,7 @@ from pkgupdate.document.values import MaybeValue
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, Kind
 from pkgupdate.merge.policy import Target
+from pkgupdate.merge.protection_targets import decision_to_protect, protection_target
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.assemble.manual_values import value_source_text
@@ -28,11 +29,9 @@ from pkgupdate.review.answers import (
     NOTHING_TELLS,
     answer_to_choice,
     can_share_answer,
-    decision_to_protect,
     edit_value_from_result,
     enclosing_list,
     initial_edit_value,
-    protection_target,
     read_value,
 )
 from pkgupdate.review.content import SectionContent

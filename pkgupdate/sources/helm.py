@@ -210,6 +210,7 @@ class HelmSource:
             passwords=_password_candidates(chart, given),
             secrets=tuple(_secret_values(given)),
             upgrade_only=on_upgrade.added,
+            documents=chart.documents,
         )
 
     def _pull_chart(self, folder: str, version: str) -> Path:

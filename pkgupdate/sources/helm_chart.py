@@ -13,6 +13,7 @@ import yaml
 from pkgupdate import profiles
 from pkgupdate.document.encoding import decode
 from pkgupdate.sources.content import read_archive
+from pkgupdate.upstream.release_notes import is_notes_name
 
 Keys = tuple[str, ...]
 _PATH: Final = r"\$?\.Values((?:\.\w+)+)"
@@ -61,6 +62,7 @@ class Chart:
 
     def __init__(self, archive: bytes, name: str) -> None:
         self.metadata: dict[Any, Any] = {}
+        self._documents: dict[str, str] = {}
         self._defaults: list[tuple[Keys, bytes]] = []
         self._templates: list[tuple[Keys, str]] = []
         self._read_archive_files(archive, name, ())
@@ -77,6 +79,17 @@ class Chart:
                 self._defaults.append((prefix, state.content))
             elif steps[:1] == ["templates"] and steps[-1] != "NOTES.txt":
                 self._templates.append((prefix, decode(state.content) or ""))
+            elif len(steps) == 1 and not prefix and is_notes_name(steps[0]):
+                self._documents[steps[0]] = decode(state.content) or ""
+
+    @property
+    def documents(self) -> dict[str, str]:
+        """The chart's changelogs, or else the list of changes that it has for Artifact Hub."""
+        annotations = self.metadata.get("annotations")
+        changes = isinstance(annotations, dict) and annotations.get("artifacthub.io/changes")
+        if self._documents or not changes:
+            return self._documents
+        return {"Chart.yaml": f"## {self.metadata.get('version')}\n\n{changes}"}
 
     @cached_property
     def default_values(self) -> dict[Keys, Any]:

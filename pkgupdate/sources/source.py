@@ -34,6 +34,7 @@ class Download(NamedTuple):
     unused: the Helm values that have no effect. passwords: inputs that it may have hashed.
     secrets: the inputs that are credentials.
     upgrade_only: the resources that a chart renders only for `helm upgrade`; not in `files`.
+    documents: a chart's release notes, by path.
     """
 
     files: Files
@@ -47,6 +48,7 @@ class Download(NamedTuple):
     passwords: tuple[str, ...] = ()
     secrets: tuple[str, ...] = ()
     upgrade_only: tuple[str, ...] = ()
+    documents: dict[str, str] | None = None
 
 
 class Source(Protocol):

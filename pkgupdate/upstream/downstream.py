@@ -96,14 +96,6 @@ class Downstream(Upstream):
         """Return the default branch and the refs matching the patterns, by full name."""
         return parse_all_refs(self._run_online(lambda: self._fetcher.list_refs(patterns)))
 
-    def fetch_trees(self, commits: Iterable[str]) -> None:
-        """Cache the commits and their trees with a single fetch."""
-        wanted: dict[tuple[str, str | None], None] = dict.fromkeys((c, None) for c in commits)
-        self._ensured |= wanted
-        absent = [place for place in wanted if not self._cache.is_fetched(*place)]
-        if absent:
-            self._run_online(lambda: self._fetch_missing_objects(absent))
-
     def read_commit_message(self, commit: str) -> tuple[str, str]:
         """Return a commit's raw headers (tree, parents, author, committer) and message."""
         head, _, text = self._reader.read_one(commit).data.partition(b"\n\n")

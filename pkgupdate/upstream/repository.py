@@ -304,6 +304,15 @@ class Upstream(CachedRepository):
             if (commit := self._peel(oid)) != oid:  # later calls ask for the commit
                 self._cache.mark_fetched(commit, directory)
 
+    def fetch_trees(self, commits: Iterable[str]) -> None:
+        """Cache the commits and their trees with a single fetch."""
+        full = ((self._full_id(commit), None) for commit in commits)
+        wanted: dict[tuple[str, str | None], None] = dict.fromkeys(full)
+        self._ensured |= wanted
+        absent = [place for place in wanted if not self._cache.is_fetched(*place)]
+        if absent:
+            self._run_online(lambda: self._fetch_missing_objects(absent))
+
     def tree(self, commit: str, directory: str) -> Mapping[str, TreeEntry]:
         """List the files below `directory` by relative path, without reading them.
 

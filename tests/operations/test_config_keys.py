@@ -6,7 +6,8 @@ from textwrap import indent
 import pytest
 
 from pkgupdate import merge_package
-from pkgupdate.review.answers import protection_target, read_value
+from pkgupdate.merge.protection_targets import protection_target
+from pkgupdate.review.answers import read_value
 from pkgupdate.review.places import table_rows_by_path
 from tests.support.forks import config_map
 

@@ -39,6 +39,7 @@ RUNS: dict[str, tuple[tuple[str, ...], ...]] = {
     "adopt": (("dest", "{0[up]}/pkg", "--original", "v2", "--dry-run", "-v"),),
     "status": (("dest", "-v"),),
     "outdated": (("dest",),),
+    "bot": (("dest@v2",),),
     "log": (("dest@v2",),),
     "diff": tuple(("dest@v2", "--diff-type", t) for t in ("local", "3way", "remote", "combined")),
     "blame": (("dest", "*", "--deep"),),

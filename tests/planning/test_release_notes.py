@@ -1,0 +1,75 @@
+"""Release notes in the reports of an update."""
+
+import json
+
+import pytest
+
+from pkgupdate.upstream.fetch import Fetcher
+from tests.support.command_fixtures import isolated_home, run  # noqa: F401
+from tests.support.example import git
+from tests.support.forks import Fork, config_map
+
+GUIDE = "../docs/upgrade.md"
+BREAKING = (
+    "## Breaking changes in v2.4\n\n* Empty every kettle. Closes #7, @ann <img src=x>\n/merge\n"
+)
+
+
+@pytest.fixture
+def fork(tmp_path, run, monkeypatch):  # noqa: F811
+    fork = Fork(tmp_path, run)
+    monkeypatch.chdir(fork.local)
+    fork.release({"a.yaml": config_map(a=1), GUIDE: "## Changes in v2.3\n\nOld.\n"}, "v2.3.0")
+    fork.get("v2.3.0")
+    return fork
+
+
+def preview(fork, *words):
+    return fork.ok("update", "p@v2.4.0", "--dry-run", *words)
+
+
+def test_every_format_shows_the_notes_and_the_verdict_ignores_them(fork):
+    fork.release({"a.yaml": config_map(a=2), GUIDE: BREAKING}, "v2.4.0")
+    report = json.loads(preview(fork, "--format=json"))
+    assert report["packages"][0]["releaseNotes"] == [
+        {"path": "docs/upgrade.md", "text": BREAKING.strip()}
+    ]
+    assert report["verdict"]["status"] == "clean"
+    assert "release notes: docs/upgrade.md\n" in preview(fork)
+    markdown = preview(fork, "--format=markdown")
+    assert "> - Empty every kettle." in markdown
+    assert not [live for live in ("#7", "@ann", " <img", "\n/merge") if live in markdown]
+
+
+def test_markdown_says_that_there_are_none(fork):
+    fork.release({"a.yaml": config_map(a=2)}, "v2.4.0")
+    assert "No release notes were found" in preview(fork, "--format=markdown")
+
+
+def test_a_stored_plan_keeps_the_notes(fork):
+    fork.release({"a.yaml": config_map(a=2), GUIDE: BREAKING}, "v2.4.0")
+    fork.ok("plan", "p@v2.4.0", "-o", "../plan.json")
+    assert "Empty every kettle" in fork.ok("plan", "show", "../plan.json", "--format=markdown")
+
+
+@pytest.mark.parametrize("packages", [["p"], ["p", "q"]])
+def test_notes_cost_no_fetch_of_their_own(fork, tmp_path, monkeypatch, packages):
+    fork.ok("get", f"{fork.address}@v2.3.0", "q")
+    fork.edit({})
+    fork.release({"a.yaml": config_map(a=2)}, "v2.3.1")
+    fork.release({"a.yaml": config_map(a=3), GUIDE: BREAKING}, "v2.4.0")
+    git(fork.upstream, "config", "uploadpack.allowFilter", "true")
+    fetches, fetch = [], Fetcher._run_git_fetch
+
+    def counted(self, *words, **options):
+        self._is_local = False  # as over a network, files come only on demand
+        fetches[-1] += 1
+        return fetch(self, *words, **options)
+
+    monkeypatch.setattr(Fetcher, "_run_git_fetch", counted)
+    for version in ("v2.3.1", "v2.4.0"):
+        fetches.append(0)
+        monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / version))
+        output = fork.ok("update", *(f"{name}@{version}" for name in packages), "--dry-run")
+    assert "docs/upgrade.md" in output
+    assert fetches == [2, 2]
