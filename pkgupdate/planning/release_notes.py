@@ -44,7 +44,7 @@ class NotesFinder:
         self._notes: tuple[ReleaseNote, ...] | None = None
 
     def places(self, upstream: Upstream) -> list[tuple[str, str]]:
-        """Fetch both commits' trees, and return the commits and paths that `read` needs."""
+        """Return the commits and paths that `read` needs. The trees must be cached."""
         files = self._changed_files(upstream)
         places = [(self._new, file.path) for file in files]
         return places + [(self._old, file.path) for file in files if file.old]
@@ -65,19 +65,16 @@ class NotesFinder:
 
     def _changed_files(self, upstream: Upstream) -> list[_File]:
         if self._files is None:
-            upstream.fetch_trees([self._new, self._old])
-            listing = upstream.run_query(
-                "diff-tree", "-r", "-z", "--no-renames", self._old, self._new
-            )
-            fields = listing.split("\0")
-            files = []
-            for change, path in zip(fields[::2], fields[1::2], strict=False):
-                old_mode, new_mode, old, new, _ = change.lstrip(":").split()
-                if new_mode.startswith("100") and is_notes_file(path, self._directory, self._step):
-                    has_old = old_mode.startswith("100") and needs_old_text(path, self._step)
-                    files.append(_File(path, old if has_old else "", new))
-            # The main changelog is nearer to the root than the guide of some component.
-            self._files = sorted(files, key=lambda file: file.path.count("/"))[:_MAX_FETCHED]
+
+            def may_have_notes(folder: str) -> bool:
+                return is_notes_file(f"{folder}/CHANGELOG.md", self._directory, self._step)
+
+            files = [
+                _File(path, old if needs_old_text(path, self._step) else "", new)
+                for path, old, new in upstream.changed_files(self._old, self._new, may_have_notes)
+                if is_notes_file(path, self._directory, self._step)
+            ]
+            self._files = files[:_MAX_FETCHED]
         return self._files
 
 
@@ -102,4 +99,8 @@ def places_of_notes(
 ) -> list[tuple[str, str]]:
     """Return what to add to the fetch of a package's files. Raises UpstreamError."""
     finder = notes_finder(upstream, lock, target, directory)
-    return finder.places(upstream) if finder else []
+    if finder:
+        upstream.fetch_trees([target.commit, lock.commit])
+        with suppress(PkgUpdateError):  # such as an invalid name outside the package
+            return finder.places(upstream)
+    return []

@@ -7,7 +7,7 @@ import os
 import select
 import stat
 import subprocess
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
 from typing import Literal, NamedTuple, NoReturn
 
@@ -210,6 +210,33 @@ class TreeLister:
                     raise _too_many_files_error()
             level = below
         return found
+
+    def changed_files(
+        self, old: str, new: str, enters: Callable[[str], bool]
+    ) -> list[tuple[str, str, str]]:
+        """Return the path, old blob and new blob of each added or changed regular file.
+
+        enters: whether to compare a folder. The nearest files to the root come first.
+        """
+        changed = []
+        level = [("", self._root_tree_id(old), self._root_tree_id(new))]
+        while level:
+            self._load_trees(oid for _, *oids in level for oid in oids if oid)
+            below = []
+            for prefix, old_tree, new_tree in level:
+                before = {
+                    (i.name, stat.S_IFMT(i.mode)): i.oid for i in self._trees.get(old_tree, ())
+                }
+                for name, mode, oid in self._trees[new_tree]:
+                    old_oid = before.get((name, stat.S_IFMT(mode)), "")
+                    if old_oid != oid and stat.S_ISREG(mode):
+                        changed.append((prefix + name, old_oid, oid))
+                    elif old_oid != oid and stat.S_ISDIR(mode) and enters(prefix + name):
+                        below.append((f"{prefix}{name}/", old_oid, oid))
+                if len(changed) + len(below) > LIMITS.max_entries:
+                    raise _too_many_files_error()
+            level = below
+        return changed
 
     def tree_id(self, commit: str, directory: str, repo: str) -> str:
         """Return the id of a directory or file. Raises UpstreamError `directory-missing`."""

@@ -322,6 +322,13 @@ class Upstream(CachedRepository):
         full, directory = self._full_id(commit), normalize_directory(directory)
         return self._run_with_recovery(lambda: self._lister.list_files(full, directory, self.repo))
 
+    def changed_files(
+        self, old: str, new: str, enters: Callable[[str], bool]
+    ) -> list[tuple[str, str, str]]:
+        """Compare two cached commits; see `TreeLister.changed_files`."""
+        commits = self._full_id(old), self._full_id(new)
+        return self._run_with_recovery(lambda: self._lister.changed_files(*commits, enters))
+
     def tree_id(self, commit: str, directory: str) -> str:
         """Return a directory's object id, which changes only with its content."""
         return self._lister.tree_id(self._full_id(commit), directory, self.repo)
