@@ -6,7 +6,8 @@
 Each case is a commit that changes a package's pipeline or a function config, or else another of its
 files. The old version is fetched for deployment, given its own setter values, rendered and updated.
 The new version is fetched, given the same values and rendered. The two should hold the same data.
-Only built-in functions run. A case is left out if either version does not render with them.
+Only built-in functions run, and nothing uses the network. A case is left out if either version does
+not render with them, or if a subpackage follows another repository.
 """
 
 import argparse
@@ -22,6 +23,9 @@ from pathlib import Path
 
 import yaml
 
+from pkgupdate import profiles
+
+BUILT_IN = {row["name"] for row in profiles.rows("functions", "version")}
 SETTER = re.compile(r"(?m)^( +(?:namespace|[\w-]*name|project-id): *)([a-z][\w.-]*)$")
 
 
@@ -33,18 +37,34 @@ def git(repository, *words):
     return done.stdout if done.returncode == 0 else b""
 
 
+def mutators(kptfile):
+    """Return the text of a Kptfile's mutators."""
+    return kptfile.decode().partition("mutators:")[2].partition("validators:")[0]
+
+
 def cases(repository):
-    """Return commit and package, one per commit, with changes of a pipeline first."""
-    pipelines, others = [], []
-    log = git(repository, "log", "--first-parent", "-m", "--name-only", "--format=%x00%H")
+    """Return each commit with the packages to try, with changes of a pipeline first."""
+    pipelines, others, seen = [], [], set()
+    log = git(repository, "log", "--all", "--no-merges", "--raw", "--no-renames", "--format=%x00%H")
+    packages = {posixpath.dirname(path) for path in re.findall(r"\t(.*/Kptfile)\n", log.decode())}
     for record in log.decode().split("\0")[1:]:
-        commit, *changed = filter(None, record.splitlines())
+        commit, *lines = filter(None, record.splitlines())
+        changed = [line.partition("\t")[2] for line in lines]
         candidates = []
-        for package in sorted({posixpath.dirname(path) for path in changed} - {""}):
+        for package in sorted(packages.intersection(map(posixpath.dirname, changed))):
+            change = tuple(line for line in lines if f"\t{package}/" in line)
+            if change in seen:  # the same change on another branch
+                continue
+            seen.add(change)
             old, new = (
                 git(repository, "show", f"{c}:{package}/Kptfile") for c in (f"{commit}^", commit)
             )
             if b"mutators" not in old or not new:
+                continue
+            if (
+                not set(re.findall(r"image: *\S*/([\w-]+)", mutators(old) + mutators(new)))
+                <= BUILT_IN
+            ):
                 continue
             configs = re.findall(r"configPath: *(?:\./)?(\S+)", (old + new).decode())
             is_changed = old.partition(b"pipeline:")[2] != new.partition(b"pipeline:")[2]
@@ -54,6 +74,11 @@ def cases(repository):
             candidates.sort()
             (others if candidates[0][0] else pipelines).append((commit, candidates[:4]))
     return pipelines + others
+
+
+def canonical(document):
+    """Return a document as text to compare. `key:` and `key: null` are the same data."""
+    return json.dumps(document, sort_keys=True).replace(': "null"', ': ""')
 
 
 class Case:
@@ -118,7 +143,7 @@ class Case:
             if path.name == "Kptfile":
                 documents = [document.get("pipeline") for document in documents]
             files[str(path.relative_to(root))] = sorted(
-                json.dumps(d, sort_keys=True) for d in documents
+                canonical(document) for document in documents
             )
         return files
 
@@ -132,6 +157,8 @@ class Case:
         self.commit("old", "deployed")
         options = ["--render", "--no-build", "--format=json"]
         done = self.run("old", *self.command, "update", "site@v1.0.1", *options)
+        if "repo-unreachable" in done.stderr:
+            return None
         if done.returncode:
             return "failed", " ".join((done.stderr or done.stdout).split())[:200]
         (self.work / "report.json").write_text(done.stdout)

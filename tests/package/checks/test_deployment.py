@@ -40,7 +40,8 @@ def warnings_for(original, upstream, local=None, policy=None):
 
 
 def test_every_check_has_a_hint():
-    assert ["build-failed", *CHECKS, "new-rule", "unchecked-merge"] == list(HINTS)
+    outside_the_merge = ["render-differs", "new-rule", "unchecked-merge"]
+    assert ["build-failed", *CHECKS, *outside_the_merge] == list(HINTS)
     assert all(HINTS.values())
 
 
