@@ -10,6 +10,7 @@ from pkgupdate.cli.commands.help import complete_name
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.warnings import HINTS
 from pkgupdate.settings.check_settings import FINDINGS
+from pkgupdate.verdict.reasons import ReasonName
 from tests.docs.error_codes import PROGRAM, codes_in_program
 
 PAGE = (PROGRAM.parent / "docs" / "errors.md").read_text()
@@ -45,6 +46,7 @@ def test_explain_knows_every_error_and_every_rule() -> None:
     assert set(complete_name("")) == {"glossary"} | terms | codes_in_program() | {
         *HINTS,
         *FINDINGS,
+        *ReasonName,
     } | {rule.value for rule in Rule}
 
 

@@ -27,6 +27,7 @@ from pkgupdate.report.report import Item, PackageLine, Report, make_report
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import collision_block, render_text
 from pkgupdate.report.unified import render_diff
+from pkgupdate.verdict.notes import NamedNote, Note
 
 WEB = "apps/Deployment/shop/web"
 
@@ -302,7 +303,11 @@ def test_json_follows_its_published_schema() -> None:
     jsonschema.Draft202012Validator.check_schema(schema)
     change = FileChange("web.yaml", None, FileState.whole(FileKind.FILE, b"a: 1\n"))
     made = report(
-        *(d for d, _ in MESSAGES), SECRET, packages=[PACKAGE], changes=[change], notes=["n"]
+        *(d for d, _ in MESSAGES),
+        SECRET,
+        packages=[PACKAGE],
+        changes=[change],
+        notes=[NamedNote(Note.STORED, "n")],
     )
     data = json.loads(render_json(made, output="x"))
     jsonschema.validate(data, schema, cls=jsonschema.Draft202012Validator)

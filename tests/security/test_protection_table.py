@@ -234,7 +234,7 @@ def test_protection_holds_or_is_reported(fork, monkeypatch, entry_point, case):
 def test_update_with_an_ineffective_protection_needs_a_review(fork, files, needs_review):
     output, _ = update(fork, files, "--format=json")
     reasons = [reason["message"] for reason in json.loads(output)["verdict"]["reasons"]]
-    assert ("a protection or policy has no effect" in reasons) is needs_review
+    assert any("has no effect" in reason for reason in reasons) is needs_review
 
 
 def test_parent_policy_may_protect_a_similar_resource_of_another_package(fork):

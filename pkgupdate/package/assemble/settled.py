@@ -36,10 +36,13 @@ class SettledDocuments:
         bodies = [_bodies(path, item) for item in items]
         # A body that two documents share does not say which of them it is.
         uses = Counter(body for sides, result in bodies for body in {*sides, result})
+        # Where both sides add documents, a line merge of placeholders would choose its own order.
+        has_local_additions = any(sides.local and not sides.original for sides, _ in bodies)
         for number, (item, (sides, result)) in enumerate(zip(items, bodies, strict=True)):
             is_unique = all(uses[body] == 1 for body in (*sides, result) if body)
             is_resource = all(resource.identity for resource in item.unit if resource)
-            if is_unique and is_resource and _is_settled(sides, result):
+            has_known_place = bool(sides.original) or not has_local_additions
+            if is_unique and is_resource and has_known_place and _is_settled(sides, result):
                 placeholders = (*self._by_side, self._in_result)
                 for placeholder, body in zip(placeholders, (*sides, result), strict=True):
                     if body:
