@@ -37,8 +37,9 @@ def crash_text(error: BaseException, arguments: Sequence[str]) -> str:
     because they may contain package contents.
     """
     options = [_OPTION.sub(r"\1", a) if a.startswith("-") else "…" for a in arguments]
+    system = f"{platform.system()} {platform.release()} {platform.machine()}"
     lines = [
-        f"pkgupdate {__version__}, Python {platform.python_version()}, {platform.platform()}",
+        f"pkgupdate {__version__}, Python {platform.python_version()}, {system}",
         f"arguments: {' '.join(options)}",
         f"encoding: {sys.getfilesystemencoding()}",
         "",

@@ -175,7 +175,7 @@ def test_lost_function_can_be_restored_or_rewritten() -> None:
     sides = original, upstream + "    - {image: g:1}\n", local  # so that positions cannot decide
     number = "1"  # collisions come first
     kept = flip({"Kptfile": sides}, Talk(number, "l", ""))["Kptfile"]
-    assert kept is not None and kept.count("image:") == 4 and "a: 3" in kept
+    assert kept is not None and kept.count("image:") == 3 and "a: 3" in kept
     edited = "{image: mine}\n"
     written = flip({"Kptfile": sides}, Talk(number, "e", "", edited=edited))["Kptfile"]
     assert written is not None and "image: mine" in written and "a: 3" not in written

@@ -13,7 +13,11 @@ _started = []
 
 
 def _record(event, arguments):
-    if event == "subprocess.Popen":
+    # Libraries ask these once per process, in whichever test imports them first.
+    if event == "subprocess.Popen" and list(arguments[1]) not in (
+        ["git", "version"],
+        ["uname", "-p"],
+    ):
         _started.append(arguments[0])
 
 

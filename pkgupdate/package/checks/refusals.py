@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from functools import cache
 from typing import Final
 
 from pkgupdate import profiles
@@ -18,17 +19,16 @@ from pkgupdate.util.regex import regex
 MAX_ANNOTATIONS: Final = 262_144
 """The bytes that all annotations may have. Client-side apply stores the whole object in one."""
 _LAYOUT: Final = regex(r"\n *(?:#.*)?")
-_API_VERSION: Final = regex(r"""apiVersion["']?: *["']?[\w./]+beta\d""")
 
 
 def removed_apis(ctx: CheckContext) -> Iterator[Finding]:
     """Report resources that are added with, or switched to, an API version that was removed."""
     for old, new in ctx.changed_resources.added_and_edited:
-        version = _beta_version(new)
-        if not version or (old and _beta_version(old) == version):
+        version = _removed_version(new)
+        if not version or (old and _removed_version(old) == version):
             continue
         removed = (m for m in ctx.changed_resources.removed if m.kind == new.kind)
-        if version in map(_beta_version, removed):  # the package already needed that API
+        if version in map(_removed_version, removed):  # the package already needed that API
             continue
         for row in profiles.rows("removed_apis", "removed"):
             if new.kind in row["versions"].get(version, ()):
@@ -36,13 +36,26 @@ def removed_apis(ctx: CheckContext) -> Iterator[Finding]:
                 yield Finding(place_of(new), message, ("apiVersion",))
 
 
-def _beta_version(resource: Manifest) -> str:
-    """Return a built-in resource's own `apiVersion` if the text mentions any beta version."""
-    if not resource.is_built_in or not _API_VERSION.search(resource.text):
-        return ""
-    # The match may be in a comment, or in a reference such as `scaleTargetRef`.
-    own = resource.reduced_to(abridge_manifest(resource.text))
-    return str(value_at_path(own.data, "apiVersion") or "")
+@cache
+def removed_versions() -> frozenset[str]:
+    """Return every `apiVersion` in which some kind is no longer served."""
+    rows = profiles.rows("removed_apis", "removed")
+    return frozenset(version for row in rows for version in row["versions"])
+
+
+def _removed_version(resource: Manifest) -> str:
+    """Return a built-in resource's own `apiVersion` if its text mentions a removed one."""
+    if resource.is_built_in and any(version in resource.text for version in removed_versions()):
+        # The mention may be in a comment, or in a reference such as `scaleTargetRef`.
+        own = resource.reduced_to(abridge_manifest(resource.text))
+        return str(value_at_path(own.data, "apiVersion") or "")
+    return ""
+
+
+def may_add_removed_api(ctx: CheckContext) -> bool:
+    """Require a changed file that mentions a removed version."""
+    texts = map(ctx.result.text, ctx.changed_files)
+    return any(version in text for text in texts for version in removed_versions())
 
 
 def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:

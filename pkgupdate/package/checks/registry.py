@@ -114,7 +114,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(kustomize_output.lost_selectors, when.edits_resources),
     ],
     "schema-violation": [Probe(_check_schemas, when.involves_crds, is_slow=when.has_large_crds)],
-    "removed-api": [Probe(refusals.removed_apis, when.changes_file_with_word("beta"))],
+    "removed-api": [Probe(refusals.removed_apis, refusals.may_add_removed_api)],
     "too-large-to-apply": [Probe(refusals.oversized_resources, when.no_precondition)],
     "dangling-reference": [
         Probe(
