@@ -128,7 +128,8 @@ def test_a_generated_resource_is_a_target(row):
 def test_a_reference_to_a_removed_item_is_reported(row):
     def document(*names, **more):
         items = [{"name": name, "run": name} for name in (*names, "other")]
-        return {"a": {row["defined_in"][0]: items, "version": 1} | more}
+        fields = {row["defined_in"][0]: items, "version": 1} | more
+        return {"a": resource("Pod", spec=fields) if row.get("collides") else fields}
 
     field = row["referenced_by"][0] if row["referenced_by"] else "if"
     name = "compile" if row["referenced_by"] else f"{row['defined_in'][0]}.compile.outputs.done"
