@@ -29,6 +29,11 @@ inputs:
       If true, merge, squash or rebase, the host merges pull requests with the verdict clean once
       their required checks pass.
     default: ""
+  verdict:
+    description: >-
+      strict also asks about minor versions and structural changes; standard does not. By default,
+      as each package's policy says.
+    default: ""
   minimum-release-age:
     description: How old a release must be before it is proposed, such as 12h or 3d.
     default: ""
@@ -79,6 +84,7 @@ runs:
         MINIMUM_AGE: ${{ inputs.minimum-release-age }}
         PKGUPDATE_ON_CONFLICT: ${{ inputs.on-conflict }}
         PKGUPDATE_FAIL_ON_WARNING: ${{ inputs.fail-on-warning }}
+        PKGUPDATE_VERDICT: ${{ inputs.verdict }}
         GH_TOKEN: ${{ inputs.token }}
       run: >-
         python "$GITHUB_ACTION_PATH/tools/update_packages.py"

@@ -19,7 +19,7 @@ from typing import Final, NamedTuple, TypeAlias
 from pkgupdate.bot.description import title_for, with_notice
 from pkgupdate.bot.hosts.host import LABELS, Description, PullRequest
 from pkgupdate.bot.records import Hold, Record, Status, read_record, with_record, without_record
-from pkgupdate.verdict.decide import REVIEW
+from pkgupdate.verdict.decide import CLEAN, REVIEW
 
 _HOLD_TEXTS: Final = {
     Hold.DRAFT: "it is a draft",
@@ -169,7 +169,8 @@ def _holds(request: PullRequest) -> frozenset[Hold]:
     if request.is_draft:
         holds.add(Hold.DRAFT)
     label_is_ours = record.status.label == LABELS[REVIEW] and Hold.LABEL not in record.holds
-    if LABELS[REVIEW] in request.labels and not label_is_ours:
+    # We replace the clean label, whereas a person adds the review label beside it.
+    if LABELS[REVIEW] in request.labels and (LABELS[CLEAN] in request.labels or not label_is_ours):
         holds.add(Hold.LABEL)
     if not request.may_auto_merge:  # enabling it again lifts these
         holds |= record.holds & {Hold.CANCELLED, Hold.INHERITED}
@@ -231,9 +232,12 @@ def _must_withdraw(target: Target) -> bool:
 
 def _actions(target: Target, is_withdrawn: bool) -> Iterator[Action]:
     branch, request, record, _, proposal = target
-    label = LABELS[REVIEW] if Hold.LABEL in record.holds else record.status.label
-    needs_label = record.status is not Status.OBSOLETE and not _has_only_label(request, label)
-    if request and needs_label and LABELS[REVIEW] in request.labels and label != LABELS[REVIEW]:
+    label = record.status.label
+    present = set(request.labels if request else ()) & set(LABELS.values())
+    keeps_persons_label = Hold.LABEL in record.holds and label == LABELS[CLEAN]
+    needs_label = present != {label} and not keeps_persons_label
+    needs_label &= record.status is not Status.OBSOLETE
+    if needs_label and label == LABELS[CLEAN] and LABELS[REVIEW] in present:
         # Once the record says "clean", our own review label would look like a person's.
         yield Action(Verb.LABEL, branch, request, value=label)
         needs_label = False
@@ -258,13 +262,6 @@ def _actions(target: Target, is_withdrawn: bool) -> Iterator[Action]:
     if proposal and record.status is Status.MERGING and not stays_on:
         method = proposal.merge_method
         yield Action(Verb.MERGE, branch, request, commit=proposal.commit, value=method)
-
-
-def _has_only_label(request: PullRequest | None, label: str) -> bool:
-    """A person adds the review label beside the clean one, which can stay."""
-    if request is None or label not in request.labels:
-        return False
-    return label == LABELS[REVIEW] or LABELS[REVIEW] not in request.labels
 
 
 def _description(target: Target) -> Description:

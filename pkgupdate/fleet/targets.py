@@ -130,20 +130,23 @@ def _hold_back(
     flags: Mapping[str, object],
     cache: dict[tuple[object, ...], VersionChoice],
 ) -> Package:
-    """Apply the group's minimum release age, and name a newer version that is not the target."""
+    """Apply the minimum age and strict steps, and name a newer version that is not the target."""
     fork, group, target = package.fork, package.group, package.target
     if not (group and target and fork.follows and fork.lock):
         return package
     key = (fork.follows, fork.lock, group, fork.policies)
     try:
         if key not in cache:
-            versions = group_settings(group, flags, fork.policies)["range"]
+            settings = group_settings(group, flags, fork.policies)
+            versions, is_strict = settings["range"], settings["verdict"] == "strict"
             wanted = group.target or range_to_constraint(versions or LATEST, fork.lock.ref)
             newest = ""
             if versions and not group.target:
                 newest = _resolve_target(fork.follows, fork.lock, "", repositories, False).ref
             is_newer = higher_version(newest, target.ref) == newest
-            rules = VersionRules(wanted, f"the range {versions}", group.minimum_release_age)
+            rules = VersionRules(
+                wanted, f"the range {versions}", group.minimum_release_age, is_strict
+            )
             upstream = repositories.open(fork.follows.repo)
             cache[key] = choose_version(
                 upstream, fork.lock, target, newest if is_newer else "", rules

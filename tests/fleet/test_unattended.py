@@ -85,3 +85,21 @@ def test_bad_host_settings_push_nothing(fleet, run, monkeypatch, settings, messa
     fleet.add_to_inventory(f"{GROUP}  handIn: {settings}\n")
     assert message in run("update").err
     assert not fleet.branches("team-0")
+
+
+def test_a_release_age_needs_a_unit(fleet, run):
+    fleet.add_to_inventory(f"{GROUP}  minimumReleaseAge: 3\n")
+    assert "such as 3d" in run("plan").err
+
+
+def test_a_later_version_needs_a_review_after_a_revert(fleet, run, monkeypatch):
+    hosts = defaultdict(MemoryHost)
+    monkeypatch.setattr(hosted, "_open_host", lambda batch, _: hosts[batch.member.name])
+    monkeypatch.setattr(engine, "_start_local_pool", lambda *_: (ThreadPoolExecutor(1), lambda: 1))
+    fleet.add_to_inventory(f"{GROUP}  handIn: {{host: gitlab, autoMerge: true}}\n")
+    run("update")
+    (host,) = (host for name, host in hosts.items() if "team-0" in name)
+    # The host says that an update to another version was merged, but the package is where it was.
+    body = host.requests[0].body.rpartition("<!-- pkgupdate-versions")[0]
+    host.change(0, state="merged", branch="pkgupdate/apps/shop-v1.0.5", title="Old", body=body)
+    assert [reason["name"] for reason in packages(run)[0]["verdict"]["reasons"]] == ["reverted"]

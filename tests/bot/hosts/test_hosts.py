@@ -56,15 +56,17 @@ def test_github_merges_only_the_commit_that_was_judged():
 
 @contextmanager
 def api(*answers):
-    """Serve (status, data) in order. Yields the address and the requests so far."""
+    """Serve (status, data[, Retry-After]) in order. Yields the address and the requests so far."""
     left, seen = list(answers), []
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
             content = self.rfile.read(int(self.headers.get("Content-Length", 0)))
             seen.append((f"{self.command} {self.path}", json.loads(content or "null")))
-            status, data = left.pop(0)
+            status, data, *retry_after = left.pop(0)
             self.send_response(status)
+            for seconds in retry_after:
+                self.send_header("Retry-After", seconds)
             self.end_headers()
             self.wfile.write(json.dumps(data).encode())
 
@@ -152,3 +154,52 @@ def test_gitea_replaces_the_label_and_accepts_a_merge_that_is_already_scheduled(
         ("DELETE /repos/o/r/issues/3/labels/7", None),
         ("POST /repos/o/r/issues/3/labels", {"labels": [8]}),
     ]
+
+
+@pytest.mark.parametrize("host", [Gitea, GitLab])
+@pytest.mark.parametrize("answer", [{"message": "sign in"}, "text", [1]])
+def test_an_unexpected_answer_is_an_error_and_no_crash(host, answer):
+    for call in (lambda h: h.open_requests(), lambda h: h.create("up", TEXT)):
+        with api((200, answer)) as (url, _), pytest.raises(PkgUpdateError, match="answer"):
+            call(host(url, "o/r", "t"))
+
+
+def test_retry_after_is_obeyed_unless_it_is_too_long(monkeypatch):
+    waits = []
+    monkeypatch.setattr(rest.time, "sleep", waits.append)
+    with api((503, {}, "42"), (429, {}, "9999")) as (url, _), pytest.raises(PkgUpdateError):
+        GitLab(url, "5", "t").open_requests()
+    assert waits == [42]
+
+
+@pytest.mark.parametrize(
+    ("note", "is_hold"),
+    [("canceled the automatic merge", True), ("aborted the automatic merge because …", False)],
+)
+def test_gitlab_distinguishes_a_cancelled_merge_from_an_aborted_one(note, is_hold):
+    notes = [{"system": True, "body": body} for body in (note, "enabled an automatic merge")]
+    with api((200, notes)) as (url, _):
+        assert GitLab(url, "5", "t").read_auto_merge(OPEN).was_cancelled is is_hold
+
+
+def test_gitea_schedules_no_merge_of_a_commit_that_was_not_judged(monkeypatch):
+    monkeypatch.setattr(rest, "RETRY_DELAYS", ())
+    with api((200, gitea_request(3))) as (url, seen), pytest.raises(PkgUpdateError, match="pushed"):
+        Gitea(url, "o/r", "t").enable_auto_merge(OPEN, "def", "merge")
+    assert len(seen) == 1
+
+
+def test_github_is_asked_again_right_after_a_pull_request_was_created(monkeypatch):
+    monkeypatch.setattr(rest, "RETRY_DELAYS", (0,))
+    gh = Gh((True, "GraphQL: Pull request Pull request is in unstable status"))
+    GitHub(run=gh).enable_auto_merge(OPEN, "abc", "squash")
+    assert gh.commands[0] == gh.commands[1]
+
+
+def test_github_takes_a_pull_request_out_of_the_merge_queue():
+    gh = Gh((False, json.dumps({"data": {"node": {"mergeQueueEntry": {"id": "E"}}}})))
+    host = GitHub("h/o/r", gh)
+    request = host.read_auto_merge(OPEN._replace(node_id="N", url="https://h/o/r/pull/3"))
+    assert request.may_auto_merge
+    host.disable_auto_merge(request)
+    assert "dequeuePullRequest" in gh.commands[1] and gh.commands[1].endswith("id=N")

@@ -1,0 +1,33 @@
+"""A chart's date and release notes, from a Helm repository on loopback."""
+
+import os
+import re
+from pathlib import Path
+
+import pytest
+
+from pkgupdate.bot import job
+from tests.support.conda_programs import program
+from tests.support.forks import config_map
+from tests.support.helm_repository import helm_repository
+from tests.support.memory_host import MemoryHost
+
+pytestmark = pytest.mark.slow
+WORDS = ("chart", "--auto-merge=squash", "--minimum-release-age=3d")
+
+
+def test_a_chart_waits_for_the_date_in_its_index(runner, tmp_path, monkeypatch):
+    host = MemoryHost()
+    monkeypatch.setattr(job, "host_of_job", lambda: host)
+    monkeypatch.setenv("PATH", str(Path(program("helm")).parent), prepend=os.pathsep)
+    with helm_repository(tmp_path) as charts:
+        charts.publish("1.0.0", config_map(a=1))
+        runner.ok("get", "--chart", f"{charts.url}/app@1.0.0", "chart")
+        runner.push({})
+        changes = "annotations: {artifacthub.io/changes: '- Warms the pot'}\n"
+        index = charts.publish("1.0.1", config_map(a=2), metadata=changes).with_name("index.yaml")
+        assert "1.0.1 reaches the minimum release age" in runner.job(*WORDS)
+
+        index.write_text(re.sub("created: .*", "created: 2020-01-02T03:04:05Z", index.read_text()))
+        assert "1 merging" in runner.job(*WORDS)
+        assert "> - Warms the pot" in host.requests[0].body

@@ -1,0 +1,224 @@
+"""What the job does with the pull requests and branches that it finds."""
+
+import re
+
+import pytest
+
+from pkgupdate.bot import job
+from tests.support.example import git
+from tests.support.forks import POLICY, config_map
+from tests.support.memory_host import MemoryHost
+
+AUTO = "--auto-merge=squash"
+
+
+@pytest.fixture(autouse=True)
+def host(monkeypatch):
+    host = MemoryHost()
+    monkeypatch.setattr(job, "host_of_job", lambda: host)
+    return host
+
+
+@pytest.fixture
+def merging(runner, host):
+    """The pull request for v1.1.0 waits for its checks."""
+    runner.publish("v1.1.0")
+    assert "1 merging" in runner.job(AUTO)
+
+
+def set_policy(runner, text):
+    runner.push({"../pkgupdate.yaml": POLICY + text})
+
+
+def merge(runner, host, number):
+    git(runner.local, "switch", "-q", "main")
+    git(runner.local, "merge", "-q", "--squash", runner.pushed(host.requests[number].branch))
+    runner.push({})
+    host.change(number, state="merged")
+
+
+def open_titles(host):
+    return {request.branch: request.title for request in host.open_requests()}
+
+
+@pytest.mark.parametrize(("policy", "code"), [("range: patch\n", 0), ("range: [\n", 1)])
+def test_a_hold_or_a_failure_pauses_the_pull_request(runner, host, merging, policy, code):
+    set_policy(runner, policy)
+    runner.job(AUTO, code=code)
+    assert not host.requests[0].may_auto_merge
+    assert host.requests[0].body.startswith("> **pkgupdate:** paused: ")
+    set_policy(runner, "")
+    assert "1 merging" in runner.job(AUTO)
+    assert len(host.requests) == 1 and "paused" not in host.requests[0].body
+
+
+def test_a_draft_keeps_its_prefix_through_a_new_release(runner, host, merging):
+    host.change(0, title="Draft: Update", is_draft=True)
+    runner.publish("v1.2.0")
+    assert "because it is a draft" in runner.job(AUTO)
+    assert open_titles(host) == {"up-p": "Draft: Update p from v1.0.0 to v1.2.0"}
+    assert not host.requests[0].may_auto_merge
+
+
+def test_an_obsolete_pull_request_is_closed_and_declines_nothing(runner, host, merging):
+    git(runner.local, "switch", "-q", "main")
+    runner.ok("update", "p@v1.1.0", "--commit")
+    runner.push({})
+    assert "closed, because the package is up to date" in runner.job(AUTO)
+    assert host.calls[-3:] == ["withdraw", "edit", "close"]
+    git(runner.local, "switch", "-q", "main")
+    git(runner.local, "revert", "--no-edit", "HEAD^")
+    runner.push({})
+    assert "1 merging" in runner.job(AUTO)
+
+
+def test_the_pull_request_of_a_deleted_package_is_closed(runner, host, merging):
+    git(runner.local, "switch", "-q", "main")
+    runner.ok("get", f"{runner.address}@v1.1.0", "q")
+    runner.push({"Kptfile": None})
+    assert "no longer exists" in runner.job(AUTO)
+    assert not host.open_requests()
+
+
+@pytest.mark.parametrize("words", [["q"], ["q", "--branch=up-p", "--requests=one"], ["--branch=u"]])
+def test_the_pull_request_of_another_step_or_job_is_left_alone(runner, host, merging, words):
+    before = host.requests[0]
+    git(runner.local, "switch", "-q", "main")
+    runner.ok("get", f"{runner.address}@v1.1.0", "q")
+    runner.push({})
+    runner.job(*words)
+    assert host.requests[0] == before
+
+
+@pytest.mark.parametrize("amends", [False, True])
+def test_a_commit_with_the_jobs_address_is_not_the_jobs(runner, host, merging, amends):
+    (runner.local / "p" / "a.yaml").write_text(config_map(a="fixed"))
+    git(runner.local, "commit", "-qa", *(("--amend", "--no-edit") if amends else ("-m", "Fix")))
+    git(runner.local, "push", "-qf", "origin", "up-p")
+    theirs = runner.pushed()
+    assert "has a reviewer's commit" in runner.job(AUTO)
+    assert runner.pushed() == theirs and not host.requests[0].may_auto_merge
+
+
+@pytest.mark.parametrize("how", [("merge", "--no-edit"), ("rebase",)])
+def test_updating_the_branch_on_the_host_is_no_edit(runner, host, merging, how):
+    runner.push({"../README.md": "unrelated"})
+    git(runner.local, "switch", "-q", "up-p")
+    git(runner.local, *how, "-q", "main")
+    git(runner.local, "push", "-qf", "origin", "up-p")
+    updated = runner.pushed()
+    assert "1 merging" in runner.job(AUTO) and runner.pushed() == updated
+    runner.publish("v1.2.0")
+    assert "1 merging" in runner.job(AUTO) and runner.pushed() != updated
+
+
+def test_a_merge_that_adds_something_is_an_edit(runner, host, merging):
+    runner.push({"../README.md": "unrelated"})
+    git(runner.local, "switch", "-q", "up-p")
+    git(runner.local, "merge", "-q", "--no-commit", "main")
+    runner.edit({"b.yaml": config_map("mine", a=1)})
+    git(runner.local, "push", "-q", "origin", "up-p")
+    assert "has a reviewer's commit" in runner.job(AUTO)
+
+
+def as_earlier_release(runner, host):
+    """Remove the seal and the line of state."""
+    message = git(runner.local, "log", "-1", "--format=%B").partition("Pkgupdate-Package")[0]
+    git(runner.local, "commit", "-q", "--amend", "-m", message)
+    git(runner.local, "push", "-qf", "origin", "up-p")
+    host.change(0, body=re.sub(r"<!-- pkgupdate-state.*\n", "", host.requests[0].body))
+
+
+def test_the_branch_of_an_earlier_release_is_still_updated(runner, host, merging):
+    as_earlier_release(runner, host)
+    runner.publish("v1.2.0")
+    assert "1 merging" in runner.job(AUTO)
+    assert open_titles(host) == {"up-p": "Update p from v1.0.0 to v1.2.0"}
+
+
+@pytest.mark.parametrize(
+    ("state", "version", "result"),
+    [("closed", "", "1 declined"), ("merged", "v1.1.1", "(reverted)")],
+)
+def test_the_history_of_an_earlier_release_still_counts(
+    runner, host, merging, state, version, result
+):
+    as_earlier_release(runner, host)
+    host.change(0, state=state, title=host.requests[0].title if version else "No")
+    if version:
+        runner.publish(version)
+    assert result in runner.job(AUTO)
+
+
+def test_after_a_revert_it_asks_until_a_person_merges_an_update(runner, host, merging):
+    merge(runner, host, 0)
+    git(runner.local, "revert", "--no-edit", "HEAD")
+    runner.push({})
+    runner.publish("v1.1.1")
+    assert "review (reverted)" in runner.job(AUTO)
+    merge(runner, host, 1)
+    runner.publish("v1.1.2")
+    assert "1 merging" in runner.job(AUTO)
+
+
+def test_declining_a_subpackages_version_does_not_decline_the_next(runner, host):
+    runner.ok("get", f"{runner.address}@main", "p/db")
+    runner.push({})
+    runner.release({"a.yaml": config_map(a=2)})
+    runner.job()
+    host.change(0, state="closed")
+    assert "2 declined" in runner.job()
+    runner.release({"a.yaml": config_map(a=3)})
+    assert "2 in review" in runner.job()
+
+
+def test_a_strict_package_takes_one_minor_version_at_a_time_and_still_gets_patches(runner, host):
+    set_policy(runner, "verdict: strict\n")
+    runner.push({"../README.md": ""})
+    for version in ("v1.0.1", "v1.1.0", "v1.1.1", "v1.2.0"):
+        runner.release({"README.md": version}, version)
+    summary = runner.job(AUTO)
+    assert "1 package: 1 in review, 1 merging." in summary and "v1.2.0 follows later" in summary
+    assert open_titles(host) == {
+        "up-p": "Update p from v1.0.0 to v1.1.1",
+        "up-p.patch": "Update p from v1.0.0 to v1.0.1",
+    }
+    merge(runner, host, 0)
+    runner.job(AUTO)
+    assert open_titles(host) == {"up-p": "Update p from v1.1.1 to v1.2.0"}
+
+
+def test_a_hold_follows_a_patch_to_its_own_branch(runner, host):
+    set_policy(runner, "verdict: strict\n")
+    runner.release({"README.md": "1"}, "v1.0.1")
+    assert "1 merging" in runner.job(AUTO)
+    host.cancel_auto_merge(0)
+    runner.release({"README.md": "2"}, "v1.1.0")
+    assert "2 in review" in runner.job(AUTO)
+
+
+def test_the_summary_says_if_auto_merge_relies_on_the_default_verdict(runner):
+    assert "`verdict` is not set" in runner.job(AUTO)
+    assert "verdict" not in runner.job()
+    set_policy(runner, "verdict: standard\n")
+    assert "verdict" not in runner.job(AUTO)
+
+
+def test_the_command_takes_the_options_of_the_script(runner, host):
+    runner.publish("v1.1.0")
+    assert "1 merging" in runner.ok("bot", "p", "--branch=up", "--requests=each", AUTO)
+    refused = runner.run("bot", "--minimum-release-age=3")
+    assert refused.code == 2 and "such as 3d" in refused.err
+
+
+def test_a_strict_fleet_takes_the_same_step(runner, tmp_path):
+    set_policy(runner, "verdict: strict\n")
+    for version in ("v1.1.0", "v1.1.1", "v1.2.0"):
+        runner.publish(version)
+    inventory = tmp_path / "fleet.yaml"
+    member = f"{{url: 'file://{tmp_path}/origin', branch: main}}"
+    inventory.write_text(
+        f"apiVersion: pkgupdate.dev/v1alpha1\nkind: Fleet\nrepositories: [{member}]\n"
+    )
+    output = runner.ok("fleet", "plan", "--fleet", inventory, "--workers=1", "--format=json")
+    assert '"to": "v1.1.1"' in output

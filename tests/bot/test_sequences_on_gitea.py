@@ -1,0 +1,166 @@
+"""Replay seeded sequences with the real job and a real fleet, on Gitea."""
+
+import time
+import urllib.error
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+
+import pytest
+
+from pkgupdate.bot.hosts import rest
+from pkgupdate.bot.main import main
+from pkgupdate.fleet import engine
+from tests.bot.sequences import REVIEW_LABEL, Seen, World, events
+from tests.support.example import git
+from tests.support.forks import POLICY
+from tests.support.gitea_server import running_gitea
+
+pytestmark = pytest.mark.slow
+SEEDS = (4, 7, 36, 127, 228)
+"""Together, these short sequences have every event that a real host allows."""
+
+
+@pytest.fixture(scope="module")
+def server(processes, tmp_path_factory):
+    with running_gitea(tmp_path_factory.mktemp("server") / "gitea") as gitea:
+        yield gitea, gitea.new_token()
+
+
+class OnGitea(World):
+    def __init__(self, runner, gitea, name, start_bot, monkeypatch):
+        super().__init__()
+        self.runner, self.gitea, self.name = runner, gitea, name
+        self._start_bot, self._monkeypatch = start_bot, monkeypatch
+
+    def ask(self, path, method=None, **data):
+        return self.gitea.ask(f"{self.name}/{path}", method, **data)
+
+    def git(self, *words):
+        return git(self.runner.local, *words).strip()
+
+    def checkout(self, branch):
+        self.git("fetch", "-q", "origin")
+        self.git("checkout", "-qfB", branch, f"origin/{branch}")
+
+    def open_requests(self):
+        self.git("fetch", "-q", "origin")
+        return [self._seen(data) for data in self.ask("pulls?state=open&sort=oldest")]
+
+    def _seen(self, data):
+        number, branch = data["number"], data["head"]["label"]
+        timeline = [event["type"] for event in self.ask(f"issues/{number}/timeline") or ()]
+        scheduled = timeline.count("pull_scheduled_merge")
+        is_merging = scheduled > timeline.count("pull_cancel_scheduled_merge")
+        numbers = self.git("show", f"origin/{branch}:p/a.yaml").rpartition(" v")[2].split(".")
+        labels = tuple(label["name"] for label in data["labels"])
+        version = int(numbers[0]), int(numbers[1])
+        return Seen(number, branch, version, is_merging, data["draft"], labels)
+
+    def snapshot(self):
+        listed = self.ask("pulls?state=all&sort=oldest")
+        texts = [(data["title"], data["body"], data["state"]) for data in listed]
+        return texts, self.open_requests(), self.git("ls-remote", "--heads", "origin")
+
+    def has_commit(self, branch, commit):
+        return commit in self.git("rev-list", f"origin/{branch}")
+
+    def run_bot(self, fault=None):
+        left, error = fault or (-1, None)
+        send = rest.Api._send
+
+        def faulty(api, *arguments):
+            nonlocal left
+            left -= 1
+            if left == -1:
+                raise error
+            return send(api, *arguments)
+
+        self.checkout("main")
+        with self._monkeypatch.context() as patch, suppress(KeyboardInterrupt):
+            patch.setattr(rest.Api, "_send", faulty)
+            status = self._start_bot()
+            assert fault or self.is_broken or self.edited or status == 0
+
+    def on_release(self):
+        self.runner.publish("v{}.{}.0".format(*self.newest))
+
+    def on_policy(self):
+        policy = POLICY + "range: patch\n" * self.is_held + "strategy: nonsense\n" * self.is_broken
+        policy += "warnings: [{check: major-version, then: ignore}]\n" * self.is_waived
+        self.checkout("main")
+        self.runner.push({"../pkgupdate.yaml": policy})
+
+    def on_pass_checks(self, request):
+        # Gitea ignores a status that arrives while it examines the pull request.
+        for _ in range(10):
+            self.gitea.pass_check(self.name, request.number)
+            if self.gitea.is_merged_within(6, self.name, request.number):
+                return
+        pytest.fail("Gitea did not merge it")
+
+    def on_draft(self, request):
+        title = self.ask(f"pulls/{request.number}")["title"]
+        title = title.removeprefix("WIP: ") if request.is_draft else f"WIP: {title}"
+        self.ask(f"pulls/{request.number}", "PATCH", title=title)
+
+    def on_label(self, request, is_added):
+        ids = {label["name"]: label["id"] for label in self.ask("labels")}
+        label = (
+            ids.get(REVIEW_LABEL) or self.ask("labels", name=REVIEW_LABEL, color="#ffffff")["id"]
+        )
+        if is_added:
+            self.ask(f"issues/{request.number}/labels", labels=[label])
+        else:
+            self.ask(f"issues/{request.number}/labels/{label}", "DELETE")
+
+    def on_cancel(self, request):
+        self.ask(f"pulls/{request.number}/merge", "DELETE")
+
+    def on_push_commit(self, request):
+        self.checkout(request.branch)
+        self.runner.edit({"notes.txt": self.git("rev-parse", "HEAD")})
+        self.git("push", "-q", "origin", request.branch)
+        return self.git("rev-parse", "HEAD")
+
+    def on_update_branch(self, request):
+        self.checkout("main")
+        self.runner.push({"../README.md": str(time.time_ns())})
+        with suppress(urllib.error.HTTPError):  # a conflict with another update
+            self.ask(f"pulls/{request.number}/update", "POST")
+
+    def on_close(self, request):
+        self.ask(f"pulls/{request.number}", "PATCH", state="closed")
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("bot", ["job", "fleet"])
+def test_the_rule_holds_on_a_real_host(server, runner, tmp_path, monkeypatch, bot, seed):
+    (gitea, token), name = server, f"{bot}-{seed}"
+    git(runner.local, "remote", "set-url", "origin", gitea.address(name))
+    git(runner.local, "push", "-q", "origin", "main")
+    gitea.wait_for_first_push(name)
+    gitea.require_check(name)
+    for variable, value in {
+        "GITEA_ACTIONS": "true",
+        "GITHUB_SERVER_URL": f"http://127.0.0.1:{gitea.port}",
+        "GITHUB_REPOSITORY": f"bob/{name}",
+        "GH_TOKEN": token,
+        "GITEA_TOKEN": token,
+    }.items():
+        monkeypatch.setenv(variable, value)
+    inventory = tmp_path / "fleet.yaml"
+    inventory.write_text(
+        "apiVersion: pkgupdate.dev/v1alpha1\nkind: Fleet\n"
+        f"repositories: [{{url: '{gitea.address(name)}'}}]\n"
+        "groups: [{handIn: {host: gitea, autoMerge: squash}}]\n"
+    )
+    monkeypatch.setattr(engine, "_start_local_pool", lambda *_: (ThreadPoolExecutor(1), lambda: 1))
+
+    def start_bot():
+        if bot == "job":
+            return main(["--branch=up", "--requests=each", "--auto-merge=squash"])
+        return runner.run("fleet", "update", "--fleet", inventory).code
+
+    world = OnGitea(runner, gitea, name, start_bot, monkeypatch)
+    world.play(events(seed, 12))
+    assert world.merging_runs
