@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import argparse
 import secrets
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, nullcontext
 
 from pkgupdate.bot.hosts.host import merge_method
 from pkgupdate.bot.job import Job, JobOptions
@@ -17,25 +18,32 @@ from pkgupdate.bot.summary import render_summary
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.planning.versions.release_age import release_age_seconds
 from pkgupdate.report.markdown import render_markdown
-from pkgupdate.secrets.printable import printable, sanitize_lines
+from pkgupdate.secrets.printable import escape_ci_commands, printable, sanitize_lines
 from pkgupdate.util.lines import plain_lines
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run the job without the rest of the command line, as `tools/update_packages.py` does."""
-    return run_job(_parse_options(arguments))
+    return run_job(_parse_options(arguments), is_in_actions=True)
 
 
-def run_job(options: JobOptions) -> int:
+def run_job(options: JobOptions, *, is_in_actions: bool) -> int:
     """Run the job, and print its reports. Return 1 if anything failed."""
-    # Reports quote upstream text, and GitHub runs lines that start with `::` as commands.
+    with _without_workflow_commands() if is_in_actions else nullcontext():
+        try:
+            return _run_and_report(options)
+        except PkgUpdateError as error:
+            _print_error("the packages", error)
+            return 1
+
+
+@contextmanager
+def _without_workflow_commands() -> Iterator[None]:
+    """Reports quote upstream text, and an Actions runner runs lines that start with `::`."""
     token = secrets.token_hex(16)
     print(f"::stop-commands::{token}", flush=True)
     try:
-        return _run_and_report(options)
-    except PkgUpdateError as error:
-        _print_error("the packages", error)
-        return 1
+        yield
     finally:
         print(f"::{token}::", flush=True)
 
@@ -45,7 +53,7 @@ def _run_and_report(options: JobOptions) -> int:
     outcomes = job.run()
     table = render_summary(outcomes, job.notes)
     reports = [render_markdown(o.report) for o in outcomes if o.report]
-    print(*reports, table, sep="\n", flush=True)
+    print(escape_ci_commands("\n".join([*reports, table])), flush=True)
     left_out = (UpdateState.FAILED, UpdateState.DECLINED)
     updated = [o.folder for o in outcomes if o.report and o.state not in left_out]
     write_results("\n".join([table, *reports]), dict.fromkeys(updated))
@@ -53,8 +61,8 @@ def _run_and_report(options: JobOptions) -> int:
 
 
 def _print_error(subject: str, error: PkgUpdateError) -> None:
-    print(sanitize_lines(str(error)))
-    print(f"the update of {printable(subject)} failed", flush=True)
+    print(escape_ci_commands(sanitize_lines(str(error))))
+    print(escape_ci_commands(f"the update of {printable(subject)} failed"), flush=True)
 
 
 def _parse_options(arguments: Sequence[str] | None) -> JobOptions:

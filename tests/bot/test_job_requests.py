@@ -211,6 +211,12 @@ def test_the_command_takes_the_options_of_the_script(runner, host):
     assert refused.code == 2 and "such as 3d" in refused.err
 
 
+def test_the_command_stops_workflow_commands_only_where_they_exist(runner, monkeypatch):
+    assert "::" not in runner.ok("bot")
+    monkeypatch.setenv("GITHUB_ACTIONS", "true")
+    assert runner.ok("bot").startswith("::stop-commands::")
+
+
 def test_a_strict_fleet_takes_the_same_step(runner, tmp_path):
     set_policy(runner, "verdict: strict\n")
     for version in ("v1.1.0", "v1.1.1", "v1.2.0"):

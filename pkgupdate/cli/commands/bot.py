@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from typing import Annotated
 
 import typer
@@ -58,5 +59,5 @@ def bot(
     options = job_options(
         packages or (), versions, branch, requests, auto_merge, minimum_release_age
     )
-    if status := run_job(options):
+    if status := run_job(options, is_in_actions="GITHUB_ACTIONS" in os.environ):
         raise typer.Exit(status)
