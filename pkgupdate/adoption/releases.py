@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cached_property
 from typing import Final, NamedTuple
@@ -11,27 +10,22 @@ from pkgupdate.adoption.revisions import Revision
 from pkgupdate.adoption.scoring import Documents, LineDifferences, Scorer
 from pkgupdate.upstream.refs import package_versions
 from pkgupdate.upstream.repository import Upstream
-from pkgupdate.upstream.versions import Version, compare_versions
+from pkgupdate.upstream.tag_families import image_versions, tag_named_by_images
+from pkgupdate.upstream.versions import Version, compare_versions, parse_version
 
 CLOSE_LINES: Final = 10
 """A release that the copy names wins if it is at most this many lines further from the copy."""
-_IMAGE_TAG = re.compile(rb"(?:image:.*:|(?:newTag|\btag): *\W?)v?(\d+(?:\.\d+)+)(-[\w.]+)?")
 
 
 def releases_referenced_by_copy(
     upstream: Upstream, path: str, contents: Iterable[bytes], ref: str = ""
 ) -> list[Version]:
     """Return the releases that an image tag in the copy names, or the `ref` of the address."""
-    numbers = set()
-    for content in contents:
-        for number, suffix in _IMAGE_TAG.findall(content):
-            # The suffix may be a prerelease, as in `-rc.1`, or a variant, as in `-alpine`.
-            numbers |= {number.decode(), (number + suffix).decode()}
-    return [
-        version
-        for version in package_versions(upstream.refs(), path, "")
-        if version.tag == ref or version.tag.removeprefix(version.family).lstrip("v") in numbers
-    ]
+    refs, numbers = upstream.refs(), image_versions(contents)
+    is_release = ref in refs.tags and parse_version(ref)
+    family_tag = ref if is_release else tag_named_by_images(refs, path, numbers)
+    versions = package_versions(refs, path, family_tag)
+    return [version for version in versions if version.tag == ref or version.number in numbers]
 
 
 class Release(NamedTuple):
@@ -133,7 +127,8 @@ class Releases:
     @cached_property
     def _releases_by_content(self) -> dict[tuple[str, ...], Release]:
         refs = self._upstream.refs()
-        versions = package_versions(refs, self._paths[0], "")
+        family_tag = next((version.tag for version in self.named), "")
+        versions = package_versions(refs, self._paths[0], family_tag)
         releases: dict[tuple[str, ...], Release] = {}
         for version in sorted(versions, key=lambda v: (v not in self.named, v.is_prerelease)):
             for path in self._paths:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
@@ -55,10 +55,12 @@ from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.gateway import run_concurrently
 from pkgupdate.upstream.refs import is_unversioned_tag
 from pkgupdate.upstream.remote import parse_remote
+from pkgupdate.upstream.versions import parse_version
 
 if TYPE_CHECKING:
     from pkgupdate.sources.versions import VersionList
     from pkgupdate.upstream.refs import ResolvedRef
+    from pkgupdate.upstream.repository import Upstream
 
 KIND: Final = "PackageStatusList"
 _COMMIT = 7
@@ -219,6 +221,8 @@ class _StatusCollector:
         follows, _ = _upstream_and_lock(self._statuses[0])
         upstream = self._repositories.open(follows.repo)
         upstream.refs()
+        if len(self._statuses) > 1 and not self._statuses[0].stores_base:
+            self._prefetch_locks(upstream)
         for status in self._statuses:
             try:
                 follows, lock = _upstream_and_lock(status)
@@ -234,6 +238,14 @@ class _StatusCollector:
                 )
             except UpstreamError as e:
                 status.error = e
+
+    def _prefetch_locks(self, upstream: Upstream) -> None:
+        """Choosing a version compares it with the lock's ancestors. Fetch those all at once."""
+        locks = (_upstream_and_lock(status)[1] for status in self._statuses)
+        pinned = [lock for lock in locks if parse_version(lock.ref)]
+        with suppress(UpstreamError):  # each package reports its own failure later
+            own = (lock for lock in pinned if self._repositories.open(lock.repo) is upstream)
+            upstream.cache_history(lock.commit for lock in own)
 
     def _prefetch_commits(self) -> None:
         """Fetch for all packages at once. Missing commits are retried per package later."""
@@ -273,12 +285,23 @@ class _StatusCollector:
                 status.commits_behind = len(
                     pending_commits(upstream, kptfile, status.newest.commit)
                 )
+            if upstream is locked and not status.commits_behind:
+                status.commits_behind = _commits_to_release_path(upstream, lock, status.newest)
             if status.is_fixed and not status.commits_behind and _is_unversioned_tag(status.newest):
                 status.newest = status.commits_behind = None
             if self._local:
                 locked.cache_commits([lock.commit], normalize_directory(lock.directory))
         except PkgUpdateError as e:
             status.error = e
+
+
+def _commits_to_release_path(upstream: Upstream, lock: LockSection, newest: ResolvedRef) -> int:
+    """Count the commits to the newest release's own path, which may be older than the lock."""
+    path = normalize_directory(lock.directory)
+    own = upstream.release_path(newest.commit, path, lock.commit)
+    if own in ("", path):
+        return 0
+    return int(upstream.run_query("rev-list", "--count", newest.commit, "--", own[1:]))
 
 
 def _local_differences(status: PackageStatus, repositories: Repositories) -> list[Difference]:

@@ -7,21 +7,18 @@ from collections import Counter
 from pathlib import Path
 from shlex import quote
 
-from pkgupdate.adoption.base import Candidate, Coverage
-from pkgupdate.adoption.features import FeatureReader
-from pkgupdate.adoption.scoring import Scorer, copied_files
-from pkgupdate.errors import PackageError, UsageError
+from pkgupdate.adoption.base import Coverage
+from pkgupdate.errors import PackageError
 from pkgupdate.journal.journal import apply_changes
-from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
     GIT_FILES,
     GIT_JOINED,
     GIT_TYPES,
     format_upstream,
-    read_kptfile,
 )
-from pkgupdate.operations.adopt_copy import Adoption, LocalCopy, require_good_match
+from pkgupdate.operations.adopt_copy import Adoption, LocalCopy
 from pkgupdate.operations.adopt_git import adopt_from_git, git_address
+from pkgupdate.operations.adopt_snapshot import adopt_snapshot
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.model.file_types import Route, file_type
@@ -55,7 +52,7 @@ def adopt_package(
         if copy.kptfile.lock:
             _adds_to_tracked_package(copy, address, replaces_base=options.original is not None)
         if isinstance(address, SourceAddress):
-            adoption = _adopt_snapshot(copy, address, repositories, options)
+            adoption = adopt_snapshot(copy, address, repositories, options)
         else:
             keeps_shape = copy.kptfile.upstream and copy.kptfile.source_type != GIT_FILES
             coverage = Coverage.WHOLE if whole_folder or keeps_shape else Coverage.DETECT
@@ -100,49 +97,6 @@ def _adds_to_tracked_package(
     elif kptfile.source_type == GIT_JOINED:  # a new base must not turn it into a whole folder
         copy.is_file = True
         copy.contents = {name: text for name, text in copy.contents.items() if name not in new}
-
-
-def _adopt_snapshot(
-    copy: LocalCopy, address: SourceAddress, repositories: Repositories, options: UpdateOptions
-) -> Adoption:
-    """Adopt from one given version: without history there is nothing to search."""
-    from pkgupdate.planning.snapshots import (
-        fetch_non_git_versions,
-        start_tracking,
-        store_new_merge_base,
-    )
-
-    address = address._replace(version=options.original or address.version)
-    if copy.kptfile.upstream and not copy.kptfile.source_type:
-        raise UsageError(
-            "usage",
-            f"{copy.root} follows a Git folder",
-            hint="remove `upstream` and `upstreamLock` from its Kptfile first",
-        )
-    ref = start_tracking(copy.workspace, address, {})
-    if ref and not address.version:
-        raise UsageError(
-            "usage", "this source has no history to search", hint="add the @VERSION that you copied"
-        )
-    fresh = options._replace(root=copy.root, original=None, accept_upstream=True)
-    snapshot = fetch_non_git_versions(
-        copy.tree, read_kptfile(copy.workspace.read(KPTFILE)), ref, fresh, repositories
-    )
-    reader, tree = FeatureReader(parses=True), snapshot.upstream
-    local = {path: reader.read_features(content) for path, content in copy.contents.items()}
-    version = {path: reader.read_features(tree.read(path)) for path in tree.entries}
-    files = copied_files(local, [version]) if "file" in snapshot.tracking else []
-    explained = Scorer({path: local[path] for path in files or local}).matched_line_share(version)
-    new = snapshot.new
-    if files:
-        new = new._replace(files=dict(zip(files, new.files.values(), strict=False)))
-    candidates = [Candidate(new.content_hash, "", new.version, new.version, explained)]
-    source = address.source or "the generator's output"
-    if options.original is None:
-        require_good_match(copy, source, candidates)
-    tracking = snapshot.tracking | copy.tracking_annotations(files) | {"base": new.content_hash}
-    store_new_merge_base(copy.workspace, snapshot._replace(new=new, tracking=tracking))
-    return copy.compare_with_base(source, candidates, files, tree)
 
 
 def _require_same_folder(copy: LocalCopy, adoption: Adoption) -> None:

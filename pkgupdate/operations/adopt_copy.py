@@ -41,6 +41,7 @@ from pkgupdate.settings.policy_file import (
     find_policy_file,
     read_policy_files,
 )
+from pkgupdate.sources.addresses import release_repository
 from pkgupdate.upstream.versions import parse_version
 from pkgupdate.util.repository import find_repository
 
@@ -148,6 +149,8 @@ class LocalCopy:
         lock = kptfile.require_lock()
         is_pinned = lock.ref in (lock.commit, candidates[0].tag) or parse_version(lock.ref)
         targets = {"generator": "@LABEL --from -", "url": "@VERSION"}
+        if release_repository(source):  # its tags list the versions
+            del targets["url"]
         target = targets.get(kptfile.source_type, "@latest" * bool(is_pinned))
         command = f"pkgupdate update {quote(str(self.path))}{target}"
         return Adoption(

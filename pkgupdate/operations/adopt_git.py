@@ -99,6 +99,11 @@ def adopt_from_git(
                 f"pinned to {ref}, although the URL shows the branch {address.ref}; "
                 f"to follow the branch, update to @{address.ref}"
             )
+        if ref in upstream.refs().branches and (is_pasted or ref != address.ref):
+            notes.append(
+                f"follows the branch {ref}, since no release is newer than the base; to follow "
+                f"releases once there is one, run: pkgupdate update {quote(str(copy.path))}@latest"
+            )
         files = _write_upstream_and_lock(copy, upstream, address._replace(ref=ref), found, notes)
     kptfile = read_kptfile(copy.workspace.read(KPTFILE))
     lock = kptfile.require_lock()

@@ -43,7 +43,11 @@ from pkgupdate.planning.versions.locks import (
     ref_to_record,
     version_of_locked_commit,
 )
-from pkgupdate.planning.versions.next_version import NextVersion, next_version
+from pkgupdate.planning.versions.next_version import (
+    NextVersion,
+    follows_path_of_other_release,
+    next_version,
+)
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.release_notes import notes_step, select_notes
@@ -142,7 +146,8 @@ class Planner:
         )
         has_work = has_per_file_merge_bases(kptfile) or request.path in self._options.moved
         has_work = has_work or PENDING in kptfile.tracking
-        if lock and is_target_already_locked(follows, lock, resolved) and not has_work:
+        is_locked = lock and is_target_already_locked(follows, lock, resolved) and not has_work
+        if lock and is_locked and not follows_path_of_other_release(upstream, lock):
             prereleases = self._options.prereleases
             plan.newer = newer_ref(
                 upstream, wanted, request.path, lock, resolved, prereleases=prereleases

@@ -77,9 +77,7 @@ class VersionList(Upstream):
             )
         now = parse_version(current)
         is_latest = constraint == LATEST
-        allowed = parse_constraint(
-            constraint, prereleases=prereleases or bool(is_latest and now and now.is_prerelease)
-        )
+        allowed = parse_constraint(constraint, prereleases=prereleases, locked=now)
         found = list(
             filter(allowed.allows, package_versions(self.refs(), "/", current if now else ""))
         )

@@ -40,6 +40,25 @@ class AmbiguousMove(UpstreamError):
             why="\n".join(["the candidates are:", *lines]),
             hint=f"choose one with: update --moved {printable(quote(path))}=CANDIDATE",
         )
+        self.path, self.candidates = path, candidates
+
+
+def removed_files_error(moves: Sequence[AmbiguousMove], commit: str) -> UpstreamError:
+    """Report all tracked files without a clear successor, so that one command can settle them."""
+    lines = []
+    for move in moves:
+        lines.append(f"{printable(move.path)}; the candidates are:")
+        lines += (f"  {_describe_candidate(each)}" for each in move.candidates[:_SHOWN])
+    removals = " ".join(f"--moved {printable(quote(move.path))}=" for move in moves)
+    error = moves[0]
+    if len(moves) > 1:
+        error.what = (
+            f"{len(moves)} tracked files are gone at {commit[:12]}, with unclear successors"
+        )
+        error.why = "\n".join(lines)
+        error.hint = "choose a successor with: update --moved FILE=CANDIDATE"
+    error.hint += f"\nif upstream deleted {'it' if len(moves) == 1 else 'them'}: update {removals}"
+    return error
 
 
 def _describe_candidate(candidate: Successor) -> str:

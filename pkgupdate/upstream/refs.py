@@ -5,7 +5,7 @@ the branch `v1`, then an abbreviated commit id. A full commit id needs no server
 
 A version constraint selects from one tag family (see `versions`), normally that of the locked ref.
 If that ref is not a version, the first family with any versions is used: `a/b/`, `b-`, `b@`,
-`b-blueprint-`, the same for `a`, then unprefixed tags.
+`b-blueprint-`, the same for `a`, then unprefixed tags. See `tag_families` for the rest.
 """
 
 from __future__ import annotations
@@ -203,20 +203,21 @@ def resolve_constraint(
     *,
     fetched: Fetched | None = None,
     prereleases: bool = False,
+    family_tag: str = "",
+    is_before_lock: Callable[[str], bool] = lambda _: False,
 ) -> ResolvedRef:
     """Choose the highest matching version; the newest commit breaks ties.
 
-    `latest` never downgrades, and includes prereleases if the locked version is a prerelease.
+    `latest` never downgrades, and no constraint takes a higher version that `is_before_lock` finds
+    among the lock's ancestors. family_tag: selects the family if the lock is at no tag.
     Raises UpstreamError `version-unknown`, `bad-constraint`, `tag-form-unknown`.
     """
     tag = fetched_tag(refs, directory, fetched) if fetched else ""
-    versions = package_versions(refs, directory, tag)
+    versions = package_versions(refs, directory, tag or family_tag)
     locked = refs.peel(fetched.commit) if fetched else ""
     at_commit = [v for v in versions if fetched and refs.tags[v.tag].startswith(locked)]
     now = at_commit[-1] if at_commit else parse_version(tag)
-    if text == LATEST and now is not None:
-        prereleases = prereleases or now.is_prerelease
-    constraint = parse_constraint(text, prereleases=prereleases)
+    constraint = parse_constraint(text, prereleases=prereleases, locked=now)
     matching = [version for version in versions if constraint.allows(version)]
     if not matching:
         last = printable(versions[-1].tag) if versions else ""
@@ -225,6 +226,15 @@ def resolve_constraint(
             f"no version tag matches '{text}'",
             hint=f"the newest is {last}" if last else _available_tags_hint(refs),
         )
+    top = matching[-1]
+    # `v1.8.0` is higher than `v1.8.0-hotfix.1`, which was made from it.
+    while now and matching and compare_versions(matching[-1], now) > 0:
+        if not is_before_lock(refs.tags[matching[-1].tag]):
+            break
+        matching.pop()
+    has_newer = bool(now and matching and compare_versions(matching[-1], now) > 0)
+    if fetched and top not in matching and not has_newer:
+        return _kept_lock(fetched, directory, refs, passed_over=top.tag)
     highest = {refs.tags[v.tag]: v for v in matching if compare_versions(v, matching[-1]) == 0}
     best = highest[newest(highest)] if len(highest) > 1 else matching[-1]
     found = ResolvedRef(refs.tags[best.tag], best.tag, "tag")
@@ -233,9 +243,13 @@ def resolve_constraint(
         return found
     if order == 0 and newest((found.commit, locked)) == found.commit:
         return found
+    return _kept_lock(fetched, directory, refs, passed_over=best.tag)
+
+
+def _kept_lock(fetched: Fetched, directory: str, refs: Refs, *, passed_over: str) -> ResolvedRef:
     kept = resolve_name(fetched.ref, directory, refs)
     kind = kept.kind if kept else "commit"
-    return ResolvedRef(locked, fetched.ref, kind, best.tag)
+    return ResolvedRef(refs.peel(fetched.commit), fetched.ref, kind, passed_over)
 
 
 def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:

@@ -25,6 +25,7 @@ from pkgupdate.upstream.refs import (
     Refs,
     ResolvedRef,
     candidate_ref_names,
+    fetched_tag,
     is_commit_id,
     is_floating_tag,
     is_neither_branch_nor_tag,
@@ -38,6 +39,7 @@ from pkgupdate.upstream.refs import (
     resolve_name,
     without_remote_name,
 )
+from pkgupdate.upstream.versioned_paths import path_for_release
 from pkgupdate.upstream.versions import LATEST, is_constraint, parse_version
 
 _SAMPLED_REFS = 12
@@ -99,11 +101,41 @@ class Upstream(CachedRepository):
             return found
         if is_constraint(ref):
             return resolve_constraint(
-                ref, directory, refs, self.newest_commit, fetched=fetched, prereleases=prereleases
+                ref,
+                directory,
+                refs,
+                self.newest_commit,
+                fetched=fetched,
+                prereleases=prereleases,
+                family_tag=self.family_tag(directory, fetched) if fetched else "",
+                is_before_lock=lambda c: bool(fetched and self._is_ancestor(c, fetched.commit)),
             )
         if is_short_id(ref):
             return ResolvedRef(self._full_id(ref), ref, "commit")
         raise refs.unknown_ref_error(ref, self.repo)
+
+    def family_tag(self, directory: str, fetched: Fetched) -> str:
+        """Return a tag of an untagged package's family, unless its directory selects that."""
+        if fetched_tag(self.refs(), directory, fetched):
+            return ""
+        from pkgupdate.upstream.tag_families import family_tag_of_commit
+
+        with contextlib.suppress(UpstreamError):
+            return family_tag_of_commit(self, self._full_id(fetched.commit), directory)
+        return ""
+
+    def _is_ancestor(self, commit: str, locked: str) -> bool:
+        """Return whether a commit precedes the locked one; False if that cannot be determined."""
+        with contextlib.suppress(UpstreamError):
+            if commit == (locked := self._full_id(locked)):
+                return False
+            if not self._cache.has_marker(f"{locked}.log"):
+                self.fetch_trees([commit, locked])
+                return self.only_loses_changes(commit, locked, "/")
+            if self._is_cached(commit):
+                dates = self._commit_dates((commit, locked))
+                return dates[commit] <= dates[locked] and self.merge_base(commit, locked) == commit
+        return False
 
     def fetch_ref(
         self,
@@ -420,9 +452,16 @@ class Upstream(CachedRepository):
         from pkgupdate.upstream.moves import path_history
 
         commit = self._full_id(commit)
+        if path not in (chosen or {}) and (own := self.release_path(commit, path, known)):
+            return own
         name = path_history(self, path, self._full_id(known), commit, chosen)[-1]
         is_chosen = name in (chosen or {}).values()  # a typo must be reported, not ignored
         return name if is_chosen or self.content_id(commit, name) else path
+
+    def release_path(self, commit: str, path: str, known: str) -> str:
+        """Return a release's own version of a path such as `deploy/v1.0.0`; else empty."""
+        own = path_for_release(self, path, self._full_id(known), self._full_id(commit))
+        return own if own and self.content_id(commit, own) else ""
 
     def _path_names_between(self, one: str, other: str, path: str) -> list[str]:
         """List the names that a path of either commit has had between them, as far as is clear."""
@@ -431,6 +470,8 @@ class Upstream(CachedRepository):
         path = normalize_directory(path)
         with contextlib.suppress(UpstreamError):
             if self.content_id(one, path):
+                if own := self.release_path(other, path, one):
+                    return [path, own]
                 return path_history(self, path, one, other)
             if self.content_id(other, path):
                 return path_history(self, path, other, one)

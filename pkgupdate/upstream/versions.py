@@ -10,6 +10,7 @@ A tag consists of a *family* prefix, which identifies the package, and a version
 | `web@1.2.0` (changesets)                            | `web@`                   |
 | `20260101`, `2026.1.0`, `2026-01-31`                | empty                    |
 
+A date may have a revision, as in `2026-01-31-2`, which comes after the date alone.
 Only versions of one family are compared, and dates only with dates. Order and constraints are those
 of npm.
 """
@@ -30,7 +31,8 @@ _FIRST_YEAR = 1970
 
 # Any suffix of a three-part version is a prerelease. After `v1` or `2026`, only known words are.
 _VERSION = rf"""
-    (?:(?P<date>\d{{4}}-\d\d-\d\d)
+    (?:(?P<date>\d{{4}}-\d\d-\d\d)(?:[-.](?P<revision>\d+))?
+    |(?P<day>20\d{{6}}|20\d\d\.\d+\.\d+)-(?P<day_revision>\d+)
     |(?P<whole>\d+\.\d+\.\d+)(?:-(?P<any>[0-9A-Za-z.-]+))?
     |(?P<short>\d+(?:\.\d+)?))
     (?:[-.]?(?P<named>(?:{PRERELEASE_WORDS})[0-9A-Za-z.-]*))?
@@ -47,6 +49,8 @@ _ENDS_IN_VERSION = regex(
     re.VERBOSE | re.IGNORECASE,
 )
 _DAY_IN_FOLDERS = regex(r"(?:\A|/)\d+/\d+\Z")
+_SUFFIX_WORD = regex(r"(?<![0-9a-z])(?!g?[0-9a-f]{7,}\b)[a-z]+")  # a commit id is no word
+_CANDIDATE = regex(PRERELEASE_WORDS)
 _COUNTER = regex(r"(?<![0-9A-Za-z])([A-Za-z]+)(\d+)(?![0-9A-Za-z])")
 
 
@@ -54,12 +58,33 @@ class Version(NamedTuple):
     """A tag that is a version.
 
     text: the normalized semantic version. numbers: the tag's one to three numeric parts.
+    revision: the counter after a date.
     """
 
     tag: str
     family: str
     text: str
     numbers: tuple[int, ...]
+    revision: int = 0
+
+    @property
+    def number(self) -> str:
+        """The version as the tag spells it, without the family and the `v`."""
+        return self.tag.removeprefix(self.family).removeprefix("v")
+
+    @property
+    def is_candidate(self) -> bool:
+        """Whether the suffix has a word such as `rc`, and so announces a release."""
+        return any(map(_CANDIDATE.fullmatch, self._suffix_words()))
+
+    @property
+    def variant(self) -> str:
+        """The kind of any other suffix, such as `acme` for `v1.4.0-acme.1`; else empty."""
+        return next((word for word in self._suffix_words() if not _CANDIDATE.fullmatch(word)), "")
+
+    def _suffix_words(self) -> list[str]:
+        suffix = self.tag.partition("+")[0].removeprefix(self.family).removeprefix("v")
+        return _SUFFIX_WORD.findall(re.sub(r"\A[\d.]+", "", suffix.lower()))
 
     @property
     def is_prerelease(self) -> bool:
@@ -73,14 +98,25 @@ class Version(NamedTuple):
 
 
 class Constraint(NamedTuple):
-    """A parsed constraint."""
+    """A parsed constraint. locked: the package's version, if its suffix admits others."""
 
     range: Any
     prereleases: bool
+    locked: Version | None = None
+    text: str = ""
 
     def allows(self, version: Version) -> bool:
         """Return whether a version satisfies the constraint."""
-        return bool(self.range.test(version.text, include_prerelease=self.prereleases))
+        is_in_range = bool(self.range.test(version.text, include_prerelease=self.prereleases))
+        if self.prereleases or not (self.locked and version.is_prerelease):
+            return is_in_range
+        is_same_kind = version.variant == self.locked.variant
+        if not is_same_kind or (version.is_candidate and not self.locked.is_candidate):
+            # To npm, `^1.4.0-acme.1` allows `1.4.0-rc.1`. Only another suffix asks for that.
+            return is_in_range and self.locked.text not in self.text
+        # Without the suffix too, since `2.0.0-acme.1` is below `2.0.0` and yet a major version.
+        texts = (version.text, version.text.partition("-")[0])
+        return is_in_range or all(self.range.test(text, include_prerelease=True) for text in texts)
 
 
 def parse_version(tag: str) -> Version | None:
@@ -90,14 +126,14 @@ def parse_version(tag: str) -> Version | None:
         return None
     family = match["family"]
     name = family.rpartition("/")[2]
-    if name and not re.search("[A-Za-z]", name):  # `20260101-2` has no package name
+    if name and not re.search("[A-Za-z]", name):  # `101-2` has no package name
         return None
     # Reject `v1_2_3`, `v1.2.3_1` and `jan-2024`, whose prefix is part of the version.
     if (match["short"] or "").isdigit() and _ENDS_IN_VERSION.search(name):
         return None
     if _DAY_IN_FOLDERS.search(tag):  # `2026/01/31` is not version 31
         return None
-    found = match["date"] or match["whole"] or match["short"]
+    found = match["date"] or match["day"] or match["whole"] or match["short"]
     numbers = tuple(int(number) for number in re.split("[.-]", found))
     text = ".".join(map(str, (*numbers, 0, 0)[:3]))
     if prerelease := match["any"] or match["named"]:
@@ -105,12 +141,13 @@ def parse_version(tag: str) -> Version | None:
             part.lstrip("0") or "0" if part.isdigit() else part
             for part in _split_prerelease_counters(prerelease).strip(".").split(".")
         )
-    return Version(tag, family, text + (f"+{match['build']}" if match["build"] else ""), numbers)
+    text += f"+{match['build']}" if match["build"] else ""
+    return Version(tag, family, text, numbers, int(match["revision"] or match["day_revision"] or 0))
 
 
 def compare_versions(one: Version, other: Version) -> int:
     """Return a negative number if `one` is lower, 0 if equal. Build metadata is ignored."""
-    left, right = ((*version.numbers, 0, 0)[:3] for version in (one, other))
+    left, right = (((*v.numbers, 0, 0)[:3], v.revision) for v in (one, other))
     if left != right or not (one.is_prerelease or other.is_prerelease):
         return (left > right) - (left < right)
     import nodesemver  # slow to import, and needed only to order prereleases
@@ -145,20 +182,26 @@ def is_constraint(ref: str) -> bool:
     )
 
 
-def parse_constraint(text: str, *, prereleases: bool = False) -> Constraint:
+def parse_constraint(
+    text: str, *, prereleases: bool = False, locked: Version | None = None
+) -> Constraint:
     """Parse a constraint. Commas may separate comparisons, as in Cargo.
 
     prereleases: allow all prereleases, not only those of a version named in the constraint.
+    locked: the package's version. A suffix such as `-acme.1` admits its own kind, and one such as
+    `-rc.1` admits other candidates for `latest`.
     Raises UpstreamError `bad-constraint`.
     """
     import nodesemver
 
+    if locked and not (locked.is_prerelease and (text == LATEST or not locked.is_candidate)):
+        locked = None
     parts = ["*"] if text == LATEST else [part.strip() for part in text.split(",")]
     plain = _split_prerelease_counters(re.sub(r"\bv(?=\d)", "", " ".join(parts)))
     try:
         if not all(parts):
             raise ValueError
-        return Constraint(nodesemver.make_range(plain, False), prereleases)
+        return Constraint(nodesemver.make_range(plain, False), prereleases, locked, plain)
     except ValueError as error:
         raise UpstreamError(
             "bad-constraint",

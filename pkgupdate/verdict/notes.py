@@ -28,6 +28,8 @@ class Note(Enum):
     # Which of upstream's files the package follows
     MOVE_GUESSED = "move-guessed", ReasonName.GUESSED
     MOVE_GIVEN = "move-given", _INFORMATION
+    RELEASE_PATH_FOLLOWED = "release-path-followed", _INFORMATION
+    RELEASE_PATH_MISSING = "release-path-missing", ReasonName.NOT_APPLIED
     FILE_IS_AHEAD = "file-is-ahead", _INFORMATION
     UNSELECTED_NEW_FILES = "unselected-new-files", _INFORMATION
     FILTER_BYPASSED = "filter-bypassed", ReasonName.NOT_CHECKED

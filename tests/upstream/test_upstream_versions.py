@@ -56,7 +56,7 @@ def test_tags_are_parsed_into_family_and_version(tag: str, family: str, text: st
         "stable",
         "R21",
         "1.2.3.4",
-        "20260101-2",
+        "101-2",
         "x1.2",
         "v",
         "v.1",

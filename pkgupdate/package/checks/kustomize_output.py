@@ -32,10 +32,11 @@ def changed_selector_labels(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def lost_selectors(ctx: CheckContext) -> Iterator[Finding]:
-    """Report a workload that loses its selector, unless a kustomization supplies one.
+    """Report a workload or Service that loses its selector, unless a kustomization supplies one.
 
     Upstream may move it into a kustomization that was deleted locally.
     """
+    yield from _lost_service_selectors(ctx)
     kinds = _kinds_with_immutable_selector()
     for old, new in ctx.changed_resources.edited:
         # Older API versions derive the selector from the template.
@@ -49,6 +50,22 @@ def lost_selectors(ctx: CheckContext) -> Iterator[Finding]:
             continue
         if not _gets_selector_labels(new, ctx.result):
             message = "the update removes this required field, and no kustomization supplies it"
+            hint = "Restore the selector, or add its labels with kustomize's `includeSelectors`."
+            yield Finding(place_of(new), message, ("spec", "selector"), hint=hint)
+
+
+def _lost_service_selectors(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a Service that loses its selector. The API accepts that, and stops its endpoints."""
+    for old, new in ctx.changed_resources.edited:
+        if new.kind != "Service" or new.group or "selector" not in old.text:
+            continue
+        if excerpt_at_path(old.text, "spec.selector") == excerpt_at_path(new.text, "spec.selector"):
+            continue
+        had, has = (field_values(service.data, "spec.selector.*") for service in (old, new))
+        if not new.data or not had or has or field_values(new.data, "spec.externalName"):
+            continue
+        if not is_patch(new, ctx.result) and not _gets_selector_labels(new, ctx.result):
+            message = "the update removes it, so this Service no longer gets endpoints for its pods"
             hint = "Restore the selector, or add its labels with kustomize's `includeSelectors`."
             yield Finding(place_of(new), message, ("spec", "selector"), hint=hint)
 

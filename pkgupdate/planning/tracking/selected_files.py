@@ -128,7 +128,16 @@ def follow_files_to_commit(
 ) -> list[SelectedFile]:
     """Follow files to another commit, omitting those that upstream deleted."""
     upstream.ensure_all((at, file.path) for file in files for at in (file.commit, commit))
-    paths = [upstream.path_at_commit(commit, file.path, file.commit, chosen) for file in files]
+    from pkgupdate.upstream.moves import AmbiguousMove, removed_files_error
+
+    paths, unclear = [], []
+    for file in files:
+        try:
+            paths.append(upstream.path_at_commit(commit, file.path, file.commit, chosen))
+        except AmbiguousMove as error:
+            unclear.append(error)
+    if unclear:
+        raise removed_files_error(unclear, commit)
     return [
         SelectedFile(file.local, path, commit)
         for file, path in zip(files, paths, strict=True)

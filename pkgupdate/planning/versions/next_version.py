@@ -22,6 +22,7 @@ from pkgupdate.planning.trees import CommitTree
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.remote import same_repo
+from pkgupdate.upstream.versioned_paths import path_for_release
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
@@ -74,8 +75,13 @@ def next_version(
             f"but the package follows a {expected}",
             hint="correct the path in the Kptfile, or remove it and run: pkgupdate adopt",
         )
-    text = f"upstream moved {old_path} to {path}; the package follows it"
-    notes = [_move_note(text, path, chosen)] if path != old_path else []
+    notes = []
+    if lock and same_repo(lock.repo, upstream.repo):
+        old_file = SelectedFile("", old_path, lock.commit)
+        notes = _release_path_notes(upstream, old_file, path, target, chosen)
+    if path != old_path and not notes:
+        text = f"upstream moved {old_path} to {path}; the package follows it"
+        notes = [_move_note(text, path, chosen)]
     found = NextVersion(CommitTree(upstream, target.commit, path), path, notes)
     if is_file and merging and lock and same_repo(lock.repo, upstream.repo):
         from pkgupdate.planning.tracking.split_files import split_file_warnings
@@ -88,6 +94,16 @@ def next_version(
         new = SelectedFile(old.local, path, target.commit)
         found.warnings += split_file_warnings(upstream, [old], [new], sides)
     return found
+
+
+def follows_path_of_other_release(upstream: Upstream, lock: LockSection) -> bool:
+    """Return whether a lock is at `v1.1.0` with the path `deploy/v1.0.0`, as 0.4.0 left some."""
+    path = normalize_directory(lock.directory)
+    with suppress(UpstreamError):  # offline, the releases may be unknown
+        if path_for_release(upstream, path, lock.commit, lock.commit) not in ("", path):
+            upstream.fetch_trees([lock.commit])
+            return bool(upstream.release_path(lock.commit, path, lock.commit))
+    return False
 
 
 def followed_renames(before: Kptfile | None, after: Kptfile) -> dict[str, str]:
@@ -114,6 +130,30 @@ def _move_note(text: str, new_path: str, chosen: Mapping[str, str]) -> NamedNote
     return NamedNote(Note.MOVE_GIVEN if is_given else Note.MOVE_GUESSED, printable(text))
 
 
+def _release_path_notes(
+    upstream: Upstream, old: SelectedFile, path: str, target: ResolvedRef, chosen: Mapping[str, str]
+) -> list[NamedNote]:
+    """Say what became of a path with a release's number in it, which is `path` at the target."""
+    try:
+        own = path_for_release(
+            upstream, old.path, upstream.locked_commit(old.commit), target.commit
+        )
+    except UpstreamError:  # offline, the releases may be unknown
+        return []
+    if own in ("", old.path):
+        return []
+    if own == path:
+        text = f"{target.ref} has its own {path}, which replaces {old.path}"
+        return [NamedNote(Note.RELEASE_PATH_FOLLOWED, printable(text))]
+    if path != old.path or old.path in chosen:
+        return []
+    text = (
+        f"{target.ref} has no {own}, so the package keeps the manifests of {old.path}; "
+        f"choose others with --moved {old.path}=PATH"
+    )
+    return [NamedNote(Note.RELEASE_PATH_MISSING, printable(text))]
+
+
 def _next_selected_files(
     upstream: Upstream,
     kptfile: Kptfile,
@@ -129,7 +169,7 @@ def _next_selected_files(
     if not any(file.path.startswith(f"{folder.rstrip('/')}/") for file in files):
         folder = files[0].path.rpartition("/")[0] or "/"
     found = NextVersion(selected_tree(upstream, files), folder)
-    found.notes = list(_selection_notes(before, files, target, chosen))
+    found.notes = list(_selection_notes(upstream, before, files, target, chosen))
     if merging:
         from pkgupdate.planning.tracking.split_files import split_file_warnings
 
@@ -149,6 +189,7 @@ def _next_selected_files(
 
 
 def _selection_notes(
+    upstream: Upstream,
     before: Sequence[SelectedFile],
     files: Sequence[SelectedFile],
     target: ResolvedRef,
@@ -159,7 +200,14 @@ def _selection_notes(
         if file.commit != target.commit:
             text = f"{file.local} is unchanged: it was copied at a version after {target.ref}"
             yield NamedNote(Note.FILE_IS_AHEAD, printable(text))
-        elif file.path not in paths:
+            continue
+        release_notes = []
+        for old in before:
+            is_same = old.path == file.path if file.path in paths else old.local == file.local
+            if is_same:
+                release_notes += _release_path_notes(upstream, old, file.path, target, chosen)
+        yield from release_notes
+        if file.path not in paths and not release_notes:
             text = f"upstream moved the source of {file.local} to {file.path}"
             yield _move_note(text, file.path, chosen)
 

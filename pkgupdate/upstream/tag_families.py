@@ -1,0 +1,84 @@
+"""Heuristic: find the tag family of a package that is at no tag, if its directory names none.
+
+ingress-nginx tags `controller-v1.9.4` and `helm-chart-4.8.3`. Its manifests are in `deploy/static`,
+and only their image, `controller:v1.9.4`, shows which of the two families releases them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Set
+from typing import TYPE_CHECKING, Final
+
+from pkgupdate.upstream.refs import Refs, package_versions
+from pkgupdate.upstream.versions import Version, compare_versions, parse_version
+from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.regex import regex
+
+if TYPE_CHECKING:
+    from pkgupdate.upstream.repository import Upstream
+
+_IMAGE_TAG: Final = regex(
+    rb"(?:image:[^@\n]*:|(?:newTag|\btag): *\W?)v?(\d+(?:\.\d+)+)(-[\w.]+)?(?![\w.]*/)"
+)
+_CHART: Final = regex(r"chart|helm")
+_MAX_READ: Final = 100
+
+
+def image_versions(contents: Iterable[bytes]) -> set[str]:
+    """Return the versions in the image tags of some files, without a leading `v`."""
+    numbers = set()
+    for content in contents:
+        for number, suffix in _IMAGE_TAG.findall(content):
+            # The suffix may be a prerelease, as in `-rc.1`, or a variant, as in `-alpine`.
+            numbers |= {number.decode(), (number + suffix).decode()}
+    return numbers
+
+
+def tag_named_by_images(refs: Refs, directory: str, numbers: Set[str]) -> str:
+    """Return a tag that an image names, if only another family than the directory's has it."""
+    usual = package_versions(refs, directory, "")
+    if usual and (usual[0].family or any(version.number in numbers for version in usual)):
+        return ""
+    named = [version for version in _prefixed_versions(refs) if version.number in numbers]
+    if usual:  # plain tags give way only if the project has abandoned them
+        named = [version for version in named if compare_versions(version, usual[-1]) > 0]
+    return _tag_of_only_family(named)
+
+
+def family_tag_of_commit(upstream: Upstream, commit: str, directory: str) -> str:
+    """Return a tag of the family that releases a directory; empty for the directory's own family.
+
+    Raises UpstreamError if the commit cannot be fetched.
+    """
+    refs = upstream.refs()
+    usual, others = package_versions(refs, directory, ""), _prefixed_versions(refs)
+    if not others or (usual and usual[0].family):
+        return ""
+    upstream.cache_commits([commit], directory)
+    entries = upstream.tree(commit, directory).values()
+    files = [e for e in entries if e.kind in ("file", "exec") and e.path.endswith(YAML_SUFFIXES)]
+    numbers = image_versions(upstream.read_one(file.oid) for file in files[:_MAX_READ])
+    named = tag_named_by_images(refs, directory, numbers)
+    return named if named or usual else _only_family_in_history(upstream, commit, others)
+
+
+def _only_family_in_history(upstream: Upstream, commit: str, versions: Iterable[Version]) -> str:
+    upstream.cache_history([commit])
+    ancestors, tags = set(upstream.run_query("rev-list", commit).split()), upstream.refs().tags
+    earlier = [version for version in versions if tags[version.tag] in ancestors]
+    # In a catalog, `db-v1.0.0` releases the folder `db`, and says nothing about the others.
+    folders = upstream.run_query("ls-tree", "-r", "-d", "-z", "--name-only", commit).split("\0")
+    names = {folder.rpartition("/")[2] for folder in folders}
+    if any(v.family[:-1].removesuffix("-blueprint") in names for v in earlier):
+        return ""
+    return _tag_of_only_family(earlier)
+
+
+def _prefixed_versions(refs: Refs) -> list[Version]:
+    """List the tags such as `server-v1.2.0`. Those of a directory or a chart are about that."""
+    versions = filter(None, map(parse_version, refs.tags))
+    return [v for v in versions if v.family and "/" not in v.family and not _CHART.search(v.family)]
+
+
+def _tag_of_only_family(versions: list[Version]) -> str:
+    return versions[0].tag if len({version.family for version in versions}) == 1 else ""
