@@ -460,7 +460,7 @@ class Upstream(CachedRepository):
 
     def release_path(self, commit: str, path: str, known: str) -> str:
         """Return a release's own version of a path such as `deploy/v1.0.0`; else empty."""
-        own = path_for_release(self, path, self._full_id(known), self._full_id(commit))
+        own = path_for_release(self.refs, path, self._full_id(known), self._full_id(commit))
         return own if own and self.content_id(commit, own) else ""
 
     def _path_names_between(self, one: str, other: str, path: str) -> list[str]:

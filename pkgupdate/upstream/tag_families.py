@@ -6,22 +6,31 @@ and only their image, `controller:v1.9.4`, shows which of the two families relea
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Set
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable, Mapping, Set
+from typing import Final, Protocol
 
+from pkgupdate.upstream.objects import TreeEntry
 from pkgupdate.upstream.refs import Refs, package_versions
 from pkgupdate.upstream.versions import Version, compare_versions, parse_version
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.regex import regex
-
-if TYPE_CHECKING:
-    from pkgupdate.upstream.repository import Upstream
 
 _IMAGE_TAG: Final = regex(
     rb"(?:image:[^@\n]*:|(?:newTag|\btag): *\W?)v?(\d+(?:\.\d+)+)(-[\w.]+)?(?![\w.]*/)"
 )
 _CHART: Final = regex(r"chart|helm")
 _MAX_READ: Final = 100
+
+
+class _Repository(Protocol):
+    """The methods of `Upstream` that finding a family needs."""
+
+    def refs(self) -> Refs: ...
+    def cache_commits(self, commits: Iterable[str], directory: str) -> None: ...
+    def cache_history(self, commits: Iterable[str]) -> None: ...
+    def tree(self, commit: str, directory: str) -> Mapping[str, TreeEntry]: ...
+    def read_one(self, oid: str) -> bytes: ...
+    def run_query(self, *args: str) -> str: ...
 
 
 def image_versions(contents: Iterable[bytes]) -> set[str]:
@@ -45,7 +54,7 @@ def tag_named_by_images(refs: Refs, directory: str, numbers: Set[str]) -> str:
     return _tag_of_only_family(named)
 
 
-def family_tag_of_commit(upstream: Upstream, commit: str, directory: str) -> str:
+def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> str:
     """Return a tag of the family that releases a directory; empty for the directory's own family.
 
     Raises UpstreamError if the commit cannot be fetched.
@@ -62,7 +71,7 @@ def family_tag_of_commit(upstream: Upstream, commit: str, directory: str) -> str
     return named if named or usual else _only_family_in_history(upstream, commit, others)
 
 
-def _only_family_in_history(upstream: Upstream, commit: str, versions: Iterable[Version]) -> str:
+def _only_family_in_history(upstream: _Repository, commit: str, versions: Iterable[Version]) -> str:
     upstream.cache_history([commit])
     ancestors, tags = set(upstream.run_query("rev-list", commit).split()), upstream.refs().tags
     earlier = [version for version in versions if tags[version.tag] in ancestors]

@@ -7,26 +7,26 @@ csi-driver-nfs keeps `deploy/v4.9.0` beside `deploy/v4.10.0`, and CloudNativePG 
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable
+from typing import Final
 
+from pkgupdate.upstream.refs import Refs
 from pkgupdate.upstream.versions import Version, parse_version
 from pkgupdate.util.regex import regex
-
-if TYPE_CHECKING:
-    from pkgupdate.upstream.repository import Upstream
 
 _NUMBER: Final = regex(r"\d\.\d")
 _FULL_VERSION: Final = 3
 
 
-def path_for_release(upstream: Upstream, path: str, known: str, target: str) -> str:
+def path_for_release(refs: Callable[[], Refs], path: str, known: str, target: str) -> str:
     """Return what a path of the commit `known` is called in the release at the commit `target`.
 
     The result may not exist. It is empty if the path names no release, or `target` is none.
+    refs: is called only for a path with a number, since it may contact the server.
     """
     if not _NUMBER.search(path):
         return ""
-    tags = upstream.refs().tags
+    tags = refs().tags
     versions = list(filter(None, map(parse_version, tags)))
     releases = [version for version in versions if tags[version.tag] == target]
     # The most exact tag comes first: `v1.2.0`, and not `v1.2` or `v1.2.0-rc.1`.

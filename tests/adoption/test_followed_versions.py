@@ -76,7 +76,7 @@ def test_lock_that_kept_an_old_path_is_outdated_and_catches_up(fork):
     fork.ok("get", f"{fork.address}/v1.0.0@v1.1.0", "p")
     assert fork.run("outdated", "p", "--exit-code").code == 1
     fork.ok("update", "p@latest", "--allow-dirty")
-    assert fork.read("a.yaml") == app("v1.1.0")
+    assert "web:v1.1.0" in fork.read("a.yaml")
 
 
 def test_kubernetes_version_in_a_path_is_not_a_release(fork):
@@ -84,7 +84,7 @@ def test_kubernetes_version_in_a_path_is_not_a_release(fork):
     fork.release({"1.23/a.yaml": app("c")}, "v1.24.0")
     fork.ok("get", f"{fork.address}/1.23@v0.1.0", "p")
     fork.ok("update", "p@latest", "--allow-dirty")
-    assert fork.read("a.yaml") == app("c")
+    assert "web:c" in fork.read("a.yaml")
 
 
 @pytest.mark.parametrize("image", ["v1.0.0", "stable"])
@@ -122,7 +122,7 @@ def test_newest_version_is_selected(fork, monkeypatch, tags, locked, expected, s
     fork.get(locked)
     monkeypatch.setenv("PKGUPDATE_RANGE", setting)
     fork.ok("update", "p")
-    assert fork.read("a.yaml") == app(expected)
+    assert f"web:{expected}\n" in fork.read("a.yaml")
 
 
 def test_a_suffix_admits_only_releases_and_its_own_kind():

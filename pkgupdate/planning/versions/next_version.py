@@ -100,7 +100,7 @@ def follows_path_of_other_release(upstream: Upstream, lock: LockSection) -> bool
     """Return whether a lock is at `v1.1.0` with the path `deploy/v1.0.0`, as 0.4.0 left some."""
     path = normalize_directory(lock.directory)
     with suppress(UpstreamError):  # offline, the releases may be unknown
-        if path_for_release(upstream, path, lock.commit, lock.commit) not in ("", path):
+        if path_for_release(upstream.refs, path, lock.commit, lock.commit) not in ("", path):
             upstream.fetch_trees([lock.commit])
             return bool(upstream.release_path(lock.commit, path, lock.commit))
     return False
@@ -136,7 +136,7 @@ def _release_path_notes(
     """Say what became of a path with a release's number in it, which is `path` at the target."""
     try:
         own = path_for_release(
-            upstream, old.path, upstream.locked_commit(old.commit), target.commit
+            upstream.refs, old.path, upstream.locked_commit(old.commit), target.commit
         )
     except UpstreamError:  # offline, the releases may be unknown
         return []
