@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Set
 from contextlib import suppress
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.customize.fields import (
     FieldChange,
+    container_keys,
+    customized_image,
     image_changes,
-    mirrored_name,
-    namespace_changes,
+    is_no_image,
     override_changes,
+    selector_changes,
 )
+from pkgupdate.customize.namespace_fields import NamespaceMoves
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode, encode_like_previous
@@ -58,15 +61,28 @@ class Customizer:
     """Applies one set of rules. A document that several versions share is edited once.
 
     lists_images: find the images even if no rule renames any.
+    own_names: see `NamespaceMoves`.
     """
 
-    def __init__(self, rules: Customization, *, lists_images: bool = False) -> None:
+    def __init__(
+        self, rules: Customization, *, lists_images: bool = False, own_names: Set[str] = frozenset()
+    ) -> None:
         self.rules = rules
-        self._reads_images = lists_images or bool(rules.registries)
+        self.moves = NamespaceMoves(rules.namespaces, rules.edition, own_names)
+        self._reads_images = lists_images or bool(rules.registries or rules.digests)
+        self._by_package: dict[frozenset[str], Customizer] = {}
         self._documents: dict[tuple[str, bool], Customized] = {}
         names = "|".join(map(re.escape, rules.namespaces))
         self._namespace_mention = re.compile(rf"(?:{names})(?![\w.-])")
         self._namespace_field = re.compile(rf"namespace[\"']?:\s*[\"']?(?:{names})")
+
+    def for_package(self, own_names: frozenset[str]) -> Customizer:
+        """Return a customizer for the versions of a package that have these resources."""
+        if own_names not in self._by_package:
+            self._by_package[own_names] = Customizer(
+                self.rules, lists_images=self._reads_images, own_names=own_names
+            )
+        return self._by_package[own_names]
 
     def customize_file(self, path: str, content: bytes) -> tuple[bytes, dict[str, str]]:
         """Return a file's new content and its images. Raises DocumentError `edit-failed`."""
@@ -137,11 +153,10 @@ class Customizer:
                 edits += _entry_edits(document, metadata, "labels", self.rules.labels)
                 edits += _entry_edits(document, metadata, "annotations", self.rules.annotations)
         # Several profile rows, or several aliases, can lead to the same field.
-        unique = {(id(change.container), change.key): change for change in changes}
+        effective = (change for change in changes if change.value != change.container[change.key])
+        unique = {(id(change.container), change.key): change for change in effective}
         new_values: dict[int, str | None] = {}
         for container, key, value in unique.values():
-            if value == container[key]:
-                continue
             node = collections[id(container)]
             index = node.index(key) if isinstance(node, nodes.Mapping) else key
             written = node.entries[index].value
@@ -162,16 +177,27 @@ class Customizer:
     def _field_changes(
         self, resource: Any, kind: str, text: str, images: dict[str, str]
     ) -> Iterator[FieldChange]:
-        def rename(image: ImageRef) -> str:
-            name = mirrored_name(image.name, self.rules.registries)
-            version = image.tag + image.digest
-            images[full_name(image.name) + version] = full_name(name) + version
-            return name
+        def rename(image: ImageRef) -> ImageRef:
+            new = customized_image(image, self.rules)
+            if not is_no_image(image.name):
+                old_reference, new_reference = (
+                    "".join((full_name(i.name), *i.version)) for i in (image, new)
+                )
+                images[old_reference] = new_reference
+            return new
 
-        if kind and self.rules.namespaces:
-            yield from namespace_changes(resource, kind, text, self.rules.namespaces)
+        moved = (
+            list(self.moves.changes(resource, kind, text)) if kind and self.rules.namespaces else []
+        )
+        yield from moved
         if self._reads_images and kind not in (_CRD, "Secret"):
-            yield from image_changes(resource, rename)
+            yield from image_changes(resource, rename, container_keys(self.rules.edition))
+            # An inline patch can have both a namespace and an image.
+            for change in (change for change in moved if change.value and "\n" in change.value):
+                [renamed] = image_changes([change.value], rename, frozenset())
+                yield change._replace(value=renamed.value)
+            if self.rules.edition > 1:
+                yield from selector_changes(resource, kind, rename)
             if kind == "Kustomization":
                 yield from override_changes(resource, rename)
 

@@ -1,13 +1,13 @@
-"""Find the namespaces and images in a resource's data, and compute their new values."""
+"""Find the images in a resource's data, and compute their new values."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Set
+from functools import cache
 from typing import Any, Final, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
-from pkgupdate.references.fields import evaluate_condition, find_fields
+from pkgupdate.references.fields import field_values, find_fields
 from pkgupdate.references.image_fields import (
     REGISTRY,
     REPOSITORY,
@@ -16,16 +16,16 @@ from pkgupdate.references.image_fields import (
 )
 from pkgupdate.references.image_ref import (
     ImageRef,
+    canonical_host,
     full_name,
     has_registry,
     parse_image,
     split_prefixed_image,
 )
-from pkgupdate.settings.customization import ANY_REGISTRY, REGISTRY_PLACEHOLDER
+from pkgupdate.settings.customization import ANY_REGISTRY, DROP, REGISTRY_PLACEHOLDER, Customization
 from pkgupdate.util.regex import regex
 
-Rename: TypeAlias = Callable[[ImageRef], str]
-"""Returns the new name of an image, without its tag and digest."""
+Rename: TypeAlias = Callable[[ImageRef], ImageRef]
 
 _REMOTE_BASE_MARKS: Final = ("://", "?ref=", "github.com", "git@")
 _IMAGE_FLAG: Final = regex(r"--?(?:[\w.-]*[-_.])?image")
@@ -38,6 +38,39 @@ class FieldChange(NamedTuple):
     container: Any
     key: Any
     value: str | None
+
+
+def customized_image(image: ImageRef, rules: Customization) -> ImageRef:
+    """Apply the rules for registries and digests to an image."""
+    if rules.edition == 1:
+        return image._replace(name=mirrored_name(image.name, rules.registries))
+    if is_no_image(image.name):
+        return image
+    host, slash, path = image.name.partition("/")
+    name = canonical_host(host) + slash + path if has_registry(image.name) else image.name
+    mirrored = mirrored_name(name, rules.registries)
+    prefixes = (prefix for prefix in rules.digests if _has_prefix(full_name(name), prefix))
+    action = rules.digests.get(max(prefixes, key=len, default=ANY_REGISTRY))
+    # Without a tag, the digest is the only version that the image has.
+    digest = "" if action == DROP and image.tag else image.digest
+    return ImageRef(image.name if mirrored == name else mirrored, image.tag, digest)
+
+
+def is_no_image(name: str) -> bool:
+    """Return whether a name is a placeholder or the address of a Git repository."""
+    is_git = name.endswith(".git") or name.partition("/")[0] in profiles.names(
+        "customize", "git_host"
+    )
+    return is_git or name in profiles.names("customize", "not_an_image")
+
+
+@cache
+def container_keys(edition: int) -> frozenset[str]:
+    """Return the keys below which `image` is a container's image, even as a bare word."""
+    rows = profiles.rows("customize", "container_list")
+    return frozenset(
+        name for row in rows if row.get("since", 1) <= edition for name in row["names"]
+    )
 
 
 def mirrored_name(name: str, registries: Mapping[str, str]) -> str:
@@ -64,52 +97,14 @@ def _has_prefix(name: str, prefix: str) -> bool:
     return f"{name}/".startswith(f"{prefix}/")
 
 
-def namespace_changes(
-    resource: Any, kind: str, text: str, moves: Mapping[str, str]
+def image_changes(
+    data: Any, rename: Rename, containers: Set[str], parent_key: object = ""
 ) -> Iterator[FieldChange]:
-    """Yield a change for each field that names a moved namespace.
-
-    text: the resource's document, which shows cheaply that most rows cannot apply.
-    """
-    is_opaque = kind in profiles.names("references", "opaque")
-    user_keys = profiles.names("customize", "user_keys")
-    for row in profiles.rows("customize", "namespace"):
-        kinds, field = row.get("kinds"), row["field"]
-        applies = (kind in kinds or "*" in kinds) if kinds else not is_opaque
-        if not applies or field not in text:
-            continue
-        for pattern in row["at"]:
-            for path, found in find_fields(resource, pattern):
-                if not isinstance(found, dict) or field not in found:
-                    continue
-                if pattern == "**" and path and path[-1] in user_keys:
-                    continue
-                if all(evaluate_condition(found, test) for test in row.get("when", ())):
-                    yield from _moved_values(found, field, row.get("pattern"), moves)
-
-
-def _moved_values(
-    parent: dict[Any, Any], field: str, pattern: str | None, moves: Mapping[str, str]
-) -> Iterator[FieldChange]:
-    """Yield the changes to one field. Only a field named `namespace` can be removed."""
-    value = parent[field]
-    if isinstance(value, list):
-        for position, item in enumerate(value):
-            if isinstance(item, str) and moves.get(item):
-                yield FieldChange(value, position, moves[item])
-    elif isinstance(value, str) and pattern:
-        moved = re.sub(pattern, lambda name: moves.get(name[0]) or name[0], value)
-        yield FieldChange(parent, field, moved)
-    elif isinstance(value, str) and value in moves and (moves[value] or field == "namespace"):
-        yield FieldChange(parent, field, moves[value] or None)
-
-
-def image_changes(data: Any, rename: Rename, parent_key: object = "") -> Iterator[FieldChange]:
     """Yield the new value of each string that holds an image; it may equal the old one."""
     if isinstance(data, list):
         for position, item in enumerate(data):
             if not isinstance(item, str):
-                yield from image_changes(item, rename, parent_key)
+                yield from image_changes(item, rename, containers, parent_key)
             elif "/" in item or "\n" in item:
                 previous = data[position - 1] if position else ""
                 yield FieldChange(data, position, _rename_within_string(item, rename, previous))
@@ -119,9 +114,9 @@ def image_changes(data: Any, rename: Rename, parent_key: object = "") -> Iterato
         yield from _split_image_changes(data, rename)
     for key, value in data.items():
         if not isinstance(value, str):
-            yield from image_changes(value, rename, key)
+            yield from image_changes(value, rename, containers, key)
         elif key in profiles.names("images", "reference"):
-            is_container = parent_key in profiles.names("customize", "container_list")
+            is_container = parent_key in containers
             is_user_key = parent_key in profiles.names("customize", "user_keys")
             if REGISTRY not in data and not is_user_key:  # a chart joins `registry` and `image`
                 yield FieldChange(data, key, _rename_reference(value, rename, is_container))
@@ -135,7 +130,7 @@ def _rename_reference(text: str, rename: Rename, is_container: bool) -> str:
     image = parse_image(text)
     if image is None or not (is_container or has_registry(image.name) or any(image.version)):
         return text
-    return rename(image) + image.tag + image.digest
+    return "".join(rename(image))
 
 
 def _rename_within_string(text: str, rename: Rename, setting: object) -> str:
@@ -181,7 +176,7 @@ def _split_image_changes(fields: dict[Any, Any], rename: Rename) -> Iterator[Fie
     if not is_image or image is None or defers_to_global_registry:
         return
     tag = fields.get("tag")
-    name = rename(image._replace(tag=f":{tag}") if tag and isinstance(tag, str) else image)
+    name = rename(image._replace(tag=f":{tag}") if tag and isinstance(tag, str) else image).name
     if name == image.name:
         return
     if REGISTRY in fields:
@@ -203,4 +198,13 @@ def override_changes(kustomization: Any, rename: Rename) -> Iterator[FieldChange
     for _, entry in find_fields(kustomization, "images.*"):
         for key in ("newName",) if has_remote_base else ("name", "newName"):
             if isinstance(entry, dict) and isinstance(entry.get(key), str):
+                yield FieldChange(entry, key, _rename_reference(entry[key], rename, True))
+
+
+def selector_changes(resource: Any, kind: str, rename: Rename) -> Iterator[FieldChange]:
+    """Like `override_changes`, for transformers and Flux resources."""
+    for row in profiles.rows("customize", "image_selector"):
+        entries = field_values(resource, *row["at"]) if kind in row["kinds"] else ()
+        for entry in (entry for entry in entries if isinstance(entry, dict)):
+            for key in (key for key in ("name", "newName") if isinstance(entry.get(key), str)):
                 yield FieldChange(entry, key, _rename_reference(entry[key], rename, True))

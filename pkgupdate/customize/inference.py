@@ -22,6 +22,7 @@ from pkgupdate.references.image_ref import image_name, repository_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.settings.customization import (
     ANY_REGISTRY,
+    DROP,
     REGISTRY_PLACEHOLDER,
     Customization,
     rule_problem,
@@ -47,7 +48,16 @@ def infer_rules(original: Tree, local: Tree, known: Customization) -> Customizat
         _registry_rules(_image_names(original), _image_names(local), known.registries),
         _common_additions(pairs, "labels", known.labels),
         _common_additions(pairs, "annotations", known.annotations),
+        {} if known.digests else _digest_rules(all_images(original), all_images(local)),
     )
+
+
+def _digest_rules(before: Set[str], after: Set[str]) -> dict[str, str]:
+    """Find out whether the copy dropped the digest of every image that it kept."""
+    pinned = {_base_name(image_name(image)) for image in before if "@" in image}
+    kept = [image for image in after if _base_name(image_name(image)) in pinned]
+    is_consistent = len(kept) >= _LEAST_RESOURCES and not any("@" in image for image in kept)
+    return {ANY_REGISTRY: DROP} if is_consistent else {}
 
 
 def _resources(tree: Tree) -> dict[Identity, Manifest]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Set
+from functools import cached_property
 from types import MappingProxyType
 from typing import Final, NamedTuple
 
@@ -10,9 +11,11 @@ from pkgupdate.customize.documents import Customizer
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.excerpts import abridge_manifest
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree, blob_id
 from pkgupdate.settings.customization import Customization
 from pkgupdate.settings.policy_file import is_policy_file
@@ -77,10 +80,22 @@ class CustomizedTree:
                 if identity and identity.is_named:
                     yield identity
 
+    @cached_property
+    def _own_names(self) -> frozenset[str]:
+        """The names of the resources that this version has in the shared namespaces that move."""
+        namespaces = {"", *self._customizer.moves.shared}  # a kustomization may set the namespace
+        names = set()
+        for path in filter(self.is_manifest, self.source.entries):
+            text = abridge_manifest(decode(self.source.read(path)) or "")
+            names |= {m.name for m in split_manifests(path, text) if m.namespace in namespaces}
+        return frozenset(names)
+
     def _file(self, path: str) -> _File:
         if path not in self._files:
             before = self.source.read(path)
             customizer = self._other_rules.get(path, self._customizer)
+            if customizer.moves.shared:
+                customizer = customizer.for_package(self._own_names)
             self._files[path] = _File(before, *customizer.customize_file(path, before))
         return self._files[path]
 

@@ -42,6 +42,7 @@ HINTS: Final = {
     "render-pending": "Run `pkgupdate render` and review the result.",
     "render-differs": "Compare the file with a fresh copy of the package, rendered once.",
     "new-rule": "Restore any exception that you want; later updates keep it.",
+    "rule-mismatch": "Edit the kustomization, patch or transformer so that it follows the rules.",
     "unchecked-merge": "Run `pkgupdate check` online, or look for leftovers in `pkgupdate diff`.",
 }
 """The name of every check, with its default remedy. Reports list warnings in this order."""

@@ -22,6 +22,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.load.links import keep_links_inside
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.checkout import Checkout
@@ -39,7 +40,7 @@ from pkgupdate.planning.trees import CommitTree, Workspace
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.versions.locks import ref_to_record
 from pkgupdate.secrets.printable import printable
-from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization, inherited_rules
+from pkgupdate.settings.customization import NO_CUSTOMIZATION, inherited_rules
 from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY, is_policy_file, read_policy_files
 from pkgupdate.upstream.address import Address, move_path_prefix_into_ref
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
@@ -276,7 +277,7 @@ def _plan_new_package(
     withheld: list[Decision] = []
     if not options.allow_outside_links:
         sides, withheld = keep_links_inside(sides)
-    merged, rule_notes, rule_warnings = _copy_with_rules(sides, settings, options.customize)
+    merged, rule_notes, rule_warnings = _copy_with_rules(sides, settings, options)
     for change in merged.changes:
         workspace.set_file(change.path, change.after)
     if KPTFILE not in workspace:
@@ -321,9 +322,10 @@ def _plan_new_package(
 
 
 def _copy_with_rules(
-    sides: Sides[Tree], settings: MergeSettings, rules: Customization | None
+    sides: Sides[Tree], settings: MergeSettings, options: UpdateOptions
 ) -> tuple[PackageMerge, list[NamedNote], list[MergeWarning]]:
     """Merge upstream into an empty package. Returns notes and warnings about the rules too."""
+    rules = options.customize
     if not rules:
         return resource_merge(sides, settings), [], []
     from pkgupdate.planning.customizing.customized import customize_sides
@@ -332,6 +334,10 @@ def _copy_with_rules(
     merged = resource_merge(sides._replace(upstream=customized.upstream), settings)
     merged.changes = customized.finish(merged.changes)
     warnings = apply_warning_rules(customized.warnings(merged), settings.policy)
+    if options.build and any(map(is_kustomization, sides.upstream.entries)):
+        from pkgupdate.planning.customizing.build_check import rule_warnings
+
+        warnings += apply_warning_rules(rule_warnings(sides.upstream, rules), settings.policy)
     texts = (f"rule now applied: {printable(rule)}" for rule in rules.describe())
     notes = [NamedNote(Note.RULES_CHANGED, text) for text in texts]
     return merged, [*notes, *customized.notes(merged.changes)], warnings

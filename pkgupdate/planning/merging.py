@@ -75,6 +75,8 @@ class PackageMerger:
             self.customizer.apply_changed_rules(plan, tracked, rules, settings.policy, narrow)
             sides = sides._replace(local=self._workspace.tree(plan.directory))
             tracked = self._tracked_files(plan, sides, excluded)
+        if rules.wanted:
+            self.customizer.check_rules(plan, tracked, rules, settings.policy)
         trees, customized = self._customize(plan, tracked, rules.wanted)
 
         # Merge: load, match, combine, assemble and check.

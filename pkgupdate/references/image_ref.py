@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Final, NamedTuple
 
+from pkgupdate import profiles
 from pkgupdate.util.regex import regex
 
 _PART: Final = r"[a-z0-9]+(?:(?:\.|_{1,2}|-+)[a-z0-9]+)*"
@@ -73,3 +74,9 @@ def full_name(name: str) -> str:
 def is_docker_official_image(name: str) -> bool:
     """Return whether a full name belongs to a Docker Official Image."""
     return name.startswith(f"docker.io/{OFFICIAL}")
+
+
+def canonical_host(host: str) -> str:
+    """Return a registry's host in lower case, and Docker Hub under its usual name."""
+    host = host.lower()
+    return "docker.io" if host in profiles.names("images", "docker_hub") else host

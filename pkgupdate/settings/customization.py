@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.util.regex import regex
@@ -15,38 +15,49 @@ if TYPE_CHECKING:
 
 ANY_REGISTRY: Final = "*"
 REGISTRY_PLACEHOLDER: Final = "{registry}"
-_RECORD_VERSION: Final = 1
+DROP: Final = "drop"
+EDITION: Final = 2
+"""Counts the changes to what a rule does. It is the version of the Kptfile's record."""
+_SECTIONS: Final = ("namespaces", "registries", "labels", "annotations", "digests")
 _NAMESPACE: Final = regex(r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?")
 _LABEL_VALUE: Final = regex(r"[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?")
 _KEY_PREFIX: Final = regex(r"[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?")
 
 
 class Customization(NamedTuple):
-    """The rules by which a copy differs from upstream. docs/customize.md describes them."""
+    """The rules by which a copy differs from upstream. docs/customize.md describes them.
+
+    edition: files follow the rules as the release that recorded them understood them. The next
+        update then changes the files as it does for a changed rule.
+    """
 
     namespaces: Mapping[str, str] = {}
     registries: Mapping[str, str] = {}
     labels: Mapping[str, str] = {}
     annotations: Mapping[str, str] = {}
+    digests: Mapping[str, str] = {}
+    edition: int = EDITION
 
     def __bool__(self) -> bool:
-        return any(self)
+        return bool(self.sections)
 
     @property
     def sections(self) -> dict[str, dict[str, str]]:
         """The sections that have rules, as a policy file spells them."""
-        return {name: dict(rules) for name, rules in self._asdict().items() if rules}
+        return {name: dict(getattr(self, name)) for name in _SECTIONS if getattr(self, name)}
 
     def overridden_by(self, nearer: Customization) -> Customization:
         """Combine two sets of rules. For a key that both have, `nearer` wins."""
-        return Customization(*({**far, **near} for far, near in zip(self, nearer, strict=True)))
+        sections = {name: {**getattr(self, name), **getattr(nearer, name)} for name in _SECTIONS}
+        return _with_sections(sections, nearer.edition)
 
     def without(self, other: Customization) -> Customization:
         """Return the rules that `other` lacks, or has with a different value."""
-        sections = []
-        for own, others in zip(self, other, strict=True):
-            sections.append({key: value for key, value in own.items() if others.get(key) != value})
-        return Customization(*sections)
+        sections = {}
+        for name, own in self.sections.items():
+            others = getattr(other, name)
+            sections[name] = {key: value for key, value in own.items() if others.get(key) != value}
+        return _with_sections(sections)
 
     def describe(self) -> Iterator[str]:
         """Yield one line for each rule."""
@@ -58,6 +69,19 @@ class Customization(NamedTuple):
             yield f"label {key}: {value}"
         for key, value in self.annotations.items():
             yield f"annotation {key}: {value}"
+        for prefix, action in self.digests.items():
+            yield f"digests of {prefix}: {action}"
+
+
+def _with_sections(
+    sections: Mapping[str, Mapping[str, str]], edition: int = EDITION
+) -> Customization:
+    namespaces, registries, labels, annotations, digests = (
+        sections.get(name, {}) for name in _SECTIONS
+    )
+    # Labels and annotations have meant the same in every edition.
+    edition = edition if namespaces or registries else EDITION
+    return Customization(namespaces, registries, labels, annotations, digests, edition)
 
 
 NO_CUSTOMIZATION: Final = Customization()
@@ -77,21 +101,39 @@ def read_customization(reader: FieldReader, node: nodes.Node) -> Customization:
 
     if reader.plain_value(node) is None:
         return NO_CUSTOMIZATION
-    sections = {}
-    for name, section in reader.field_nodes(node, Customization._fields).items():
+    sections: dict[str, dict[str, str]] = {}
+    for name, section in reader.field_nodes(node, _SECTIONS).items():
         rules = reader.plain_value(section)
         path = f"customize.{name}"
         if rules is None:
             continue
         if not isinstance(rules, dict):
             raise reader.error("policy-shape", f"{path} must be a map", section, path=path)
+        sections[name] = {}
         for key, value in rules.items():
-            if hint := rule_problem(name, key, value):
+            rule = _normalized_rule(name, key, value)
+            if hint := rule_problem(name, *rule):
                 at = section.get(key) if isinstance(section, MappingNode) else None
                 what = f"the rule for {key!r} is invalid"
                 raise reader.error("policy-shape", what, at or section, path=path, hint=hint)
-        sections[name] = rules
-    return Customization(**sections)
+            sections[name][rule[0]] = rule[1]
+    return _with_sections(sections)
+
+
+def _normalized_rule(section: str, key: Any, value: Any) -> tuple[Any, Any]:
+    """Accept a registry as people copy it from a browser: `https://GHCR.io/`."""
+
+    from pkgupdate.references.image_ref import canonical_host
+
+    def normalized(prefix: Any) -> Any:
+        if not isinstance(prefix, str):
+            return prefix
+        host, slash, path = prefix.removeprefix("https://").rstrip("/").partition("/")
+        return canonical_host(host) + slash + path
+
+    if section == "registries":
+        return normalized(key), normalized(value)
+    return normalized(key) if section == "digests" else key, value
 
 
 def rule_problem(section: str, key: object, value: object) -> str:
@@ -103,6 +145,9 @@ def rule_problem(section: str, key: object, value: object) -> str:
         return "" if is_valid else 'write UPSTREAM-NAMESPACE: YOUR-NAMESPACE, or "" to remove it'
     if section == "registries":
         return _registry_rule_problem(key, value)
+    if section == "digests":
+        is_known = (key == ANY_REGISTRY or _is_image_prefix(key)) and value in (DROP, "keep")
+        return "" if is_known else 'write "*", or the start of a full image name, and drop or keep'
     prefix, slash, name = key.rpartition("/")
     if not _LABEL_VALUE.fullmatch(name) or (slash and not _KEY_PREFIX.fullmatch(prefix)):
         return "write a Kubernetes label or annotation key, such as example.com/team"
@@ -130,7 +175,9 @@ def format_record(rules: Customization) -> str:
     """Return the Kptfile annotation for the rules that the files follow; empty without rules."""
     if not rules:
         return ""
-    return json.dumps({"version": _RECORD_VERSION, **rules.sections}, sort_keys=True)
+    # Earlier releases can go on reading a record that has only labels and annotations.
+    version = rules.edition if rules.namespaces or rules.registries or rules.digests else 1
+    return json.dumps({"version": version, **rules.sections}, sort_keys=True)
 
 
 def parse_record(text: str, file: str) -> Customization:
@@ -141,9 +188,10 @@ def parse_record(text: str, file: str) -> Customization:
         sections = json.loads(text)
     except (ValueError, RecursionError):
         sections = None
-    is_known = isinstance(sections, dict) and sections.pop("version", None) == _RECORD_VERSION
+    version = sections.pop("version", None) if isinstance(sections, dict) else None
+    is_known = version in range(1, EDITION + 1)
     if is_known and all(_is_valid_section(name, rules) for name, rules in sections.items()):
-        return Customization(**sections)
+        return _with_sections(sections, int(version or EDITION))
     raise PackageError(
         "kptfile-broken",
         "the record of the applied customize rules cannot be read",
@@ -154,6 +202,6 @@ def parse_record(text: str, file: str) -> Customization:
 
 
 def _is_valid_section(name: str, rules: object) -> bool:
-    if name not in Customization._fields or not isinstance(rules, dict):
+    if name not in _SECTIONS or not isinstance(rules, dict):
         return False
     return not any(rule_problem(name, key, value) for key, value in rules.items())

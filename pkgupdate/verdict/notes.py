@@ -59,6 +59,7 @@ class Note(Enum):
 
     # `customize` rules
     RULES_CHANGED = "rules-changed", _INFORMATION
+    RULE_HAS_NO_EFFECT = "rule-has-no-effect", ReasonName.NOT_CHECKED
     RULES_REMEMBERED = "rules-remembered", _INFORMATION
     IMAGES_TO_MIRROR = "images-to-mirror", _INFORMATION
     NAMESPACE_WITHOUT_RULE = "namespace-without-rule", ReasonName.NOT_APPLIED

@@ -280,7 +280,7 @@ def test_a_rule_change_that_crosses_an_update_on_another_branch_is_reported(copy
 
 def test_a_damaged_record_is_an_error(copy: Copy) -> None:
     copy.start(NAMESPACE_RULE)
-    copy.edit("Kptfile", ": 1}", ": 2}")
+    copy.edit("Kptfile", ": 2}", ": 9}")
     done = copy.run("update", "p@v2")
     assert "kptfile-broken" in done.err
     assert "pkgupdate.dev/customized" in done.err
@@ -293,7 +293,7 @@ def test_a_damaged_record_is_an_error(copy: Copy) -> None:
         ("namespaces: [a]", "must be a map"),
         ("namespaces: {a: B}", "UPSTREAM-NAMESPACE"),
         ("registries: {acme: m.io}", "full image name"),
-        ("registries: {quay.io: 'https://m.io'}", "a host"),
+        ("registries: {quay.io: 'ftp://m.io'}", "a host"),
         ("labels: {a: 1}", "in quotes"),
         ("labels: {a: b c}", "at most 63"),
         ("annotations: {a b: c}", "annotation key"),

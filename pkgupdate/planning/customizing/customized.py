@@ -5,10 +5,13 @@ A rule is then no local edit, additions arrive customised, and exceptions merge 
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Final
 
+from pkgupdate import profiles
 from pkgupdate.customize.documents import Customizer
 from pkgupdate.customize.trees import CustomizedTree, moved_identity, with_real_ids
 from pkgupdate.document.encoding import decode
@@ -23,11 +26,15 @@ from pkgupdate.package.checks.namespaces import (
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.tree import FileState, Tree
+from pkgupdate.planning.customizing.unreached_images import unreached_image_warnings
 from pkgupdate.planning.rendered import use_upstream_identities
 from pkgupdate.planning.trees import changed_paths
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.settings.customization import Customization
+from pkgupdate.util.regex import regex
 from pkgupdate.verdict.notes import NamedNote, Note
+
+_COMMENT: Final = regex(r"(?m)(?:^|[ \t])#.*")
 
 
 @dataclass(slots=True)
@@ -70,6 +77,7 @@ class CustomizedSides:
         warnings = list(stale_namespace_warnings(merged.changes, self.rules.namespaces))
         if self.rules.registries:
             warnings += self._unmirrored_images(merged.changes)
+            warnings += unreached_image_warnings(merged.changes, self.rules)
         return (warning for warning in warnings if (warning.check, warning.file) not in reported)
 
     def notes(self, changes: Sequence[FileChange]) -> Iterator[NamedNote]:
@@ -91,6 +99,7 @@ class CustomizedSides:
         That may be deliberate, or another branch added them while this one changed the rule.
         """
         exceptions = []
+        shared = profiles.names("customize", "shared_namespace")
         for path in sorted(self.local.entries):
             content = self.local.read(path) if file_type(path) is Route.RESOURCES else b""
             text = decode(content) if MERGE_MARK.encode() in content else None
@@ -98,7 +107,10 @@ class CustomizedSides:
                 fetched_namespace, _ = read_merge_comment(part.text) or ("", "")
                 wanted = self.rules.namespaces.get(fetched_namespace)
                 identity = None if wanted is None else document_identity(part)
-                if identity and identity.namespace != wanted:
+                stays_by_rule = (
+                    identity and identity.kind == "RoleBinding" and identity.namespace in shared
+                )
+                if identity and identity.namespace != wanted and not stays_by_rule:
                     exceptions.append(f"{identity.kind} {identity.name} in `{identity.namespace}`")
         if exceptions:
             text = f"these are exceptions to the namespace rules: {', '.join(exceptions)}"
@@ -209,10 +221,18 @@ def _namespace_mentions(file: FileState | None, names: set[str]) -> Counter[tupl
         identity = document_identity(part)
         if identity is None or identity.kind == "CustomResourceDefinition":
             continue
+        if identity.kind == "RoleBinding" and identity.namespace in names:
+            continue  # the rule left it beside a Role of the cluster
         for (name, _), count in count_namespace_mentions(part.text).items():
             if name in names:
                 mentions[str(identity), name] += count
-    return mentions
+        for name in (name for name in names if name in part.text):
+            for row in profiles.rows("customize", "namespace_mention"):
+                pattern = row["pattern"].replace("{namespace}", name)
+                mentions[str(identity), name] += len(
+                    re.findall(pattern, _COMMENT.sub("", part.text))
+                )
+    return +mentions
 
 
 def _by_name(images: Mapping[str, str]) -> dict[str, str]:

@@ -65,6 +65,11 @@ def package_rules(
     return PackageRules(applied, inherited_rules([*own, options.customize]))
 
 
+def own_rules(workspace: Workspace, directory: str) -> Customization:
+    """Return the rules in a package's own policy file. A parent's may be for other packages."""
+    return _rules_in_folder(workspace.read_from_disk, directory)
+
+
 def _rules_of_finished_update(
     after: Tree, directory: str, applied: Customization, own_before: Customization
 ) -> PackageRules:

@@ -10,9 +10,11 @@ from pkgupdate.kptfile.kptfile import (
 )
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import apply_warning_rules
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.customizing.package_rules import (
     PackageRules,
+    own_rules,
     package_rules,
 )
 from pkgupdate.planning.package_plan import PackagePlan
@@ -77,6 +79,23 @@ class Customizer:
         plan.has_new_rules = bool(change.changes)
         for note in change.notes:
             self._note(plan, note)
+
+    def check_rules(
+        self, plan: PackagePlan, sides: Sides[Tree], rules: PackageRules, policy: Policy
+    ) -> None:
+        """Report new rules that match nothing, and builds that do not follow the rules."""
+        new_own_rules = own_rules(self._workspace, plan.directory).without(rules.applied)
+        if new_own_rules:
+            from pkgupdate.planning.customizing.unused_rules import unused_rule_notes
+
+            for note in unused_rule_notes(new_own_rules, sides.upstream):
+                self._note(plan, note)
+        if self._options.build and any(map(is_kustomization, sides.upstream.entries)):
+            from pkgupdate.planning.customizing.build_check import rule_warnings
+
+            original = sides.original if rules.applied == rules.wanted else None
+            warnings = rule_warnings(sides.upstream, rules.wanted, original)
+            plan.warnings += apply_warning_rules(warnings, policy)
 
     def finish(
         self, plan: PackagePlan, customized: CustomizedSides, merged: PackageMerge, policy: Policy
