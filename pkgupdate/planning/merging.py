@@ -63,8 +63,6 @@ class PackageMerger:
         sides: the fetched original and upstream, and the local files.
         """
         settings = self._merge_settings(plan.directory)
-        if not plan.directory:  # a subpackage's policy only adds protections to this run
-            plan.upstream_settings = settings_from_upstream(sides.original, sides.local)
         excluded = left_out(sides)
         tracked = self._tracked_files(plan, sides, excluded)
 
@@ -94,6 +92,10 @@ class PackageMerger:
         if rules.applied or rules.wanted:
             record_rules(self._workspace, plan.directory, rules.wanted)
         self._note_filtered_changes(plan)
+        if not plan.directory:  # a subpackage's settings do not apply to this run
+            plan.upstream_settings = settings_from_upstream(
+                sides.original, sides.local, merged.decisions
+            )
 
     def _merge_settings(self, directory: str) -> MergeSettings:
         return MergeSettings(

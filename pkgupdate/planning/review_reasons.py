@@ -12,6 +12,7 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.privileges import privileges_of_changes
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 from pkgupdate.verdict.versions import VersionStep
@@ -33,6 +34,11 @@ def findings_of_changes(
         from pkgupdate.package.checks.structure import structural_changes
 
         findings += structural_changes(*_manifests_before_and_after(changes))
+        # Flux and Argo CD deploy all files of a folder, unless it has a kustomization.
+        for path, before, after in changes:
+            if is_kustomization(path) and not (before and after):
+                message = f"the update {'adds' if after else 'removes'} this kustomization"
+                findings.append(review_finding(ReasonName.STRUCTURAL_CHANGE, message, path))
     return findings
 
 

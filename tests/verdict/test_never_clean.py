@@ -197,3 +197,17 @@ def test_explain_knows_the_words_of_the_verdict(run, name):
 def test_a_note_keeps_its_name_in_a_worker():
     note = pickle.loads(pickle.dumps(NamedNote(Note.DOWNGRADE, "older").in_package("db")))
     assert (note, note.name, note.package) == ("db: older", Note.DOWNGRADE, "db")
+
+
+def test_a_lenient_policy_is_withheld_in_a_folder_that_is_no_package_yet(fork):
+    start(fork)
+    files = {"db/pkgupdate.yaml": POLICY + WAIVER, "ci/pkgupdate.yaml": "on: push\n"}
+    fork.release(files, "v1.0.1")
+    fork.ok("update", "p@latest")
+    assert [Path("p", name).exists() for name in files] == [False, True]
+
+
+def test_a_change_that_upstreams_own_protection_withholds_needs_a_review(fork):
+    start(fork, ONE | {"pkgupdate.yaml": POLICY + "protect:\n- resource: ConfigMap/cm\n"})
+    fork.release(TWO, "v1.0.1")
+    assert names(fork) == ["upstream-policy"]

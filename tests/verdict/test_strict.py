@@ -99,6 +99,8 @@ def test_adding_a_listed_kind_is_structural(row):
     ("old", "new"),
     [
         (resource("ConfigMap"), ""),
+        (pod("web:16.4"), pod("web-ng:17.0")),
+        (pod("web:16.4"), pod("web:latest")),
         (pod("postgres:16.4"), pod("mirror.example.com/postgres:17-alpine")),
         (pod(kind="Job", name="migrate-1-4-0"), pod(kind="Job", name="seed-1-4-1")),
         (
@@ -138,3 +140,11 @@ def test_the_setting_reaches_the_report_and_a_saved_plan(fork, monkeypatch):
     assert "structural change: NetworkPolicy/web" in fork.ok("plan", "show", "../plan.json")
     fork.edit({"pkgupdate.yaml": POLICY + "verdict: strict\n"})
     assert "review (structural-change)" in fork.ok("update", "p@latest")
+
+
+def test_a_new_kustomization_is_structural(fork, monkeypatch):
+    monkeypatch.setenv("PKGUPDATE_VERDICT", "strict")
+    fork.release({"a.yaml": config_map(a=1), "b.yaml": config_map("b", a=1)}, "v1.0.0")
+    fork.get("v1.0.0")
+    fork.release({"kustomization.yaml": "resources: [a.yaml]\n"}, "v1.0.1")
+    assert "adds this kustomization" in fork.ok("update", "p@latest")

@@ -10,7 +10,9 @@ from pkgupdate import profiles
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.resource_changes import ResourceChanges, resource_changes
 from pkgupdate.profiles import Row
+from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.image_fields import tagged_images
+from pkgupdate.references.image_ref import ImageRef, parse_image
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.reasons import ReasonName, review_finding
@@ -87,12 +89,39 @@ def _major_image_steps(old: Manifest, new: Manifest) -> Iterator[str]:
     for name in sorted(before.keys() & after.keys()):
         if gained := after[name] - before[name]:
             yield f"the image {name} goes from major version {max(before[name])} to {max(gained)}"
+    replaced = _container_images(old)
+    for container, image in _container_images(new).items():
+        previous = replaced.get(container)
+        if previous is None or _major(previous) is None:
+            continue
+        is_same_name = _base_name(previous) == _base_name(image)
+        if _major(image) is None or (_major(image) != _major(previous) and not is_same_name):
+            yield f"the container {container} goes from {''.join(previous)} to {''.join(image)}"
+
+
+def _container_images(resource: Manifest) -> dict[str, ImageRef]:
+    if "image" not in resource.text or resource.holds_arbitrary_data:
+        return {}
+    containers = field_values(resource.data, "**.containers.*", "**.initContainers.*")
+    images = {
+        str(value_at_path(c, "name")): parse_image(value_at_path(c, "image")) for c in containers
+    }
+    return {name: image for name, image in images.items() if image}
+
+
+def _major(image: ImageRef) -> int | None:
+    number = _LEADING_NUMBER.match(image.tag.removeprefix(":"))
+    return int(number[1]) if number else None
+
+
+def _base_name(image: ImageRef) -> str:
+    return image.name.rpartition("/")[2]
 
 
 def _image_majors(resource: Manifest) -> dict[str, set[int]]:
     """Return the major versions by the image's final path component, which a mirror keeps."""
     majors = defaultdict(set)
     for image in tagged_images(resource.text):
-        if number := _LEADING_NUMBER.match(image.tag.removeprefix(":")):
-            majors[image.name.rpartition("/")[2]].add(int(number[1]))
+        if (major := _major(image)) is not None:
+            majors[_base_name(image)].add(major)
     return majors

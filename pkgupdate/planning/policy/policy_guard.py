@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
-from typing import Final
+from typing import Any, Final
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, Value
@@ -79,7 +79,10 @@ def _refusal_reasons(
         and after is None
         and (kptfile not in changes or _is_subpackage_gone(folder, changes, local))
     ):
-        return {}  # not a package, such as a folder of workflows
+        # Not a package, but its policy would apply to any package that arrives in or below it.
+        return {
+            path: _WEAKENS for path in paths if path in changes and _adds_lenience(changes[path])
+        }
     reasons = {}
     is_declared = after is not None and declares_policy(after.content)
     needs_declaration = any(path.endswith(UNDEPLOYED_POLICY) for path in present)
@@ -96,6 +99,20 @@ def _refusal_reasons(
         else:
             present.append(path)
     return reasons
+
+
+def _adds_lenience(change: FileChange) -> bool:
+    def settings(state: FileState | None) -> list[tuple[str, Any]]:
+        if state is None or not state.kind.is_file:
+            return []
+        try:
+            parse_policy(state.content, change.path)
+        except PkgUpdateError:  # something else of that name, such as a workflow
+            return []
+        return lenient_settings(state.content, change.path)
+
+    before = settings(change.before)
+    return any(setting not in before for setting in settings(change.after))
 
 
 def _is_subpackage_gone(folder: str, changes: Mapping[str, FileChange], local: Tree) -> bool:
