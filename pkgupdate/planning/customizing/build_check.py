@@ -6,7 +6,7 @@ rule breaks it if it renames a resource or an image, but not what selects it.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
@@ -91,10 +91,12 @@ def _problems(builder: Builder, folder: str, tree: Tree, rules: Customization) -
     return list(_differences(expected, built_resources(output, inputs)))
 
 
-def _customized(resources: Iterable[Manifest], rules: Customization) -> list[Manifest]:
+def _customized(resources: Sequence[Manifest], rules: Customization) -> list[Manifest]:
+    """Apply the rules to built resources. Each keeps its file, which helps to match it."""
     files = {f"{number}.yaml": resource.text.encode() for number, resource in enumerate(resources)}
     tree = customized_tree(MemoryTree(files), rules)
-    return [m for path in files for m in split_manifests(path, tree.read(path).decode())]
+    texts = (tree.read(path).decode() for path in files)
+    return [split_manifests(r.file, text)[0] for r, text in zip(resources, texts, strict=True)]
 
 
 def _differences(expected: Sequence[Manifest], built: Sequence[Manifest]) -> Iterator[str]:
