@@ -247,11 +247,14 @@ class _BuildCheck:
             base = self._without_local_overlays(target, before)
             warnings += comparison.resource_warnings(base, self._changed_crds, self._policy)
         self._findings.add_about_build(warnings, target)
-        self._findings.add_review_reasons(self._review_reasons(comparison), target)
+        self._findings.add_review_reasons(self._review_reasons(target, comparison), target)
         return comparison.changed_resource_count
 
-    def _review_reasons(self, comparison: BuildComparison) -> Iterator[MergeWarning]:
-        yield from held_images(comparison)
+    def _review_reasons(
+        self, target: Target, comparison: BuildComparison
+    ) -> Iterator[MergeWarning]:
+        if self._targets.is_customized(target):  # upstream may pin its own images
+            yield from held_images(comparison)
         if not comparison.changed_resource_count:
             return
         before, after = comparison.before.built, comparison.after.built

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison
 from pkgupdate.builds.resources import match_previous_resources
@@ -30,27 +31,45 @@ def undeployed_resources(build: BuildComparison) -> Iterator[MergeWarning]:
 
 
 def held_images(build: BuildComparison) -> Iterator[MergeWarning]:
-    """Report images whose version changes in the files, but not in the output."""
+    """Report images whose version changes in what a build starts from, but not in its output."""
     for new, old in build.previous_resources.items():
-        old_source = build.before.files.find_source_resource(old)
-        new_source = build.after.files.find_source_resource(new)
-        if not (old_source and new_source) or old_source.text == new_source.text:
+        # The nearest base has applied upstream's own `images`, which often hold the version.
+        old_base = build.before.bases.find_source_resource(old)
+        new_base = build.after.bases.find_source_resource(new)
+        if not (old_base and new_base) or old_base.text == new_base.text:
             continue
         if new.holds_arbitrary_data or "image" not in new.text:
             continue
-        was, wanted = _images(old_source), _images(new_source)
-        deployed_before, deployed = _images(old), _images(new)
-        for place in (p for p in wanted if p in was and p in deployed_before and p in deployed):
-            is_released = was[place].version != wanted[place].version
-            is_held = deployed_before[place].version == deployed[place].version
-            if is_released and is_held and not _has_version(deployed[place], wanted[place]):
+        before = _image_overrides(old_base, old)
+        for name, now in _image_overrides(new_base, new).items():
+            if name not in before or before[name].wanted.version == now.wanted.version:
+                continue
+            is_held = before[name].deployed.version == now.deployed.version
+            if is_held and not _has_version(now.deployed, now.wanted):
                 message = (
-                    f"the build of {build.name} keeps {''.join(deployed[place])}, "
-                    f"but the new manifests are for {''.join(wanted[place])}"
+                    f"the build of {build.name} keeps {''.join(now.deployed)}, "
+                    f"but the new manifests are for {''.join(now.wanted)}"
                 )
+                source = build.after.files.find_source_resource(new) or new_base
                 yield review_finding(
-                    ReasonName.HELD_IMAGE, message, new_source.file, new_source.id, place
+                    ReasonName.HELD_IMAGE, message, source.file, source.id, now.path
                 )
+
+
+class _ImageOverride(NamedTuple):
+    path: Path
+    wanted: ImageRef
+    deployed: ImageRef
+
+
+def _image_overrides(base: Manifest, built: Manifest) -> dict[str, _ImageOverride]:
+    """Index by the image's final path component, which outlives a renamed container."""
+    deployed = _images(built)
+    return {
+        image.name.rpartition("/")[2]: _ImageOverride(path, image, deployed[path])
+        for path, image in _images(base).items()
+        if path in deployed
+    }
 
 
 def structural_changes_of_build(build: BuildComparison) -> Iterator[MergeWarning]:

@@ -164,7 +164,7 @@ class PackageMerger:
         merge = find_strategy(plan.strategy)
         rendered = render_sides(sides, render, merge, settings)
         merged = merge(rendered.sides, settings)
-        differences = list(compare_with_fresh_render(rendered, merged, render))
+        differences = list(compare_with_fresh_render(rendered, merged, render, settings.policy))
         if self._options.after_merge and not plan.directory:
             merged = self._options.after_merge(rendered.sides, merged, settings, plan.strategy)
         plan.warnings += apply_warning_rules(differences, settings.policy)

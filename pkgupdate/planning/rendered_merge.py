@@ -22,6 +22,7 @@ from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import Rendering
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange, PackageMerge, Stats
@@ -29,6 +30,11 @@ from pkgupdate.package.load.normalize import is_file_unchanged
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.tree import Tree, read_file_state
+from pkgupdate.planning.render_losses import (
+    lost_settings,
+    overwritten_edits,
+    overwritten_protections,
+)
 from pkgupdate.planning.rendered import renamed_identities
 from pkgupdate.planning.resource_merge import MergeSettings
 from pkgupdate.planning.strategies import Strategy
@@ -44,12 +50,14 @@ class RenderedSides:
     identities: the upstream identity of each resource that rendering renamed.
     fresh: the new version with the local settings, rendered once.
     doubts: why some output of the local pipeline may have been taken for edits.
+    unrendered: the trees as they were given.
     """
 
     sides: Sides[Tree]
     identities: Mapping[Identity, Identity]
     fresh: Tree
     doubts: list[str]
+    unrendered: Sides[Tree]
 
 
 def render_sides(
@@ -85,7 +93,7 @@ def render_sides(
         doubts.append(f"{name} cannot run on this machine, so its earlier output may remain")
     upstream = changed_tree(sides.upstream, upstream_run.changes)
     identities = dict(renamed_identities(upstream_run.changes))
-    return RenderedSides(Sides(original, upstream, local), identities, fresh, doubts)
+    return RenderedSides(Sides(original, upstream, local), identities, fresh, doubts, sides)
 
 
 def _without_output(fetched: Tree, output: list[FileChange], rendered: Tree, local: Tree) -> Tree:
@@ -100,14 +108,15 @@ def _without_output(fetched: Tree, output: list[FileChange], rendered: Tree, loc
 
 
 def compare_with_fresh_render(
-    rendered: RenderedSides, merged: PackageMerge, render: RenderSettings
+    rendered: RenderedSides, merged: PackageMerge, render: RenderSettings, policy: Policy
 ) -> Iterator[MergeWarning]:
-    """Warn about each file without local edits that does not end as in a fresh render."""
+    """Warn where rendering gives something else than a fresh render, or than the report says."""
     for doubt in rendered.doubts:
         yield MergeWarning(_CHECK, KPTFILE, "", (), doubt)
     _, upstream, local = rendered.sides
-    result = changed_tree(local, merged.changes)
-    result = changed_tree(result, run_pipelines(result, render).changes)
+    as_merged = changed_tree(local, merged.changes)
+    last_run = run_pipelines(as_merged, render)
+    result = changed_tree(as_merged, last_run.changes)
     is_as_fresh, is_unedited = (
         _SameData(rendered.fresh, result),
         _SameData(upstream, rendered.fresh),
@@ -118,6 +127,13 @@ def compare_with_fresh_render(
         if not is_as_fresh(path) and is_unedited(path):
             message = "differs from the new version rendered once with the same settings"
             yield MergeWarning(_CHECK, path, "", (), message)
+    edited = [change.path for change in last_run.changes if not is_unedited(change.path)]
+    overwritten = [
+        *overwritten_edits(as_merged, result, edited),
+        *overwritten_protections(rendered.unrendered.local, local, policy.protected),
+        *lost_settings(rendered.unrendered, rendered.sides, result, decided),
+    ]
+    yield from (MergeWarning(_CHECK, *place, message) for place, message in overwritten)
 
 
 class _SameData:

@@ -27,6 +27,7 @@ from pkgupdate.upstream.address import check_ref
 from pkgupdate.upstream.versions import LATEST, higher_version
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.versions import is_exact_version
 
 UNVERSIONED: Final = "unversioned"
 _LISTED: Final = 8
@@ -98,6 +99,14 @@ def fetch_non_git_versions(
     new = Base(follows.repo, version, old.salt, masker.mask_secrets(files, download.secrets))
     original = masker.restore_secrets(old.files, local)
     notes = [*findings.notes, *_version_warnings(old, new, given)] if new != old else []
+    is_rewritten = old.version == version and tracking.get("digest") not in (
+        None,
+        "",
+        download.digest,
+    )
+    if is_rewritten and download.digest and new != old and is_exact_version(version):
+        text = f"version {printable(version)} has other content than when it was fetched"
+        notes.append(NamedNote(Note.EXACT_TAG_MOVED, text))
     warnings = findings.warnings
     if kptfile.source_type == "helm":
         from pkgupdate.sources.helm_findings import edited_hook_warnings, upgrade_only_warnings

@@ -51,3 +51,14 @@ def test_a_strict_verdict_sees_a_workload_that_is_newly_listed(site, monkeypatch
     overlay = {"prod/kustomization.yaml": "resources: [../base]\nnamePrefix: prod-\n"}
     site.prepare(listing("a.yaml") | files, listing(*files), overlay)
     assert reasons(site) == [("structural-change", "Pod/web")]
+
+
+def test_an_overlay_also_holds_a_version_that_upstream_sets_in_its_kustomization(site):
+    def pinned(base, tag):
+        return f"resources: [{base}]\nimages: [{{name: example.com/web, newTag: {tag}}}]\n"
+
+    original = {"kustomization.yaml": pinned("web.yaml", "v1.0.0"), "web.yaml": pod("dev")}
+    renamed = pod("dev").replace("- name: web", "- name: server")
+    upstream = {"kustomization.yaml": pinned("web.yaml", "v1.1.0"), "web.yaml": renamed}
+    site.prepare(original, upstream, {"prod/kustomization.yaml": pinned("../base", "v1.0.0")})
+    assert ("held-image", "Pod/web") in reasons(site)

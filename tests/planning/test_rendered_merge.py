@@ -7,7 +7,7 @@ from copy import deepcopy
 import pytest
 import yaml
 
-from pkgupdate import Policy, merge_package
+from pkgupdate import Policy, Target, merge_package
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import render
@@ -80,13 +80,15 @@ def parsed(package):
     return {path: yaml.safe_load(package.read(path)) for path in package.entries}
 
 
-def update(original, upstream, local):
+def update(original, upstream, local, protected=()):
     """Return the result of an update with rendering, and what it asks the user to review."""
-    settings = MergeSettings(Policy())
+    settings = MergeSettings(Policy(protected=protected))
     prepared = render_sides(Sides(original, upstream, local), BUILT_IN, resource_merge, settings)
     merged = resource_merge(prepared.sides, settings)
     findings = [d.rule.value for d in merged.decisions if d.kind is Kind.COLLISION]
-    findings += (w.check for w in compare_with_fresh_render(prepared, merged, BUILT_IN))
+    findings += (
+        w.check for w in compare_with_fresh_render(prepared, merged, BUILT_IN, settings.policy)
+    )
     return rendered(changed_tree(local, merged.changes)), findings
 
 
@@ -265,3 +267,28 @@ def test_latest_is_replaced_only_if_no_container_starts(code):
     else:
         rendering = render(package, external=container, substitutes_latest=True)
         assert rendering.substituted == ({"set-labels": "v0.2.1"} if code else {})
+
+
+def test_a_new_step_that_moves_a_local_resource_warns():
+    files = {"Kptfile": kptfile(LABELS), CONTEXT: context("shop"), "a.yaml": config_map("a")}
+    own = {"own.yaml": config_map("own", {"namespace": "monitoring"})}
+    upstream = files | {"Kptfile": kptfile(LABELS, NAMESPACE)}
+    assert update(tree(files), tree(upstream), rendered(tree(files)))[1] == []
+    assert update(tree(files), tree(upstream), rendered(tree(files | own)))[1] == ["render-differs"]
+
+
+def test_a_protected_value_that_the_pipeline_overwrites_warns():
+    def version(desk, **data):
+        resource = config_map("a", {"annotations": {"desk": desk}}, **data)
+        return tree({"Kptfile": kptfile(NOTES), "a.yaml": resource})
+
+    versions = version("front"), version("front", town="new"), version("back")
+    protected = (Target("ConfigMap/a", ("metadata", "annotations")),)
+    assert update(*versions, protected)[1] == ["render-differs"]
+
+
+def test_a_local_setting_that_loses_its_effect_warns():
+    files = {"Kptfile": kptfile(SETTERS), "a.yaml": config_map("a", size="small")}
+    upstream = files | {"a.yaml": config_map("a", size="tiny")}  # without the setter's comment
+    local = files | {"Kptfile": kptfile(SETTERS | {"configMap": {"size": "large"}})}
+    assert update(tree(files), tree(upstream), rendered(tree(local)))[1] == ["render-differs"]
