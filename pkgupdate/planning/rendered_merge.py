@@ -113,7 +113,7 @@ def compare_with_fresh_render(
     """Warn where rendering gives something else than a fresh render, or than the report says."""
     for doubt in rendered.doubts:
         yield MergeWarning(_CHECK, KPTFILE, "", (), doubt)
-    _, upstream, local = rendered.sides
+    original, upstream, local = rendered.sides
     as_merged = changed_tree(local, merged.changes)
     last_run = run_pipelines(as_merged, render)
     result = changed_tree(as_merged, last_run.changes)
@@ -127,7 +127,8 @@ def compare_with_fresh_render(
         if not is_as_fresh(path) and is_unedited(path):
             message = "differs from the new version rendered once with the same settings"
             yield MergeWarning(_CHECK, path, "", (), message)
-    edited = [change.path for change in last_run.changes if not is_unedited(change.path)]
+    has_no_hand_edits = _SameData(original, local)
+    edited = [change.path for change in last_run.changes if not has_no_hand_edits(change.path)]
     overwritten = [
         *overwritten_edits(as_merged, result, edited),
         *overwritten_protections(rendered.unrendered.local, local, policy.protected),
