@@ -96,6 +96,7 @@ def test_checks_patches_and_rules_find_the_same_resources_in_a_list(kind, rest, 
     [
         ("  annotations:\n    KEY: 'true'\n", False),
         ("  annotations: {KEY: 'false'}\n", True),
+        ("  annotations: {KEY: 'False'}\n", True),
         ("  # KEY: 'true'\n", True),
         ("spec:\n  template:\n    metadata:\n      annotations:\n        KEY: 'true'\n", True),
         ("data:\n  help: |\n    KEY: 'true'\n", True),

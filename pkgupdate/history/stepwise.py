@@ -238,11 +238,17 @@ class Walk:
         )
         packages = tuple(
             start._replace(
-                to_ref=end.to_ref, to_commit=end.to_commit, release_notes=excerpts or None
+                to_ref=end.to_ref,
+                to_commit=end.to_commit,
+                to_version=end.to_version,
+                release_notes=excerpts or None,
             )
             if done
             else start._replace(
-                to_ref=start.from_ref, to_commit=start.from_commit, release_notes=None
+                to_ref=start.from_ref,
+                to_commit=start.from_commit,
+                to_version="",
+                release_notes=None,
             )
             for start, end in zip(first.packages[:1], (done or [first])[-1].packages, strict=False)
         )

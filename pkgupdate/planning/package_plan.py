@@ -28,7 +28,7 @@ class PackagePlan:
     texts: the original and upstream versions of the changed files, unless the merge read them
         as they are in a Git folder.
     remembered: the `customize` rules to add to its policy file.
-    from_version: the version of the old lock's commit, if `from_ref` does not name it.
+    from_version, to_version: the release at each commit, if its ref does not name it.
     release_notes: None if none were searched for.
     has_new_rules: changed `customize` rules edited local files before the merge.
     """
@@ -49,6 +49,7 @@ class PackagePlan:
     remembered: Customization = field(default=NO_CUSTOMIZATION, kw_only=True)
     has_new_rules: bool = field(default=False, kw_only=True)
     from_version: str = field(default="", kw_only=True)
+    to_version: str = field(default="", kw_only=True)
     release_notes: tuple[ReleaseNote, ...] | None = field(default=None, repr=False, kw_only=True)
     upstream_settings: UpstreamSettings = field(default_factory=UpstreamSettings, kw_only=True)
     has_new_values: bool = field(default=False, kw_only=True)

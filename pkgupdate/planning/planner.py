@@ -42,6 +42,7 @@ from pkgupdate.planning.versions.locks import (
     newer_ref,
     ref_to_record,
     version_of_locked_commit,
+    version_of_target_commit,
 )
 from pkgupdate.planning.versions.next_version import (
     NextVersion,
@@ -159,7 +160,9 @@ class Planner:
                 if following != follows or is_lock_stale:
                     self._write_lock(directory, kptfile, following, resolved)
                 return plan
-        plan.from_version = version_of_locked_commit(upstream, lock, resolved) if lock else ""
+        if lock:
+            plan.from_version = version_of_locked_commit(upstream, lock, resolved)
+            plan.to_version = version_of_target_commit(upstream, lock, resolved)
         sides, version = self._fetch_upstream_versions(directory, request)
         has_same_content = sides.original.entries == sides.upstream.entries
         self._note_moved_tag(plan, kptfile, request, has_same_content=has_same_content)

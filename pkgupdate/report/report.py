@@ -59,7 +59,7 @@ class PackageLine(NamedTuple):
     from_ref, from_commit: what was last fetched (empty: never fetched).
     newer: a later version, if the package is up to date. has_new_values: its Helm values changed.
     may_be_outdated: its tag cannot be compared with the others.
-    from_version, release_notes: as in `PackagePlan`.
+    from_version, release_notes, to_version: as in `PackagePlan`.
     """
 
     directory: str
@@ -76,6 +76,7 @@ class PackageLine(NamedTuple):
     may_be_outdated: bool = False
     from_version: str = ""
     release_notes: tuple[ReleaseNote, ...] | None = None
+    to_version: str = ""
 
 
 class ReplayLine(NamedTuple):
@@ -497,6 +498,7 @@ def package_lines(plan: Plan) -> list[PackageLine]:
             package.has_new_values,
             may_be_outdated=package.newer is None,
             from_version=package.from_version,
+            to_version=package.to_version,
             release_notes=package.release_notes,
         )
         for package in plan.packages

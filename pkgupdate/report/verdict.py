@@ -109,7 +109,7 @@ def _version_steps(packages: Iterable[PackageLine]) -> Iterator[VersionStep]:
         is_same_release = line.has_new_values and old == line.to_ref
         is_same_release |= line.to_commit.startswith(line.from_commit) and not _is_renumbered(line)
         if line.from_commit and not is_same_release:
-            yield VersionStep(line.directory, old, line.to_ref)
+            yield VersionStep(line.directory, old, line.to_version or line.to_ref)
 
 
 def _is_renumbered(line: PackageLine) -> bool:

@@ -211,3 +211,9 @@ def test_a_change_that_upstreams_own_protection_withholds_needs_a_review(fork):
     start(fork, ONE | {"pkgupdate.yaml": POLICY + "protect:\n- resource: ConfigMap/cm\n"})
     fork.release(TWO, "v1.0.1")
     assert names(fork) == ["upstream-policy"]
+
+
+def test_a_major_release_counts_if_it_is_given_as_a_commit(fork):
+    start(fork)
+    commit = fork.release(TWO, "v2.0.0")
+    assert names(fork, f"p@{commit}") == ["major-version"]

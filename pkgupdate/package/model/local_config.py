@@ -19,18 +19,24 @@ _IN_TEMPLATE: Final = regex(
 
 def is_local_config(resource: Mapping[str, Any]) -> bool:
     """Return whether a resource has the annotation. As in kpt, any value but "false" counts."""
+    return _annotation(resource) not in (None, "false", False)
+
+
+def _annotation(resource: Mapping[str, Any]) -> Any:
     metadata = resource.get("metadata")
     annotations = metadata.get("annotations") if isinstance(metadata, dict) else None
-    value = annotations.get(_ANNOTATION) if isinstance(annotations, dict) else None
-    return value is not None and value not in ("false", False)
+    return annotations.get(_ANNOTATION) if isinstance(annotations, dict) else None
 
 
 def says_local_config(document: str) -> bool:
-    """Like `is_local_config`, for a text. A comment or a nested object does not count."""
+    """Return whether a text sets the annotation to "true". A comment does not count.
+
+    Other values hide nothing from the checks, since kubectl would apply the resource.
+    """
     if _ANNOTATION not in document:
         return False
     try:
         data = kubernetes_data(Document(without_block_schemas(document)).data)
     except DocumentError:
         return bool(_IN_TEMPLATE.search(document))
-    return isinstance(data, dict) and is_local_config(data)
+    return isinstance(data, dict) and _annotation(data) in ("true", True)

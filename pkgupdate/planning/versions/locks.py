@@ -16,6 +16,7 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import (
     TAGS,
+    Refs,
     candidate_ref_names,
     is_commit_id,
     is_object_id,
@@ -143,8 +144,24 @@ def version_of_locked_commit(upstream: Upstream, lock: LockSection, target: Reso
         refs = upstream.refs()
     except UpstreamError:  # offline, the step counts as unknown
         return ""
-    releases = package_versions(refs, lock.directory, new.tag)
-    at_commit = [v.tag for v in releases if refs.tags[v.tag].startswith(lock.commit)]
+    return _release_at(refs, lock.commit, lock.directory, new.tag)
+
+
+def version_of_target_commit(upstream: Upstream, lock: LockSection, target: ResolvedRef) -> str:
+    """Return the release at a target that is given as a commit, if the lock is at a release."""
+    old = version_of(lock.ref)
+    if old is None or target.kind != "commit":
+        return ""
+    try:
+        return _release_at(upstream.refs(), target.commit, lock.directory, old.tag)
+    except UpstreamError:
+        return ""
+
+
+def _release_at(refs: Refs, commit: str, directory: str, sibling: str) -> str:
+    """Return the highest tag at a commit in the family of the tag `sibling`; empty without one."""
+    releases = package_versions(refs, directory, sibling)
+    at_commit = [v.tag for v in releases if refs.tags[v.tag].startswith(commit)]
     return at_commit[-1] if at_commit else ""
 
 
