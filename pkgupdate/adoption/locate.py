@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import PurePosixPath
 from typing import Final, NamedTuple
@@ -24,6 +24,7 @@ from pkgupdate.adoption.origins import (
 from pkgupdate.adoption.releases import releases_referenced_by_copy
 from pkgupdate.adoption.revisions import default_branch_commit_at_time, read_revision, sample_evenly
 from pkgupdate.adoption.scoring import Documents
+from pkgupdate.adoption.well_known import variant_rank
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.refs import package_versions
 from pkgupdate.upstream.repository import Upstream
@@ -75,7 +76,24 @@ class PathSearch:
 
     def best_matching_paths(self, commits: Iterable[str], *, is_file: bool) -> list[PathMatch]:
         """Rank the paths of the commit that fits best. is_file: the copy is a single file."""
-        versions = (self._related_manifests(commit, "/") for commit in commits)
+        return self._rank_paths((self._related_manifests(c, "/") for c in commits), is_file)
+
+    def best_matching_variants(
+        self, commits: Iterable[str], patterns: Sequence[str], *, is_file: bool
+    ) -> list[PathMatch]:
+        """Rank the known variants of an add-on. Of equal ones, the earlier pattern wins."""
+        if not patterns:
+            return []
+        versions = (self._related_manifests(commit, "/", patterns=patterns) for commit in commits)
+
+        def rank(match: PathMatch) -> tuple[float, int]:
+            return -match.fit, variant_rank(match.path, patterns) or 0
+
+        return sorted(self._rank_paths(versions, is_file), key=rank)
+
+    def _rank_paths(
+        self, versions: Iterable[dict[str, list[Features]]], is_file: bool
+    ) -> list[PathMatch]:
         empty: dict[str, list[Features]] = {}
         version = max(
             versions, key=lambda v: coverage_score(find_copied_files(self._local, v)), default=empty
@@ -115,12 +133,14 @@ class PathSearch:
         return f"{folder}/{copied[0]}" if copied and name not in copied else ""
 
     def _related_manifests(
-        self, commit: str, folder: str, *, is_flat: bool = False
+        self, commit: str, folder: str, *, is_flat: bool = False, patterns: Sequence[str] = ()
     ) -> dict[str, list[Features]]:
         """Read the manifests that share a resource or their name with the copy."""
         blobs = {}
         for name, oid in read_revision(self._upstream, commit, folder).blobs.items():
             if not is_manifest(name) or not name.isprintable() or (is_flat and "/" in name):
+                continue
+            if patterns and variant_rank(name, patterns) is None:
                 continue
             if _VENDORED.isdisjoint(name.split("/")):
                 blobs[name] = oid

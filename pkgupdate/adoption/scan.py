@@ -1,5 +1,6 @@
-"""Heuristic: find untracked manifests, and the upstream that the repository itself names for them.
+"""Heuristic: find untracked manifests, and their upstream.
 
+An address that the repository itself names wins over a well-known add-on's traces.
 The scan only reads local files. `adopt` then verifies each proposal against the content.
 """
 
@@ -15,14 +16,17 @@ from typing import Final, NamedTuple
 from pkgupdate import profiles
 from pkgupdate.adoption.clones import copies_from_clones
 from pkgupdate.adoption.features import is_manifest
+from pkgupdate.adoption.known_copies import known_copies, patch_files
 from pkgupdate.adoption.mentions import (
     UNKNOWN_VERSION,
     Source,
     added_chart_repositories,
     sources_in,
 )
+from pkgupdate.adoption.proposals import Evidence, Proposal
 from pkgupdate.adoption.scripts import Command, read_commands
 from pkgupdate.adoption.vendir import vendir_sources
+from pkgupdate.adoption.well_known import rendered_chart
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below
 from pkgupdate.references.fields import field_values
@@ -39,30 +43,15 @@ _RESOURCE: Final = re.compile(r"(?m)^kind: *[\"']?(?!Kustomization|Component|Con
 _CHART_RELEASE: Final = re.compile(r"(?m)^kind: *[\"']?(?:HelmChart|HelmRelease|Application)\b")
 
 
-class Evidence(NamedTuple):
-    """Where an upstream is named: `FILE:LINE`, a file, or `commit ID`.
-
-    text: the address there. The rest of a command is not shown, since it may have a password.
-    """
-
-    place: str
-    text: str
-
-
-class Proposal(NamedTuple):
-    """An upstream for a file or folder. files: the manifests that it is known to produce."""
-
-    path: str
-    source: Source
-    evidence: tuple[Evidence, ...]
-    files: frozenset[str] = frozenset()
-
-
 class ScanResult(NamedTuple):
-    """The proposals, and the folders of manifests that have none."""
+    """The proposals, and the folders of manifests that have none.
+
+    charts: the chart that each such folder or subfolder was rendered from, if any.
+    """
 
     proposals: list[Proposal]
     unknown: list[str]
+    charts: dict[str, str]
 
 
 class Scan:
@@ -70,6 +59,7 @@ class Scan:
 
     candidates: the files that no package tracks, in the folder to scan.
     first_commits: returns the id and message of the commit that added each of some files.
+    packages: the folders that follow an upstream already.
     """
 
     def __init__(
@@ -78,7 +68,9 @@ class Scan:
         candidates: Iterable[str],
         read: Callable[[str], str],
         first_commits: Callable[[Set[str]], Mapping[str, tuple[str, str]]],
+        packages: Set[str] = frozenset(),
     ) -> None:
+        self._packages = packages
         self._paths, self._read, self._first_commits = sorted(paths), read, first_commits
         self._charts = _chart_folders(self._paths)
         self._manifests = set()
@@ -107,16 +99,31 @@ class Scan:
             self._from_headers,
             self._from_readmes,
             self._from_commits,
+            self._from_content,
         ):
             candidates = [p for p in find(left) if not left.isdisjoint(self._covered_by(p))]
             for proposal in _join_paths_of_one_repository(candidates):
-                proposals.append(self._with_chart_version(proposal))
+                if proposal.path not in self._packages:
+                    proposals.append(self._with_chart_version(proposal))
             for proposal in proposals:
                 # The patches beside a download are the team's own, so they need no upstream.
                 left -= self._below[self._component_of(proposal)]
-        unknown = {posixpath.dirname(path) for path in left}
+        unknown = {posixpath.dirname(path) for path in left} - set(self._packages)
         outermost = [f for f in unknown if unknown.isdisjoint(ancestors(f))]
-        return ScanResult(sorted(proposals, key=lambda p: p.path), sorted(outermost))
+        proposals.sort(key=lambda proposal: proposal.path)
+        return ScanResult(proposals, sorted(outermost), self._rendered_charts(left))
+
+    def _rendered_charts(self, manifests: Set[str]) -> dict[str, str]:
+        charts = {}
+        for path in sorted(manifests):
+            folder = posixpath.dirname(path)
+            if folder not in charts and (chart := rendered_chart([self._read(path)], None)):
+                charts[folder] = f"{chart.name} {chart.version}".strip()
+        return charts
+
+    def _from_content(self, left: Set[str]) -> Iterator[Proposal]:
+        manifests = left - patch_files(self._paths, self._read)
+        return known_copies(manifests, self._read, self._packages)
 
     def _covered_by(self, proposal: Proposal) -> Set[str]:
         return proposal.files or self._below[proposal.path]

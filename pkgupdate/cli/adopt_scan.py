@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any, Final
 
 from pkgupdate.cli import console
-from pkgupdate.operations.adopt_scan import ScanReport
+from pkgupdate.operations.adopt_copy import Adoption
+from pkgupdate.operations.adopt_scan import ScanReport, Suggestion
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
@@ -16,7 +17,22 @@ _MAX_EVIDENCE: Final = 3
 _MAX_UNKNOWN: Final = 20
 
 
-def scan_lines(report: ScanReport) -> Iterator[str]:
+def adopted_lines(
+    adopted: Sequence[tuple[Suggestion, Adoption]], *, dry_run: bool
+) -> Iterator[str]:
+    """Format what `--all` adopted."""
+    for suggestion, adoption in adopted if not console.is_quiet() else ():
+        title = (
+            f"{'Would adopt' if dry_run else 'Adopted'} {suggestion.path} from {adoption.source}"
+        )
+        yield console.style(printable(title), "title")
+        yield f"  base      {adoption.base}"
+        for note in adoption.notes:
+            yield console.wrap_for_terminal(f"  note      {printable(note)}")
+        yield "" if dry_run else f"  next: commit it, then {printable(adoption.update_command)}\n"
+
+
+def scan_lines(report: ScanReport, *, has_adopted: bool = False) -> Iterator[str]:
     """Format a scan. Commands are never wrapped, so that they can be pasted."""
     for suggestion in report.suggestions:
         command = printable(shlex.join(suggestion.command))
@@ -28,17 +44,26 @@ def scan_lines(report: ScanReport) -> Iterator[str]:
         for place, text in shown:
             yield printable(f"  evidence  {place}  {text}".rstrip())
         for note in suggestion.notes:
-            yield f"  note      {note}"
+            yield printable(f"  note      {note}")
         yield f"  next: {command}\n"
     if console.is_quiet():
         return
+    if report.charts:
+        charts = [f"{folder} ({chart})" for folder, chart in report.charts.items()]
+        names = abbreviate_names(charts, everybody=console.is_verbose(), most=_MAX_UNKNOWN)
+        text = f"Rendered from a chart, to adopt with --chart: {names}"
+        yield console.wrap_for_terminal(printable(text))
     if report.unknown:
         names = abbreviate_names(report.unknown, everybody=console.is_verbose(), most=_MAX_UNKNOWN)
         yield console.wrap_for_terminal(printable(f"No upstream is named for: {names}"))
-    elif not report.suggestions:
+    elif not report.suggestions and not has_adopted:
         yield "No untracked manifests were found."
-    if report.suggestions:
+    if report.suggestions and has_adopted:
+        yield "The copies with a note were not adopted. Settle it, and run their command."
+    elif report.suggestions:
         yield "Nothing was written. `adopt` checks each address against your files."
+        if not all(suggestion.notes for suggestion in report.suggestions):
+            yield "To adopt all copies without a note, add --all."
 
 
 def scan_json(report: ScanReport) -> dict[str, Any]:
@@ -58,4 +83,5 @@ def scan_json(report: ScanReport) -> dict[str, Any]:
         "kind": "AdoptionScan",
         "proposals": proposals,
         "unknown": report.unknown,
+        "charts": report.charts,
     }

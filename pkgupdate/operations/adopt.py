@@ -8,7 +8,7 @@ from pathlib import Path
 from shlex import quote
 
 from pkgupdate.adoption.base import Coverage
-from pkgupdate.errors import PackageError
+from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.kptfile.kptfile import (
     GIT_FILES,
@@ -18,6 +18,7 @@ from pkgupdate.kptfile.kptfile import (
 )
 from pkgupdate.operations.adopt_copy import Adoption, LocalCopy
 from pkgupdate.operations.adopt_git import adopt_from_git, git_address
+from pkgupdate.operations.adopt_known import known_addresses
 from pkgupdate.operations.adopt_snapshot import adopt_snapshot
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.resource_index import file_documents
@@ -40,13 +41,19 @@ def adopt_package(
     dry_run: bool = False,
     whole_folder: bool = False,
 ) -> Adoption:
-    """Find the base of a copy and record it. Without an address, the Kptfile supplies one.
+    """Find the base of a copy and record it. Without an address, the Kptfile supplies one,
+    or else the table of well-known add-ons.
 
     whole_folder: follow the upstream folder even if few of its files were copied.
     Raises PackageError `base-not-found` or `already-tracked`, and UpstreamError.
     """
     with convert_read_errors(path), Repositories(options) as repositories:
         copy = LocalCopy(path, remembers=options.remember)
+        if not address and not copy.kptfile.upstream:
+            adoption = _adopt_known_copy(copy, options, whole_folder)
+            if not dry_run:
+                apply_changes(copy.root, adoption.changes)
+            return adoption
         if isinstance(address, str):
             address = parse_source(address) or address
         if copy.kptfile.lock:
@@ -65,6 +72,26 @@ def adopt_package(
     if not dry_run:
         apply_changes(copy.root, adoption.changes)
     return adoption
+
+
+def _adopt_known_copy(copy: LocalCopy, options: UpdateOptions, whole_folder: bool) -> Adoption:
+    """Plan the adoption from each variant of a well-known add-on, and return the best fit."""
+    addresses, note = known_addresses(copy, options.original)
+    # A run caches downloads by their version, which all variants of a release share.
+    options = options._replace(source=None)
+    adoptions, failures = [], []
+    for address in addresses:
+        try:
+            adoptions.append(
+                adopt_package(copy.path, address, options, dry_run=True, whole_folder=whole_folder)
+            )
+        except (PackageError, UpstreamError) as error:  # not every release has every variant
+            failures.append(error)
+    if not adoptions:
+        raise failures[0]
+    best = max(adoptions, key=lambda each: (each.base.explained, -len(each.local_changes)))
+    best.notes.insert(0, note)
+    return best
 
 
 def _adds_to_tracked_package(

@@ -69,6 +69,8 @@ class Adoption:
     """The rules that the copy follows and no policy has yet, or that were just remembered."""
     upstream_paths: dict[str, str] = field(default_factory=dict, kw_only=True)
     """The path in a Git upstream of each of `files`, or of the whole folder under `.`."""
+    doubts: list[str] = field(default_factory=list, kw_only=True)
+    """Those of the notes that say why the base may be wrong."""
 
 
 class LocalCopy:

@@ -21,6 +21,7 @@ from pkgupdate.kptfile.kptfile import (
 )
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.operations.adopt_copy import MIN_EXPLAINED, Adoption, LocalCopy, require_good_match
+from pkgupdate.operations.adopt_known import recognize_in_repository
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
 from pkgupdate.planning.tracking.selected_files import (
@@ -85,8 +86,8 @@ def adopt_from_git(
     finder = BaseFinder(upstream, address, copy.contents, original, options.progress)
     found = finder.find_base(copy.last_commit_time(), coverage)
     base, source = found.candidates[0], address._replace(ref="").redacted()
-    if original is None:
-        notes += _reasons_to_review(copy, upstream, source, found)
+    doubts = [] if original else list(_reasons_to_review(copy, upstream, source, found))
+    notes += doubts
     if base.path != address.directory:
         notes.append(f"in that version the path is {base.path}; updates follow its renames")
     if copy.is_addition:
@@ -112,7 +113,7 @@ def adopt_from_git(
     adoption = copy.compare_with_base(
         source, found.candidates, files, locked_tree(upstream, lock, kptfile)
     )
-    adoption.notes = notes
+    adoption.notes, adoption.doubts = notes, doubts
     adoption.upstream_paths = _upstream_paths(found)
     return adoption
 
@@ -133,13 +134,21 @@ def _locate_upstream_path(
     notes: list[str],
 ) -> Address:
     """Complete the address of a whole repository. Raises `base-not-found` if paths tie."""
+    known = recognize_in_repository(copy, address.repo)
+    patterns = [pattern for each in known for pattern in each.path_patterns()]
+    tags = (each.upstream.tags + each.version for each in known)
+    named = next((tag for tag in tags if tag in upstream.refs().tags), "")
     search = PathSearch(upstream, copy.contents, options.progress)
-    commits = search.sample_commits(copy.last_commit_time(), address.ref)
+    commits = search.sample_commits(copy.last_commit_time(), address.ref or named)
     if original:
         upstream.cache_history_trees(commits := [original.commit])
     if any(upstream.content_id(commit, f"/{KPTFILE}") for commit in commits):
         return address
-    best, *others = search.best_matching_paths(commits, is_file=copy.is_file) or [PathMatch("/", 0)]
+    variants = search.best_matching_variants(commits, patterns, is_file=copy.is_file)
+    if variants and variants[0].path == "/":
+        variants = []
+    matches = variants or search.best_matching_paths(commits, is_file=copy.is_file)
+    best, *others = matches or [PathMatch("/", 0)]
     if best.path == "/":
         size = max((len(upstream.tree(commit, "/")) for commit in commits), default=0)
         if size <= max(MAX_ROOT_FILES, 2 * len(copy.contents)):
@@ -150,7 +159,8 @@ def _locate_upstream_path(
             hint="add the path that you copied to the address, or adopt the files one by one\n"
             "to follow the whole repository, add --whole-folder",
         )
-    if tied := [each for each in others if each.fit > best.fit - MIN_LEAD]:
+    tied = [each for each in others if each.fit > best.fit - MIN_LEAD]
+    if tied and not variants:  # of equal variants, the table has the usual one first
         paths = (address._replace(directory=each.path, ref="").redacted() for each in (best, *tied))
         raise PackageError(
             "base-not-found",

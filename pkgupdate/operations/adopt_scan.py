@@ -5,12 +5,14 @@ from __future__ import annotations
 import os
 import posixpath
 from collections.abc import Iterator, Mapping, Set
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION
-from pkgupdate.adoption.scan import Evidence, Proposal, Scan
+from pkgupdate.adoption.proposals import Evidence, Proposal
+from pkgupdate.adoption.scan import Scan
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PackageError, PkgUpdateError
 from pkgupdate.git.process import Git, work_tree_root
@@ -19,6 +21,7 @@ from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.tracking.views import tracked_files
+from pkgupdate.upstream.remote import same_repo
 from pkgupdate.util.repository import find_repository
 
 
@@ -33,10 +36,11 @@ class Suggestion(NamedTuple):
 
 
 class ScanReport(NamedTuple):
-    """The suggestions, and the folders of manifests for which the repository names no upstream."""
+    """The suggestions, and the folders of manifests without one. charts: see `ScanResult`."""
 
     suggestions: list[Suggestion]
     unknown: list[str]
+    charts: dict[str, str]
 
 
 def scan_for_copies(folder: Path) -> ScanReport:
@@ -68,11 +72,22 @@ def scan_for_copies(folder: Path) -> ScanReport:
 
     inside = "/".join(folder.resolve().relative_to(top.resolve()).parts)
     candidates = {path for path in paths if is_below(path, inside)}
+    followed = {}
     for kptfile in filter(is_kptfile, paths):
         candidates -= _files_of_package(kptfile, read(kptfile), candidates)
-    result = Scan(paths, candidates, read, first_commits).run()
-    suggestions = [_suggest(proposal, top) for proposal in result.proposals]
-    return ScanReport(suggestions, [_from_here(top, path) for path in result.unknown])
+        with suppress(PkgUpdateError):
+            if follows := read_kptfile(read(kptfile).encode(), kptfile).upstream:
+                followed[posixpath.dirname(kptfile)] = follows.repo
+    result = Scan(paths, candidates, read, first_commits, followed.keys()).run()
+    suggestions = []
+    for proposal in result.proposals:
+        repo = followed.get(posixpath.dirname(proposal.path)) if proposal.path in paths else None
+        if repo and not (proposal.source.git and same_repo(proposal.source.git.repo, repo)):
+            doubt = "its folder follows another upstream; first move it to its own folder"
+            proposal = proposal._replace(doubts=(*proposal.doubts, doubt))
+        suggestions.append(_suggest(proposal, top))
+    charts = {_from_here(top, path): chart for path, chart in result.charts.items()}
+    return ScanReport(suggestions, [_from_here(top, path) for path in result.unknown], charts)
 
 
 def _files_of_package(path: str, text: str, candidates: Set[str]) -> set[str]:
@@ -113,10 +128,11 @@ def _commits_adding(top: Path, files: Set[str]) -> Iterator[tuple[str, tuple[str
 def _suggest(proposal: Proposal, top: Path) -> Suggestion:
     source, path = proposal.source, _from_here(top, proposal.path)
     command = ["pkgupdate", "adopt", f"./{path}" if path.startswith("-") else path]
-    command += ["--chart", source.address] if source.kind == "chart" else [source.address]
+    if not proposal.has_variants:
+        command += ["--chart", source.address] if source.kind == "chart" else [source.address]
     for name, value in source.options:
         command += [name, _from_here(top, value) if name == "--values" else value]
-    notes = []
+    notes = list(proposal.doubts)
     if UNKNOWN_VERSION in source.address:
         notes.append(f"replace {UNKNOWN_VERSION} with the version that was copied")
     if source.has_inline_values:

@@ -26,6 +26,7 @@ from pkgupdate.operations.adopt import adopt_package
 from pkgupdate.operations.adopt_copy import Adoption
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.source_input import source_address
+from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.secrets.printable import printable, redact
 
@@ -51,7 +52,7 @@ def adopt(
         str | None,
         typer.Argument(
             metavar="REPO.git/PATH",
-            help="The upstream folder, file or repository; browser and kustomize URLs work too.",
+            help="The upstream folder, file or repository; optional for well-known add-ons.",
         ),
     ] = None,
     original: Annotated[
@@ -76,9 +77,10 @@ def adopt(
     remember: RememberOption = False,
     scan: Annotated[
         bool,
-        typer.Option(
-            "--scan", help="List untracked copies in DIR with the upstream that your files name."
-        ),
+        typer.Option("--scan", help="List untracked copies in DIR with their likely upstream."),
+    ] = False,
+    adopt_all: Annotated[
+        bool, typer.Option("--all", help="With --scan, adopt each copy that leaves no doubt.")
     ] = False,
 ) -> None:
     """Find the upstream version that a copy came from, and record it in a Kptfile.
@@ -87,12 +89,19 @@ def adopt(
     """
     given = source_input(context)
     if scan:
-        if address or chart or original or whole_folder or remember:
+        if address or chart or original or whole_folder:
             raise UsageError(
                 "usage", "--scan takes only a folder", hint="pkgupdate adopt --scan [DIR]"
             )
-        _print_scan(path or Path(), form)
+        adopting = None
+        if adopt_all or remember:
+            adopting = build_update_options(load_settings(context, None))._replace(
+                remember=remember
+            )
+        _print_scan(path or Path(), form, adopting, dry_run)
         return
+    if adopt_all:
+        raise UsageError("usage", "--all needs --scan", hint="pkgupdate adopt --scan --all [DIR]")
     if path is None:
         raise UsageError(
             "usage",
@@ -118,15 +127,27 @@ def adopt(
         console.print_result("\n".join(_report_lines(found, dry_run, remember)) + "\n")
 
 
-def _print_scan(folder: Path, form: AdoptFormat) -> None:
-    from pkgupdate.cli.adopt_scan import scan_json, scan_lines
+def _print_scan(
+    folder: Path, form: AdoptFormat, adopting: UpdateOptions | None, dry_run: bool
+) -> None:
+    from pkgupdate.cli.adopt_scan import adopted_lines, scan_json, scan_lines
+    from pkgupdate.operations.adopt_all import adopt_sure_copies
     from pkgupdate.operations.adopt_scan import scan_for_copies
 
     report = scan_for_copies(folder)
+    adopted, report = (
+        adopt_sure_copies(report, adopting, dry_run=dry_run) if adopting else ([], report)
+    )
     if form is AdoptFormat.JSON:
-        console.print_result(json.dumps(scan_json(report), indent=2) + "\n")
+        remember = bool(adopting and adopting.remember)
+        reports = [_report_json(adoption, dry_run, remember) for _, adoption in adopted]
+        console.print_result(json.dumps(scan_json(report) | {"adopted": reports}, indent=2) + "\n")
     else:
-        console.print_result("".join(f"{line}\n" for line in scan_lines(report)))
+        lines = [
+            *adopted_lines(adopted, dry_run=dry_run),
+            *scan_lines(report, has_adopted=bool(adopting)),
+        ]
+        console.print_result("".join(f"{line}\n" for line in lines))
 
 
 def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[str]:

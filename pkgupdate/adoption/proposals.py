@@ -1,0 +1,31 @@
+"""What a scan proposes."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from pkgupdate.adoption.mentions import Source
+
+
+class Evidence(NamedTuple):
+    """Where an upstream is named or recognized: `FILE:LINE`, a file, or `commit ID`.
+
+    text: the address or traces there. A command is not shown, since it may have a password.
+    """
+
+    place: str
+    text: str
+
+
+class Proposal(NamedTuple):
+    """An upstream for a file or folder. files: the manifests that it is known to produce.
+
+    doubts: what a person has to settle first. has_variants: `adopt` chooses the address.
+    """
+
+    path: str
+    source: Source
+    evidence: tuple[Evidence, ...]
+    files: frozenset[str] = frozenset()
+    doubts: tuple[str, ...] = ()
+    has_variants: bool = False

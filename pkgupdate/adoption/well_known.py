@@ -1,0 +1,178 @@
+"""Heuristic: recognize a copy of a well-known add-on by its images and resources.
+
+The add-ons are the rows of `profiles/upstreams.toml`. Nothing here contacts a host.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
+from functools import cache
+from typing import Final, NamedTuple
+
+from pkgupdate import profiles
+from pkgupdate.adoption.features import resource_keys_in
+from pkgupdate.references.image_fields import container_images, tagged_images
+from pkgupdate.sources.addresses import VERSION
+from pkgupdate.upstream.versions import higher_version
+from pkgupdate.util.regex import regex
+
+_CRD: Final = "CustomResourceDefinition/"
+_WORKLOADS: Final = ("Deployment/", "DaemonSet/", "StatefulSet/")
+_NUMBER: Final = regex(r":v?(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)[\w.]*)?)")
+_VERSION_LABEL: Final = regex(r"app\.kubernetes\.io/version: *[\"']?v?(\d+\.\d+\.\d+)")
+
+
+class KnownUpstream(NamedTuple):
+    """A row of the table, whose header describes the fields."""
+
+    name: str
+    source: str
+    resources: Collection[str]
+    images: Collection[str] = ()
+    paths: Collection[str] = ()
+    assets: Collection[str] = ()
+    tags: str = "v"
+    includes: Collection[str] = ()
+    chart: str = ""
+    rendered: str = ""
+    rendered_before: str = ""
+
+    def has_image(self, image: str) -> bool:
+        """Return whether an image is the add-on's. Some mirrors join a name's parts with `-`."""
+        flat = f"-{image.replace('/', '-')}"
+        return any(flat.endswith(f"-{own.replace('/', '-')}") for own in self.images)
+
+    def addresses(self, version: str) -> list[str]:
+        """Return what to adopt from: the repository, or each variant of a release's download."""
+        release = f"{self.source}/releases/download/{self.tags}{version}"
+        downloads = [f"{release}/{asset.replace(VERSION, version)}" for asset in self.assets]
+        return downloads or [f"{self.source}.git"]
+
+
+@dataclass(slots=True)
+class Recognition:
+    """The traces of one add-on in some files.
+
+    images, resources: those of the table. namesakes: other workloads with the add-on's name.
+    versions: the numbers in its images' tags, or else in the version labels.
+    """
+
+    upstream: KnownUpstream
+    files: set[str] = field(default_factory=set)
+    images: set[str] = field(default_factory=set)
+    resources: set[str] = field(default_factory=set)
+    namesakes: set[str] = field(default_factory=set)
+    versions: set[str] = field(default_factory=set)
+
+    @property
+    def is_sure(self) -> bool:
+        """Whether two traces agree, or a CRD has the add-on's own API group."""
+        has_crd = any(resource.startswith(_CRD) for resource in self.resources)
+        return has_crd or len(self.resources) + bool(self.images) >= 2
+
+    @property
+    def version(self) -> str:
+        """The release's number; empty unless the files agree on one."""
+        return next(iter(self.versions)) if len(self.versions) == 1 else ""
+
+    @property
+    def published_marks(self) -> str:
+        """Which of Helm's marks upstream's own manifests have in the release that was copied."""
+        last = self.upstream.rendered_before
+        is_later = last and self.version and higher_version(self.version, last) != last
+        return "" if is_later else self.upstream.rendered
+
+    def describe(self) -> str:
+        """Name the add-on and a trace of each kind."""
+        resources = sorted(self.resources or self.namesakes)[: 1 if self.images else 2]
+        traces = [*(f"image {image}" for image in sorted(self.images)[:1]), *resources]
+        return f"{self.upstream.name}: {', '.join(traces)}"
+
+    def path_patterns(self) -> list[str]:
+        """Return the variants' paths in the release that was copied."""
+        paths = [path for path in self.upstream.paths if self.version or VERSION not in path]
+        return [path.replace(VERSION, self.version) for path in paths]
+
+
+@cache
+def known_upstreams() -> list[KnownUpstream]:
+    """Return the table."""
+    return [KnownUpstream(**row) for row in profiles.rows("upstreams", "upstream")]
+
+
+def recognize(texts: Mapping[str, str]) -> list[Recognition]:
+    """Return the add-ons in some manifests, without those that another of them bundles.
+
+    An image alone is no copy: a team's own CronJob may run `argocd`.
+    """
+    traces = {upstream.name: Recognition(upstream) for upstream in known_upstreams()}
+    for path, text in texts.items():
+        keys = resource_keys_in(text.encode("utf-8", "surrogateescape"))
+        resources, images = {"/".join(key) for key in keys}, container_images([text])
+        for recognition in traces.values():
+            _add_traces(recognition, path, resources, images)
+    found = [each for each in traces.values() if each.is_sure or each.namesakes]
+    for recognition in found:
+        recognition.versions = _versions(recognition, [texts[path] for path in recognition.files])
+    bundled = {name for each in found for name in each.upstream.includes}
+    return [each for each in found if each.upstream.name not in bundled]
+
+
+def _add_traces(recognition: Recognition, path: str, resources: set[str], images: set[str]) -> None:
+    upstream = recognition.upstream
+    own_resources = resources.intersection(upstream.resources)
+    own_images = set(filter(upstream.has_image, images))
+    workloads = {each for each in resources if each.startswith(_WORKLOADS)}
+    namesakes = {each for each in workloads if own_images and upstream.name in each}
+    if workloads and not namesakes and workloads.isdisjoint(own_resources):
+        # The file installs another program, as OpenEBS's does beside the snapshot CRDs.
+        own_resources = {each for each in own_resources if not each.startswith(_CRD)}
+    if own_resources or namesakes:
+        recognition.files.add(path)
+        recognition.resources |= own_resources
+        recognition.images |= own_images
+        recognition.namesakes |= namesakes
+
+
+def _versions(recognition: Recognition, texts: Collection[str]) -> set[str]:
+    images = (image for text in texts for image in tagged_images(text))
+    tags = (image.tag for image in images if recognition.upstream.has_image(image.name))
+    numbers = {number[1] for number in map(_NUMBER.match, tags) if number}
+    return numbers or {number for text in texts for number in _VERSION_LABEL.findall(text)}
+
+
+def variant_rank(path: str, patterns: Iterable[str]) -> int | None:
+    """Return the position of the first pattern that covers a path; None if none does."""
+    parts = path.strip("/").split("/")
+    for rank, pattern in enumerate(patterns):
+        wanted = pattern.split("/")
+        if len(parts) >= len(wanted) and all(map(fnmatchcase, parts, wanted)):
+            return rank
+    return None
+
+
+class RenderedChart(NamedTuple):
+    """What Helm's output says about itself. version: empty if only its comments are left."""
+
+    name: str
+    version: str
+    release: str
+
+
+def rendered_chart(texts: Iterable[str], recognition: Recognition | None) -> RenderedChart | None:
+    """Return the chart that files were rendered from, unless upstream publishes them like that."""
+    text, published = "\n".join(texts), recognition.published_marks if recognition else ""
+    label = re.search(
+        r"(?m)^ +(?:helm\.sh/)?chart: *[\"']?([\w.-]+?)-(v?\d+\.\d+\.\d[\w.+-]*)", text
+    )
+    comment = re.search(r"(?m)^# Source: ([\w.-]+)/(?:templates|charts|crds)/", text)
+    instance = re.search(
+        r"(?m)^ +(?:app\.kubernetes\.io/instance|release): *[\"']?(\w[\w.-]*)", text
+    )
+    release = instance[1] if instance else ""
+    if label and published != "labels":
+        return RenderedChart(label[1], label[2].replace("_", "+"), release)
+    return RenderedChart(comment[1], "", release) if comment and not published else None

@@ -1,0 +1,46 @@
+"""`adopt --scan --all`: adopt the copies about which a scan and upstream leave no doubt."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.journal.journal import apply_changes
+from pkgupdate.operations.adopt import adopt_package
+from pkgupdate.operations.adopt_copy import MIN_EXPLAINED, Adoption
+from pkgupdate.operations.adopt_scan import ScanReport, Suggestion
+from pkgupdate.planning.update_options import UpdateOptions
+
+
+def adopt_sure_copies(
+    report: ScanReport, options: UpdateOptions, *, dry_run: bool
+) -> tuple[list[tuple[Suggestion, Adoption]], ScanReport]:
+    """Return the adoptions, and a report of the rest with the reason for each."""
+    adopted, left = [], []
+    # Inner folders come first, so that an outer package leaves them out.
+    for suggestion in sorted(report.suggestions, key=lambda each: -each.path.count("/")):
+        outcome = _try_adoption(suggestion, options)
+        if isinstance(outcome, Adoption):
+            if not dry_run:
+                apply_changes(outcome.root, outcome.changes)
+            adopted.append((suggestion, outcome))
+        else:
+            left.append(suggestion._replace(notes=outcome))
+    adopted.sort(key=lambda pair: pair[0].path)
+    return adopted, report._replace(suggestions=sorted(left, key=lambda each: each.path))
+
+
+def _try_adoption(suggestion: Suggestion, options: UpdateOptions) -> Adoption | list[str]:
+    """Plan an adoption, or return why a person has to run it."""
+    if suggestion.notes:
+        return suggestion.notes
+    if "--chart" in suggestion.command:
+        return ["check the chart's release, namespace and values"]
+    address = suggestion.address if suggestion.address in suggestion.command else None
+    try:
+        adoption = adopt_package(Path(suggestion.path), address, options, dry_run=True)
+    except PkgUpdateError as error:
+        return [f"error[{error.code}]: {error.what}"]
+    if adoption.doubts or adoption.base.explained < MIN_EXPLAINED:
+        return adoption.doubts or [f"the base explains only {adoption.base.explained:.0%}"]
+    return adoption

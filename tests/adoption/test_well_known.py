@@ -1,0 +1,165 @@
+"""A copy of a well-known add-on is recognized by its content."""
+
+import json
+import socket
+from importlib.resources import files
+from pathlib import Path
+
+import jsonschema
+import pytest
+
+import pkgupdate
+from pkgupdate.adoption.well_known import KnownUpstream, known_upstreams, recognize
+from tests.adoption.test_scan import commands, write
+from tests.support.adoption import resource
+
+REPO = "https://github.com/acme/shop"
+METALLB = "https://github.com/metallb/metallb.git"
+TABLE = "pkgupdate.adoption.well_known.known_upstreams"
+
+
+def manifest(key, image="", labels=""):
+    kind, name = key.split("/")
+    container = f"spec:\n  containers:\n  - name: main\n    image: {image}\n" if image else ""
+    return f"apiVersion: v1\nkind: {kind}\nmetadata:\n  name: {name}\n{labels}{container}"
+
+
+def shop(version, *extra):
+    documents = [manifest("Deployment/shop", f"acme/shop:{version}"), *map(resource, ("a", *extra))]
+    return "---\n".join(documents)
+
+
+@pytest.fixture
+def known(fork, monkeypatch):
+    """The table has one add-on, with two variants and a decoy in a folder for tests."""
+    for version in ("v1.0.0", "v1.1.0"):
+        variants = {"one.yaml": shop(version), "ha.yaml": shop(version, "b")}
+        fork.release(variants | {"test/one.yaml": shop(version)}, version)
+    row = KnownUpstream(
+        "shop", REPO, ["Deployment/shop"], ["acme/shop"], ["p/one.yaml", "p/*.yaml"]
+    )
+    monkeypatch.setattr(TABLE, lambda: [row])
+    monkeypatch.setenv("GIT_CONFIG_COUNT", "2")
+    for number, suffix in enumerate(("", ".git")):
+        monkeypatch.setenv(f"GIT_CONFIG_KEY_{number}", f"url.file://{fork.upstream}.insteadOf")
+        monkeypatch.setenv(f"GIT_CONFIG_VALUE_{number}", REPO + suffix)
+    return row
+
+
+@pytest.mark.parametrize("row", known_upstreams(), ids=lambda row: row.name)
+def test_each_row_is_recognized_under_any_mirror(row):
+    assert bool(row.paths) != bool(row.assets)
+    assert set(row.includes) <= {other.name for other in known_upstreams()}
+    mirrored = [f"mirror.example/{name}" for name in row.images]
+    flattened = [f"mirror.example/copy-{name.replace('/', '-')}" for name in row.images]
+    for image in [f"{name}:v1.2.3" for name in mirrored + flattened] or [""]:
+        keys = row.resources[:1] if image else row.resources
+        (found,) = recognize({key: manifest(key, image) for key in keys})
+        assert (found.upstream, found.is_sure, found.version) == (row, True, image[-5:])
+
+
+SPEAKER = manifest("DaemonSet/speaker", "quay.io/metallb/speaker:v0.14.9")
+METRICS = manifest("Deployment/metrics-server", "m.io/metrics-server:v0.7.1")
+CASES = {
+    "copy": ({"lb/a.yaml": SPEAKER}, [f"lb {METALLB}"]),
+    "sidecar": ({"a/a.yaml": manifest("Deployment/proxy", "brancz/kube-rbac-proxy:v0.1.0")}, []),
+    "own job": ({"a/a.yaml": manifest("CronJob/sync", "quay.io/argoproj/argocd:v2.0.0")}, []),
+    "patch": (
+        {"lb/a.yaml": SPEAKER, "lb/kustomization.yaml": "patches:\n- path: a.yaml\n"},
+        [],
+    ),
+    "CRD of another program's manifest": (
+        {
+            "zfs/a.yaml": manifest(
+                "CustomResourceDefinition/volumesnapshots.snapshot.storage.k8s.io"
+            )
+            + f"---\n{manifest('Deployment/zfs', 'sig-storage/snapshot-controller:v6.0.0')}"
+        },
+        [],
+    ),
+    "written address": (
+        {"lb/a.yaml": f"# https://raw.githubusercontent.com/my/fork/v1/a.yaml\n{SPEAKER}"},
+        ["lb/a.yaml https://raw.githubusercontent.com/my/fork/v1/a.yaml"],
+    ),
+    "bundle": (
+        {
+            "mon/a.yaml": manifest("Prometheus/k8s"),
+            "mon/b.yaml": manifest("Alertmanager/main"),
+            "mon/setup/c.yaml": manifest("Deployment/kube-state-metrics", "kube-state-metrics:v2"),
+        },
+        ["mon https://github.com/prometheus-operator/kube-prometheus.git"],
+    ),
+    "two in one folder": (
+        {"all/a.yaml": SPEAKER, "all/b.yaml": METRICS},
+        [f"all/a.yaml {METALLB}", "all/b.yaml"],
+    ),
+    "Helm's comment in upstream's own old manifest": (
+        {"lb/a.yaml": f"# Source: metallb/templates/a.yaml\n{SPEAKER.replace('14.9', '5.0')}"},
+        [f"lb {METALLB}"],
+    ),
+    "chart": (
+        {
+            "m/a.yaml": METRICS.replace(
+                "spec:", "  labels:\n    helm.sh/chart: metrics-server-3.1.0\nspec:"
+            )
+        },
+        ["m --chart https://kubernetes-sigs.github.io/metrics-server/metrics-server@3.1.0"],
+    ),
+}
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_scan_recognizes_copies_without_contacting_a_host(fork, monkeypatch, case):
+    contents, expected = CASES[case]
+    write(fork, contents)
+    monkeypatch.setattr(socket, "socket", None)
+    monkeypatch.setenv("GIT_ALLOW_PROTOCOL", "none")
+    assert commands(fork) == expected
+
+
+def test_output_of_an_unknown_chart_is_named_as_such(fork):
+    write(fork, {"m/a.yaml": f"# Source: stack/templates/a.yaml\n{METRICS}"})
+    assert "to adopt with --chart: m (stack)" in fork.ok("adopt", "--scan")
+    assert "rendered from the chart stack" in fork.run("adopt", "m").err
+
+
+@pytest.mark.parametrize(("extra", "variant"), [((), "one.yaml"), (("b",), "ha.yaml")])
+def test_adopt_without_an_address_takes_the_best_variant(fork, known, extra, variant):
+    write(fork, {"shop/all.yaml": shop("v1.0.0", *extra)})
+    adoption = pkgupdate.adopt("shop")
+    assert (adoption.base.path, adoption.base.tag) == (f"/p/{variant}", "v1.0.0")
+
+
+def test_adopt_without_an_address_takes_the_best_download(fork, known, monkeypatch):
+    row = known._replace(paths=(), assets=["ha.yaml", "one.yaml"])
+    monkeypatch.setattr(TABLE, lambda: [row])
+    monkeypatch.setattr(
+        "pkgupdate.sources.url.UrlSource._download",
+        lambda _, url, name: shop(url.split("/")[-2], *"b" * url.endswith("ha.yaml")).encode(),
+    )
+    write(fork, {"shop/all.yaml": shop("v1.0.0")})
+    assert "download/{version}/one.yaml" in fork.ok("adopt", "shop")
+    assert "v1.0.0 → v1.1.0" in fork.ok("outdated", "shop")
+
+
+def test_scan_adopts_what_is_sure_and_lists_the_rest(fork, known):
+    own = manifest("Deployment/my-shop", "acme/shop:v1.0.0")
+    mirrored = shop("v1.0.0").replace("acme/", "mirror.example/acme/")
+    write(fork, {"shop/all.yaml": mirrored, "own/a.yaml": own})
+    assert "Would adopt shop" in fork.ok("adopt", "--scan", "--all", "--dry-run")
+    assert not Path("shop/Kptfile").exists()
+    report = json.loads(fork.ok("adopt", "--scan", "--all", "--remember", "--format=json"))
+    schema = files("pkgupdate").joinpath("report/schemas/AdoptionScan.json").read_text()
+    jsonschema.validate(report, json.loads(schema))
+    assert [each["directory"] for each in report["adopted"]] == ["shop"]
+    assert [each["path"] for each in report["proposals"]] == ["own"]
+    assert Path("shop/Kptfile").exists() and not Path("own/Kptfile").exists()
+    assert commands(fork) == [f"own {REPO}.git"]
+
+
+def test_scan_skips_a_folder_that_is_tracked(fork, known):
+    readme = f"{REPO}/blob/v1.0.0/p/one.yaml\n"
+    write(fork, {"shop/all.yaml": shop("v1.0.0"), "shop/own.yaml": resource("own")})
+    write(fork, {"shop/README.md": readme})
+    fork.ok("adopt", "--scan", "--all")
+    assert Path("shop/Kptfile").exists() and commands(fork) == []
