@@ -175,11 +175,19 @@ class Scan:
                 files = files or self._files_rendered_from(folder, source)
                 if files:
                     with_files.append(Proposal(_common_path(files), source, evidence, files))
-                elif folder and _describes_folder(source, command, folder):
+                elif folder and self._may_be_source_of(folder, source, command):
                     for_folder.append(Proposal(folder, source, evidence))
         if with_files:
             return with_files
         return [p for p in for_folder if p.source.kind != "repository"][:1] or for_folder[:1]
+
+    def _may_be_source_of(self, folder: str, source: Source, command: Command) -> bool:
+        if not _describes_folder(source, command, folder):
+            return False
+        if source.kind != "chart" or "template" in command.text:
+            return True
+        # Beside `helm install cert-manager`, a folder mostly holds the team's own ClusterIssuer.
+        return bool(rendered_chart(map(self._read, self._below[folder]), None))
 
     def _from_clones(self, path: str) -> Iterator[Proposal]:
         folder = posixpath.dirname(path)

@@ -77,6 +77,10 @@ CASES = {
         },
         [],
     ),
+    "own manifest beside an installed chart": (
+        {"shop/README.md": "helm install shop acme/shop\n", "shop/a.yaml": resource("own")},
+        [],
+    ),
     "written address": (
         {"lb/a.yaml": f"# https://raw.githubusercontent.com/my/fork/v1/a.yaml\n{SPEAKER}"},
         ["lb/a.yaml https://raw.githubusercontent.com/my/fork/v1/a.yaml"],
