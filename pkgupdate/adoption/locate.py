@@ -87,7 +87,8 @@ class PathSearch:
         versions = (self._related_manifests(commit, "/", patterns=patterns) for commit in commits)
 
         def rank(match: PathMatch) -> tuple[float, int]:
-            return -match.fit, variant_rank(match.path, patterns) or 0
+            position = variant_rank(match.path, patterns)
+            return -match.fit, len(patterns) if position is None else position
 
         return sorted(self._rank_paths(versions, is_file), key=rank)
 

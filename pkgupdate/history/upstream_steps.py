@@ -117,7 +117,10 @@ def find_upstream_steps(
         commits = upstream.commits_by_id([refs.tags[tag] for tag in tags])
         names = dict(zip((commit.commit for commit in commits), tags, strict=True))
     else:
-        names = {refs.tags[v.tag]: v.tag for v in _versions_in_tag_family(refs, directory, fetched)}
+        names = {
+            refs.tags[v.tag]: v.tag
+            for v in _versions_in_tag_family(upstream, refs, directory, fetched)
+        }
     is_at_end = bool(commits) and _is_package_identical(
         upstream, commits[-1].commit, resolved.commit, directory
     )
@@ -222,9 +225,12 @@ def _is_package_identical(upstream: Upstream, one: str, other: str, directory: s
     return upstream.tree(one, directory) == upstream.tree(other, directory)
 
 
-def _versions_in_tag_family(refs: Refs, directory: str, fetched: Fetched) -> list[Version]:
+def _versions_in_tag_family(
+    upstream: Upstream, refs: Refs, directory: str, fetched: Fetched
+) -> list[Version]:
     tag = fetched_tag(refs, directory, fetched)
-    return package_versions(refs, directory, tag if parse_version(tag) else "")
+    family_tag = tag if parse_version(tag) else upstream.family_tag(directory, fetched)
+    return package_versions(refs, directory, family_tag)
 
 
 def _versions_between(
@@ -239,7 +245,7 @@ def _versions_between(
 
     If either end is not a version, use commit ancestry instead of version order.
     """
-    versions = _versions_in_tag_family(refs, directory, fetched)
+    versions = _versions_in_tag_family(upstream, refs, directory, fetched)
     named = {version.tag: version for version in versions}
     first = named.get(fetched.ref.removeprefix("refs/tags/"))
     last = named.get(target.ref.removeprefix("refs/tags/"))

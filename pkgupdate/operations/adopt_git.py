@@ -44,6 +44,7 @@ from pkgupdate.upstream.address import (
 )
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.repository import Upstream
+from pkgupdate.upstream.versioned_paths import path_for_release
 
 MIN_EXPLAINED_BY_NAME: Final = 0.4
 """The same share for a copy whose resources have upstream's kinds and names."""
@@ -196,7 +197,8 @@ def _reasons_to_review(
             f"the base is untagged, although the copy names {' and '.join(found.named[-2:])}. "
             "If that release is older, upstream's changes since then look like yours"
         )
-    if found.is_first and base.explained < 1:
+    release_path = path_for_release(upstream.refs, base.path, base.commit, base.commit)
+    if found.is_first and base.explained < 1 and release_path != base.path:
         yield (
             "no release before the base has this path. If the copy is older, "
             "upstream's earlier changes look like yours and will not be applied"

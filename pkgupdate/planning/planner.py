@@ -197,7 +197,7 @@ class Planner:
         upstream = self._repositories.open(follows.repo)
         wanted = check_ref(follows.ref if ref is None else ref)
         is_annotated = bool(kptfile.tracking.keys() - {CUSTOMIZED})
-        if wanted == LATEST and is_annotated and has_only_branch(upstream, follows):
+        if wanted == LATEST and is_annotated and has_only_branch(upstream, follows, kptfile.lock):
             wanted = follows.ref
         preload("merge")
         lock = self._merge_base_lock(kptfile, directory, upstream, path)

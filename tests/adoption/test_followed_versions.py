@@ -98,6 +98,19 @@ def test_untagged_copy_follows_the_prefixed_releases(fork, image):
     assert "→ server-v1.1.0" in fork.ok("outdated", "p")
 
 
+@pytest.mark.parametrize("options", [(), ("--walk=tags",)])
+def test_latest_moves_a_package_from_its_branch_to_prefixed_releases(fork, options):
+    fork.release({"a.yaml": app("v1.0.0", mode="a")}, "server-v1.0.0")
+    fork.release({"a.yaml": app("v1.0.0", mode="b")})
+    fork.edit({"a.yaml": app("v1.0.0", mode="b")})
+    assert "follows the branch main" in fork.ok("adopt", "p", f"{fork.address}/a.yaml")
+    fork.edit({})
+    fork.release({"a.yaml": app("v1.1.0", mode="c")}, "server-v1.1.0")
+    fork.release({"a.yaml": app("nightly", mode="d")})
+    fork.ok("update", "p@latest", *options)
+    assert annotations()["version"] == "server-v1.1.0"
+
+
 def test_tags_of_another_folder_are_not_followed(fork):
     fork.release({"web/a.yaml": app("stable"), "db/a.yaml": resource("db")}, "db-v1.0.0")
     fork.release({"web/a.yaml": app("stable", mode="b")}, "db-v1.1.0")

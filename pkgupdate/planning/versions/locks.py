@@ -59,10 +59,13 @@ def _is_at_prefixed_tag(upstream: Upstream, lock: LockSection) -> bool:
     return False
 
 
-def has_only_branch(upstream: Upstream, follows: UpstreamSection) -> bool:
+def has_only_branch(upstream: Upstream, follows: UpstreamSection, lock: LockSection | None) -> bool:
     """Return whether a package follows a branch of a repository without version tags."""
     refs = upstream.refs()
-    return follows.ref in refs.branches and not package_versions(refs, follows.directory, "")
+    if follows.ref not in refs.branches:
+        return False
+    family_tag = upstream.family_tag(follows.directory, lock) if lock else ""
+    return not package_versions(refs, follows.directory, family_tag)
 
 
 def is_downgrade(upstream: Upstream, resolved: ResolvedRef, lock: LockSection) -> bool:

@@ -74,7 +74,8 @@ def versions_between(
     first, last = parse_version(lock.ref), parse_version(newest.ref)
     if not (constraint and first and last and newest.kind == "tag"):
         return []
-    allowed, refs = parse_constraint(constraint, prereleases=last.is_prerelease), upstream.refs()
+    allowed = parse_constraint(constraint, prereleases=last.is_candidate, locked=first)
+    refs = upstream.refs()
     between = []
     for version in reversed(package_versions(refs, "/", newest.ref)):
         is_between = compare_versions(first, version) < 0 < compare_versions(last, version)
