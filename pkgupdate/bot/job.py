@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import cached_property
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -99,15 +100,30 @@ class Job:
         """Return the branches, grouped by the packages that they share."""
         if self._options.requests != "each":
             return [[UpdateBranch(self._options.branch, outcomes)]]
-        folders = branches.package_folders(self._checkout.start)
         groups: dict[str, list[UpdateBranch]] = {}
         for outcome in outcomes:
-            name = f"{self._options.branch}-{branches.branch_suffix(outcome.folder, folders)}"
+            name = self._own_branch(outcome)
             if outcome.is_patch:
                 groups[name].append(UpdateBranch(name + PATCH_SUFFIX, [outcome]))
             else:
                 groups[name] = [UpdateBranch(name, [outcome])]
         return list(groups.values())
+
+    @cached_property
+    def _package_folders(self) -> Sequence[str]:
+        return branches.package_folders(self._checkout.start)
+
+    def _own_branch(self, outcome: Outcome) -> str:
+        suffix = branches.branch_suffix(outcome.folder, self._package_folders)
+        return f"{self._options.branch}-{suffix}"
+
+    def _history_in_other_mode(self, outcome: Outcome) -> list[PullRequest]:
+        """A decline or a revert outlives a change of `--requests`."""
+        if not self._requests:
+            return []
+        is_each = self._options.requests == "each"
+        name = self._options.branch if is_each else self._own_branch(outcome)
+        return self._requests.finished_requests(name)
 
     def _commit_updates(self, group: Sequence[UpdateBranch]) -> None:
         for branch in group:
@@ -118,7 +134,7 @@ class Job:
                 self._checkout.start_branch(branch.name)
                 history = self._requests.history(group[0].name) if self._requests else []
                 for outcome in wanted:
-                    self._update(outcome, history)
+                    self._update(outcome, [*history, *self._history_in_other_mode(outcome)])
                 wanted = [o for o in wanted if o.state is UpdateState.AVAILABLE]
                 if wanted:
                     self._seal(branch, wanted)

@@ -13,7 +13,7 @@ from pkgupdate.bot.branches import JobCheckout, RemoteBranch
 from pkgupdate.bot.description import describe, verdict_of
 from pkgupdate.bot.hosts.host import Description, Host, PullRequest
 from pkgupdate.bot.publish import Published, publish
-from pkgupdate.bot.reconcile import Drop, Goal, LeaveToPerson, Pause, Propose
+from pkgupdate.bot.reconcile import Drop, Goal, LeaveToPerson, Pause, Propose, is_held
 from pkgupdate.bot.records import (
     folder_key,
     key_of,
@@ -67,12 +67,19 @@ class JobRequests:
         self._host, self._checkout, self._fail = host, checkout, fail
         self._name, self._merge_method = name, merge_method
         self._remotes: dict[str, RemoteBranch] = {}
+        self._finished: dict[str, list[PullRequest]] = {}
         self.notes: list[str] = []
 
     def history(self, name: str) -> list[PullRequest]:
         """Return the pull requests of a branch. A version can move to or from its patch branch."""
         names = [name] if name == self._name else [name, name + PATCH_SUFFIX]
         return [request for branch in names for request in self._host.find(branch)]
+
+    def finished_requests(self, name: str) -> list[PullRequest]:
+        """Return the closed and merged pull requests of a branch that this run does not use."""
+        if name not in self._finished:
+            self._finished[name] = [r for r in self._host.find(name) if r.state != "open"]
+        return self._finished[name]
 
     def pause_all(self, cause: PkgUpdateError) -> None:
         """Pause all, since a run that cannot read its settings would enable no auto-merge."""
@@ -103,6 +110,8 @@ class JobRequests:
         ]
         _add_leftover_branches(groups, filter(self._is_from_this_job, ours))
         our_branches = {request.branch for request in ours}
+        in_use = {branch.name for group in groups if group[0].outcomes for branch in group}
+        leftovers = [r for r in ours if r.branch not in in_use and self._is_from_this_job(r)]
 
         wanted = []
         for group in groups:
@@ -111,7 +120,7 @@ class JobRequests:
                 try:
                     if branch.commit:
                         by_branch[branch.name] = self._host.find(branch.name)
-                        goals[branch.name] = self._goal(branch, by_branch[branch.name])
+                        goals[branch.name] = self._goal(branch, by_branch[branch.name], leftovers)
                     elif branch.name in our_branches:
                         outcomes = branch.outcomes or group[0].outcomes
                         goals[branch.name] = self._goal_without_update(branch, outcomes, versions)
@@ -143,10 +152,14 @@ class JobRequests:
 
     def _is_from_this_job(self, request: PullRequest) -> bool:
         has_our_base = self._checkout.base in ("", request.base)
-        return has_our_base and read_record(request).job == key_of(self._name)
+        record = read_record(request)
+        # Earlier releases did not record the job. `--branch` itself can only have been ours.
+        is_from_earlier_release = bool(record.versions) and not record.packages
+        is_on_our_branch = is_from_earlier_release and request.branch == self._name
+        return has_our_base and (record.job == key_of(self._name) or is_on_our_branch)
 
     def _goal(
-        self, branch: UpdateBranch, history: Sequence[PullRequest]
+        self, branch: UpdateBranch, history: Sequence[PullRequest], leftovers: Sequence[PullRequest]
     ) -> Propose | LeaveToPerson:
         still_open = [request for request in history if request.state == "open"]
         remote = self._remote(branch.name)
@@ -161,13 +174,22 @@ class JobRequests:
         stays = stays or (remote.has_files_of(branch.commit) and not is_preserved)
         reports = branch.reports
         base = "" if self._checkout.base == branch.name else self._checkout.base
+        record = record_of(reports, key_of(self._name))
+        # `--requests` has changed, or the package has moved, in which case only its title remains.
+        replaced = [
+            request
+            for request in leftovers
+            if request.title == branch.title
+            or set(read_record(request).packages) & set(record.packages)
+        ]
         return Propose(
             remote.commit if stays else branch.commit,
             not stays,
             Description(base, branch.title, describe(reports, job_url())),
-            record_of(reports, key_of(self._name)),
+            record,
             verdict_of(reports).status == CLEAN,
             self._merge_method,
+            any(is_held(self._host.read_auto_merge(request)) for request in replaced),
         )
 
     def _goal_without_update(

@@ -35,6 +35,7 @@ class Propose(NamedTuple):
 
     commit: the head that it should have. needs_push: the host does not have that head yet.
     description: without the hidden lines. merge_method: empty for no auto-merge.
+    inherits_hold: it replaces a held pull request from a branch that this run no longer uses.
     """
 
     commit: str
@@ -43,6 +44,7 @@ class Propose(NamedTuple):
     record: Record
     is_clean: bool
     merge_method: str = ""
+    inherits_hold: bool = False
 
 
 class Pause(NamedTuple):
@@ -150,7 +152,7 @@ def _targets(goals: Wanted, requests: Sequence[PullRequest]) -> list[Target]:
         if isinstance(goal, Propose):
             present = oldest.get(branch)
             predecessors = dropped if present else replaced
-            inherits_hold = any(map(_holds, predecessors))
+            inherits_hold = goal.inherits_hold or any(map(_holds, predecessors))
             proposed.append(_target_of_update(branch, present, goal, inherits_hold))
     return [*sorted(proposed, key=lambda target: target.request is not None), *others]
 
@@ -161,6 +163,11 @@ def _age(request: PullRequest) -> tuple[int, str]:
 
 def _keeps_versions(request: PullRequest, goal: Goal) -> bool:
     return isinstance(goal, Propose) and goal.record.versions == read_record(request).versions
+
+
+def is_held(request: PullRequest) -> bool:
+    """Return whether a person objects to merging a pull request."""
+    return bool(_holds(request))
 
 
 def _holds(request: PullRequest) -> frozenset[Hold]:

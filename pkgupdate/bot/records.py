@@ -19,6 +19,7 @@ from typing import Final, NamedTuple
 from pkgupdate.bot.hosts.host import LABELS, PullRequest
 from pkgupdate.git.commit import commit_title
 from pkgupdate.report.report import PackageLine, Report, with_reason
+from pkgupdate.upstream.versions import higher_version
 from pkgupdate.verdict.decide import CLEAN, REVIEW
 from pkgupdate.verdict.reasons import ReasonName
 
@@ -164,19 +165,28 @@ def with_revert_noted(requests: Iterable[PullRequest], report: Report) -> Report
 
     Any later version brings back what was reverted. The fact ends when the package moves on.
     """
-    if any(request.state == "merged" and _has_same_start(request, report) for request in requests):
+    merged = (request for request in requests if request.state == "merged")
+    if any(_has_same_start(r, report) or _went_further(r, report) for r in merged):
         return with_reason(report, ReasonName.REVERTED, _REVERTED)
     return report
+
+
+def _went_further(request: PullRequest, report: Report) -> bool:
+    """Return whether the package is below a merged version, as after a partial rollback."""
+    if _proposes(request, report):
+        return True
+    # The record has only hashes, which cannot be ordered.
+    merged, present = request.title.rpartition(" to ")[2], report.packages[0].from_ref
+    is_same_package = read_record(request).packages == (folder_key(report.directory),)
+    return is_same_package and merged != present and higher_version(merged, present) == merged
 
 
 def _has_same_start(request: PullRequest, report: Report) -> bool:
     if starts := read_record(request).starts:
         return not set(starts).isdisjoint(_start_keys(report))
     from_this_version, has_versions, _ = commit_title([report]).rpartition(" to ")
-    is_in_title = " from " in from_this_version and request.title.startswith(
-        from_this_version + has_versions
-    )
-    return is_in_title or _proposes(request, report)
+    has_start = " from " in from_this_version
+    return has_start and request.title.startswith(from_this_version + has_versions)
 
 
 def _proposes(request: PullRequest, report: Report) -> bool:

@@ -200,6 +200,6 @@ def _problem(documents: list[Manifest], text: str) -> str:
         if document.group == "kustomize.config.k8s.io":
             return "it is a kustomization, which a `directory` source does not build"
         is_named = document.name or value_at_path(document.data, "metadata.generateName")
-        if not is_named and not document.kind.endswith("List"):
+        if not is_named and not document.is_list:
             return f"its {document.kind} has no name"
     return ""

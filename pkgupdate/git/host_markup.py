@@ -10,10 +10,10 @@ from pkgupdate.util.regex import regex
 
 _MENTION = regex(r"(?<![\w\]])@(?=\w)")
 _ISSUE_URL = r"https?://\S+/(?:issues|pulls?|merge_requests|work_items)/"
-_ISSUE = regex(rf"#(?=\d+\b)|\bGH-(?=\d)|{_ISSUE_URL}(?=\d)")
+_ISSUE = regex(rf"[#!](?=\d+\b)|\bGH-(?=\d)|{_ISSUE_URL}(?=\d)")
 _CLOSING = regex(
     r"(?i)\b(?:clos(?:e[sd]?|ing)|fix(?:e[sd]|ing)?|resolv(?:e[sd]?|ing)|implement(?:s|ed|ing)?)"
-    rf"(?::\s*|\s+)(?:issues?\s+)?(?:(?:[\w./-]*#|GH-|{_ISSUE_URL})\d+(?:[\s,]+(?:and\s+)?)?)+"
+    rf"(?::\s*|\s+)(?:issues?\s+)?(?:(?:[\w./-]*[#!]|GH-|{_ISSUE_URL})\d+(?:[\s,]+(?:and\s+)?)?)+"
 )
 # GitHub's five markers and its trailer. GitLab has two of the markers, also with `_` or `-`.
 _SKIP = regex(

@@ -13,6 +13,7 @@ from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.privileges import privileges_of_changes
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.upstream.remote import same_repo
 from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 from pkgupdate.verdict.versions import VersionStep
@@ -58,6 +59,8 @@ def subpackage_steps(
         if old and new and old.commit != new.commit:
             plan = by_directory.get(directory)
             version = plan.from_version if plan and plan.from_commit == old.commit else ""
+            if not same_repo(old.repo, new.repo):
+                version = "a different repository"  # whose versions say nothing about these
             yield VersionStep(directory, version or old.ref, new.ref)
 
 

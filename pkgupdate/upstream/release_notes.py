@@ -26,7 +26,8 @@ _NUMBERS = regex(r"(?<![\d.])\d{1,9}\.\d{1,9}(?:\.\d{1,9})?(?!\.?\d)")
 _LINK_TARGET = regex(r"\]\([^)]*\)|https?://\S+")
 _HEADING = regex(r"(#{1,6})\s+\S")
 _UNDERLINE = regex(r"(?:={3,}|-{3,})\s*$")
-_URGENT = regex(r"(?i)breaking|action required|incompatib|urgent|⚠")
+_URGENT = regex(r"(?i)breaking|action required|(?<!\+)incompatib|urgent|⚠")
+"""`+incompatible` is part of a Go module's version."""
 _MAX_FILES: Final = 5
 _MAX_FILE_TEXT: Final = 6_000
 _MAX_TEXT: Final = 12_000

@@ -228,3 +228,44 @@ def test_a_strict_fleet_takes_the_same_step(runner, tmp_path):
     )
     output = runner.ok("fleet", "plan", "--fleet", inventory, "--workers=1", "--format=json")
     assert '"to": "v1.1.1"' in output
+
+
+@pytest.mark.parametrize("newer", [(), ("v1.0.3",)])
+def test_a_rollback_to_a_version_in_between_counts_as_a_revert(runner, host, newer):
+    runner.publish("v1.0.1")
+    runner.publish("v1.0.2")
+    runner.job(AUTO)
+    merge(runner, host, 0)
+    runner.ok("update", "p@v1.0.1")
+    runner.push({})
+    for version in newer:
+        runner.publish(version)
+    assert "review (reverted)" in runner.job(AUTO)
+
+
+def test_a_hold_outlives_a_change_of_the_mode(runner, host):
+    runner.publish("v1.0.1")
+    runner.job(AUTO, "--requests=one")
+    host.change(0, is_draft=True)
+    assert "someone held the pull request that it replaces" in runner.job(AUTO)
+    assert [(r.state, r.may_auto_merge) for r in host.requests] == [
+        ("closed", False),
+        ("open", False),
+    ]
+
+
+@pytest.mark.parametrize("modes", [("one", "each"), ("each", "one")])
+def test_a_decline_outlives_a_change_of_the_mode(runner, host, modes):
+    runner.publish("v1.0.1")
+    runner.job(f"--requests={modes[0]}")
+    host.change(0, state="closed")
+    assert "1 declined" in runner.job(AUTO, f"--requests={modes[1]}")
+
+
+def test_an_earlier_releases_request_stops_merging_after_a_change_of_the_mode(runner, host):
+    runner.publish("v1.0.1")
+    runner.job(AUTO, "--requests=one")
+    lines = host.requests[0].body.splitlines(keepends=True)
+    host.change(0, body="".join(line for line in lines if "pkgupdate-state" not in line))
+    runner.job(AUTO)
+    assert not host.requests[0].may_auto_merge

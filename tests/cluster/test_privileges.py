@@ -40,6 +40,7 @@ def is_sensitive(user, scope, verb, group, name):
     if name == "nodes/proxy":
         return not scope
     creates_pods = verb == "create" and name in ("pods", "deployments")
+    creates_pods |= verb in ("update", "patch") and name == "deployments"
     return scope != "shop" and (name == "secrets" or creates_pods)
 
 

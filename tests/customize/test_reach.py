@@ -174,7 +174,7 @@ def test_files_that_follow_the_first_edition_are_corrected_once(copy):
     # As 0.4.0 wrote them.
     copy.edit("reader.yaml", "namespace: kube-system", "namespace: gauges")
     copy.edit("Kptfile", ": 2}", ": 1}")
-    copy.update("v1")
+    assert "new-rule" in stops(copy.update("v1"))
     assert yaml.safe_load(copy.read("reader.yaml")) == yaml.safe_load(correct)
     assert copy.update("v1")["files"] == []
 

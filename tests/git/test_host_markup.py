@@ -17,3 +17,7 @@ def test_an_issue_is_not_closed_by_its_address(neutralize, place):
 def test_other_addresses_stay():
     text = "Fixes https://example.com/docs/12"
     assert neutralize_prose(text) == text
+
+
+def test_an_exclamation_mark_does_not_close_an_issue_on_gitea():
+    assert neutralize_subject("Fixes !4, at last!") == "Fixes ! 4, at last!"

@@ -217,3 +217,9 @@ def test_a_major_release_counts_if_it_is_given_as_a_commit(fork):
     start(fork)
     commit = fork.release(TWO, "v2.0.0")
     assert names(fork, f"p@{commit}") == ["major-version"]
+
+
+def test_a_resource_that_becomes_invalid_yaml_warns(fork):
+    start(fork)
+    fork.release({"a.yaml": config_map(a="[1")}, "v1.0.1")
+    assert [warning["check"] for warning in report(fork)["warnings"]] == ["broken-file"]

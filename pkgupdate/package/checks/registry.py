@@ -160,6 +160,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     ],
     "broken-file": [
         Probe(syntax.duplicate_keys, when.changes_files),
+        Probe(syntax.unparsable_resources, when.edits_resources),
         Probe(syntax.unbalanced_templates, when.changes_file_with_word("{{")),
     ],
     # Restoring a template reports the other causes.

@@ -9,9 +9,10 @@ from re import Match
 from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.document.merge_comment import is_fetched_copy
+from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Place
-from pkgupdate.package.checks.context import CheckContext, Finding
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.regex import regex
@@ -210,3 +211,21 @@ def _describe_unbalanced_tag(text: str) -> str:
     line = text.count("\n", 0, unmatched[-1].start()) + 1
     problem = "closes nothing" if word == "end" else "has no `{{ end }}`"
     return f"`{{{{ {word} }}}}` at line {line} {problem}"
+
+
+def unparsable_resources(ctx: CheckContext) -> Iterator[Finding]:
+    """Report resources that were valid YAML and no longer are, so that no check can read them."""
+    for old, new in ctx.changed_resources.edited:
+        is_template = "{{" in new.text or "{%" in new.text
+        if not is_template and not new.data and old.data and _is_invalid(ctx.full_text(new.file)):
+            yield Finding(place_of(new), "the update leaves this resource as invalid YAML")
+
+
+def _is_invalid(text: str) -> bool:
+    """The checks read abridged texts, which may lack an anchor that the file has."""
+    try:
+        for part in Stream(text).parts:
+            _ = part.document
+    except DocumentError:
+        return True
+    return False

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from pkgupdate.customize.trees import CustomizedTree, all_images, customized_tree, moved_identity
 from pkgupdate.merge.decisions import Decision, Kind
@@ -23,6 +23,10 @@ from pkgupdate.planning.customizing.package_rules import PackageRules
 from pkgupdate.planning.trees import changed_paths, changed_tree
 from pkgupdate.settings.customization import Customization
 from pkgupdate.verdict.notes import NamedNote, Note
+
+_CORRECTED: Final = (
+    "Review the changes to this file; later updates keep any exception that you make."
+)
 
 
 class RuleChange(NamedTuple):
@@ -70,6 +74,9 @@ def apply_rule_change(
     images = all_images(result, paths) - all_images(sides.local, paths)
     warnings = check_result(sides, result, policy)
     own = [*_partly_followed_rules(old, new, moved_local, moves, paths[0], bool(images))]
+    if applied.edition != wanted.edition:
+        message = "the rules now do more or less than in the release that last applied them"
+        own += (MergeWarning("new-rule", path, "", (), message, _CORRECTED) for path in paths)
     manifests = filter(moved_local.is_manifest, sorted(result.entries)) if moves else ()
     whole_files = [FileChange(path, None, read_file_state(result, path)) for path in manifests]
     own += stale_namespace_warnings(whole_files, moves)

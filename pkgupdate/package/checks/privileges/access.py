@@ -64,8 +64,11 @@ class _AccessComparison:
         old, new = versions.old, versions.new
         self._old, self._new = Rbac(old), Rbac(new)
         old_namespaces, new_namespaces = own_namespaces(old), own_namespaces(new)
-        self._sensitivity = Sensitivity(new, new_namespaces)
         self._old_namespace = self._moved_namespaces(old_namespaces, new_namespaces)
+        # A release cannot claim somebody's namespace, and its Secrets, by adding an account there.
+        in_use = own_namespaces([resource for resource in new if resource.kind != ACCOUNT])
+        earned = in_use | old_namespaces | self._old_namespace.keys()
+        self._sensitivity = Sensitivity(new, new_namespaces & earned)
         bound = [subject for binding in self._old.bindings for subject in binding.subjects]
         used = [account for resource in old for account in _accounts(resource)]
         self._old_accounts = defaultdict(list)
