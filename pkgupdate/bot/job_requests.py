@@ -15,6 +15,8 @@ from pkgupdate.bot.hosts.host import Description, Host, PullRequest
 from pkgupdate.bot.publish import Published, publish
 from pkgupdate.bot.reconcile import Drop, Goal, LeaveToPerson, Pause, Propose, is_held
 from pkgupdate.bot.records import (
+    Record,
+    Status,
     folder_key,
     key_of,
     read_record,
@@ -147,8 +149,10 @@ class JobRequests:
         record = read_record(request)
         is_of_another_job = record.job not in ("", key_of(self._name))
         is_of_another_step = not unselected.isdisjoint(record.packages)
+        is_for_another_branch = self._checkout.base not in ("", request.base)
+        is_foreign = is_of_another_job or is_of_another_step or is_for_another_branch
         # A step that runs on the update branch itself sees no update, since the branch has it.
-        return not (is_of_another_job or is_of_another_step or self._checkout.continues)
+        return not (is_foreign or self._checkout.continues)
 
     def _is_from_this_job(self, request: PullRequest) -> bool:
         has_our_base = self._checkout.base in ("", request.base)
@@ -182,6 +186,8 @@ class JobRequests:
             if request.title == branch.title
             or set(read_record(request).packages) & set(record.packages)
         ]
+        is_replaced_held = any(is_held(self._host.read_auto_merge(r)) for r in replaced)
+        was_held = not still_open and any(_was_closed_while_held(r, record) for r in history)
         return Propose(
             remote.commit if stays else branch.commit,
             not stays,
@@ -189,7 +195,7 @@ class JobRequests:
             record,
             verdict_of(reports).status == CLEAN,
             self._merge_method,
-            any(is_held(self._host.read_auto_merge(request)) for request in replaced),
+            is_replaced_held or was_held,
         )
 
     def _goal_without_update(
@@ -236,6 +242,13 @@ class JobRequests:
 
     def _push(self, name: str, commit: str) -> None:
         self._remotes[name].push(commit)
+
+
+def _was_closed_while_held(request: PullRequest, wanted: Record) -> bool:
+    """We close a request if its tag is gone, and the tag can come back."""
+    record = read_record(request)
+    is_same_update = record.versions == wanted.versions
+    return record.status is Status.OBSOLETE and bool(record.holds) and is_same_update
 
 
 def _add_leftover_branches(

@@ -147,12 +147,16 @@ def _targets(goals: Wanted, requests: Sequence[PullRequest]) -> list[Target]:
             others.append(_target_without_update(request, goal))
     dropped = [t.request for t in others if t.request and t.record.status is Status.OBSOLETE]
     replaced = [r for r in requests if not _keeps_versions(r, goals[r.branch])]
+    # A patch must not arrive without the fix that a reviewer is making to it on another branch.
+    is_edited = any(isinstance(goals[request.branch], LeaveToPerson) for request in requests)
     proposed = []
     for branch, goal in goals.items():
         if isinstance(goal, Propose):
             present = oldest.get(branch)
             predecessors = dropped if present else replaced
-            inherits_hold = goal.inherits_hold or any(map(_holds, predecessors))
+            inherits_hold = (
+                goal.inherits_hold or (is_edited and not present) or any(map(_holds, predecessors))
+            )
             proposed.append(_target_of_update(branch, present, goal, inherits_hold))
     return [*sorted(proposed, key=lambda target: target.request is not None), *others]
 

@@ -17,16 +17,19 @@ from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import (
+    CUSTOMIZED,
     NEW_KPTFILE,
     Kptfile,
     read_kptfile,
 )
-from pkgupdate.kptfile.rewrite import set_name
+from pkgupdate.kptfile.rewrite import set_name, set_tracking
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
-from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
+from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree, Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.customizing.package_rules import applied_rules, record_rules
+from pkgupdate.planning.customizing.package_rules import PackageRules, applied_rules, record_rules
 from pkgupdate.planning.customizing.remembering import store_rules
 from pkgupdate.planning.packages import fetched_files, own_files
 from pkgupdate.planning.refusals import check_package
@@ -140,6 +143,7 @@ class LocalCopy:
         kptfile = read_kptfile(self.workspace.read(KPTFILE))
         base, _ = with_linked_files(base, EMPTY_TREE, self.tree)
         original = fetched_files(base, self.left_out, kptfile)
+        customized = self._apply_recorded_rules(base, kptfile, files)
         local = local_view(self.workspace.tree(""), kptfile, original)
         rules = self._new_rules(kptfile, original, local)
         if self.remembers and rules:
@@ -164,8 +168,35 @@ class LocalCopy:
             found,
             self.workspace.changes(),
             command,
+            notes=[f"{name} now follows the package's customize rules" for name in customized],
             rules=rules,
         )
+
+    def _apply_recorded_rules(
+        self, base: Tree, kptfile: Kptfile, files: Sequence[str]
+    ) -> list[str]:
+        """Customise the files that join a package, and return those that change.
+
+        The Kptfile says that all files follow its rules. Updates would take these for exceptions.
+        """
+        rules = applied_rules(self.kptfile)
+        if not rules:
+            return []
+        from pkgupdate.planning.customizing.rule_changes import apply_rule_change
+
+        without_rules = read_kptfile(set_tracking(kptfile, kptfile.tracking | {CUSTOMIZED: ""}))
+        fetched = fetched_files(base, self.left_out, without_rules)
+        added = [name for name in files if name not in self.tracked and name in fetched.entries]
+        original, local = (
+            MemoryTree({name: tree.read(name) for name in added}) for tree in (fetched, self.tree)
+        )
+        sides: Sides[Tree] = Sides(original, original, local)
+        wanted = PackageRules(NO_CUSTOMIZATION, rules)
+        change = apply_rule_change(sides, wanted, Policy(), lambda trees: trees)
+        for path, _, after in change.changes:
+            if after:
+                self.workspace.rewrite_file(path, after.content)
+        return [changed.path for changed in change.changes]
 
     def _new_rules(self, kptfile: Kptfile, original: Tree, local: Tree) -> Customization:
         """Infer the rules that the copy follows, except those that a policy has already."""

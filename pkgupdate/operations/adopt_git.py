@@ -114,7 +114,7 @@ def adopt_from_git(
     adoption = copy.compare_with_base(
         source, found.candidates, files, locked_tree(upstream, lock, kptfile)
     )
-    adoption.notes, adoption.doubts = notes, doubts
+    adoption.notes, adoption.doubts = notes + adoption.notes, doubts
     adoption.upstream_paths = _upstream_paths(found)
     return adoption
 

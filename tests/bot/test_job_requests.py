@@ -269,3 +269,27 @@ def test_an_earlier_releases_request_stops_merging_after_a_change_of_the_mode(ru
     host.change(0, body="".join(line for line in lines if "pkgupdate-state" not in line))
     runner.job(AUTO)
     assert not host.requests[0].may_auto_merge
+
+
+def test_a_run_on_another_branch_leaves_the_request_open(runner, host, monkeypatch):
+    runner.publish("v1.0.1")
+    runner.job(AUTO)
+    git(runner.local, "switch", "-qc", "try", "main")
+    runner.ok("update", "p@v1.0.1", "--commit")
+    git(runner.local, "push", "-q", "origin", "try")
+    runner.step(AUTO)
+    assert [request.state for request in host.requests] == ["open"]
+
+
+def test_a_hold_returns_with_its_tag(runner, host):
+    runner.publish("v1.0.1")
+    runner.job(AUTO)
+    host.change(0, is_draft=True)
+    git(runner.upstream, "tag", "--delete", "v1.0.1")
+    runner.job(AUTO)
+    git(runner.upstream, "tag", "v1.0.1")
+    runner.job(AUTO)
+    assert [(r.state, r.may_auto_merge) for r in host.requests] == [
+        ("closed", False),
+        ("open", False),
+    ]

@@ -19,6 +19,7 @@ from tests.support.customized_copy import (
     config_map,
     deployment,
     policy,
+    release,
     stops,
 )
 
@@ -211,3 +212,18 @@ def test_a_build_follows_the_rules_or_the_update_warns(copy, builds, fields, exp
     assert stops(copy.update("v2")) == expected
     copy.local.commit({})
     assert ("rule-mismatch" in copy.run("get", f"{copy.address}@v2", "q").out) is bool(expected)
+
+
+def test_a_file_that_is_adopted_later_follows_the_rules(copy):
+    for number in (1, 2):
+        copy.publish(f"v{number}", release(number))
+    copy.declare(MIRROR_RULE)
+    for name in ("controller.yaml", "speaker.yaml"):
+        copy.local.commit({f"p/{name}": release(1)[name]})
+        done = copy.run("adopt", f"p/{name}", f"{copy.address}/{name}")
+        assert done.code == 0, done.err
+        copy.local.commit({})
+        copy.update("v1")
+    assert "speaker.yaml now follows" in done.out
+    assert stops(copy.update("v2")) == []
+    assert f"{MIRROR}/docker.io/lb/speaker:v2" in copy.read("speaker.yaml")

@@ -209,7 +209,9 @@ def stale_namespace_warnings(
         known = _namespace_mentions(before, vacated)
         for resource, name in mentions - known:
             message = f"references namespace `{name}`, which is `{moves[name]}` locally"
-            hint = "Change the reference; no rule rewrites this field."
+            hint = (
+                "Change it if it means one of the package's resources; no rule rewrites this field."
+            )
             yield MergeWarning("stale-namespace", path, resource, (), message, hint)
 
 
