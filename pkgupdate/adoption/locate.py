@@ -35,6 +35,8 @@ MIN_LEAD: Final = 2
 NEARLY: Final = 0.9
 """The share of the best fit from which another one counts as nearly as good."""
 SHOWN: Final = 4
+GOOD_VARIANT: Final = 0.5
+"""If a known variant fits this share of the copy's lines, no other path is searched."""
 _VENDORED = {"vendor", "node_modules", "third_party"}
 
 
@@ -79,9 +81,12 @@ class PathSearch:
         return self._rank_paths((self._related_manifests(c, "/") for c in commits), is_file)
 
     def best_matching_variants(
-        self, commits: Iterable[str], patterns: Sequence[str], *, is_file: bool
+        self, commits: Sequence[str], patterns: Sequence[str], *, is_file: bool
     ) -> list[PathMatch]:
-        """Rank the known variants of an add-on. Of equal ones, the earlier pattern wins."""
+        """Rank the known variants of an add-on. Of equal ones, the earlier pattern wins.
+
+        The result is empty if a path that is no known variant fits clearly better.
+        """
         if not patterns:
             return []
         versions = (self._related_manifests(commit, "/", patterns=patterns) for commit in commits)
@@ -90,7 +95,14 @@ class PathSearch:
             position = variant_rank(match.path, patterns)
             return -match.fit, len(patterns) if position is None else position
 
-        return sorted(self._rank_paths(versions, is_file), key=rank)
+        variants = sorted(self._rank_paths(versions, is_file), key=rank)
+        if not variants or variants[0].path == "/":
+            return []
+        lines = sum(d.masked.total() for documents in self._local.values() for d in documents)
+        if variants[0].fit >= GOOD_VARIANT * lines:
+            return variants
+        anywhere = self.best_matching_paths(commits, is_file=is_file)
+        return [] if anywhere and variants[0].fit < NEARLY * anywhere[0].fit else variants
 
     def _rank_paths(
         self, versions: Iterable[dict[str, list[Features]]], is_file: bool

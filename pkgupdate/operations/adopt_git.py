@@ -146,8 +146,6 @@ def _locate_upstream_path(
     if any(upstream.content_id(commit, f"/{KPTFILE}") for commit in commits):
         return address
     variants = search.best_matching_variants(commits, patterns, is_file=copy.is_file)
-    if variants and variants[0].path == "/":
-        variants = []
     matches = variants or search.best_matching_paths(commits, is_file=copy.is_file)
     best, *others = matches or [PathMatch("/", 0)]
     if best.path == "/":

@@ -134,6 +134,13 @@ def test_adopt_without_an_address_takes_the_best_variant(fork, known, extra, var
     assert (adoption.base.path, adoption.base.tag) == (f"/p/{variant}", "v1.0.0")
 
 
+def test_a_path_that_the_table_lacks_wins_if_it_fits_clearly_better(fork, known):
+    edge = shop("v1.2.0", "c", "d", "e")
+    fork.release({"extra/edge.yaml": edge}, "v1.2.0")
+    write(fork, {"shop/all.yaml": edge})
+    assert pkgupdate.adopt("shop").base.path == "/p/extra/edge.yaml"
+
+
 def test_adopt_without_an_address_takes_the_best_download(fork, known, monkeypatch):
     row = known._replace(paths=(), assets=["ha.yaml", "one.yaml"])
     monkeypatch.setattr(TABLE, lambda: [row])
