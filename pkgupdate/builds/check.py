@@ -163,6 +163,11 @@ class _BuildCheck:
                 continue
             # Files outside its folder are allowed only if the user's build already reads some.
             is_unrestricted = (needed.after if needed.is_new else needed.before).is_unrestricted
+            # For a plain folder, we list the files in a kustomization that is somewhere else.
+            only_lists_files = len(needed.after.folders) == 1 and any(
+                file.generated_from for file in needed.after.files.values()
+            )
+            is_unrestricted |= only_lists_files
             build = self.builder.build
             after = self._pool.submit(build, needed.after, is_unrestricted=is_unrestricted)
             before = None

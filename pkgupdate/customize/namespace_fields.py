@@ -11,6 +11,7 @@ from pkgupdate.customize.fields import FieldChange
 from pkgupdate.field_paths import Path
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import evaluate_condition, find_fields, value_at_path
+from pkgupdate.references.index import Manifest, labels_at_path
 from pkgupdate.settings.customization import EDITION
 from pkgupdate.util.regex import regex
 
@@ -25,7 +26,7 @@ _SELECTS_BUILT_RESOURCES: Final = ("Kustomization", "Component")
 class NamespaceMoves(NamedTuple):
     """The namespace rules, for one version of a package.
 
-    own_names: the names of the package's resources in the shared namespaces that move.
+    own_names: the `names_of` the package's resources in the shared namespaces that move.
     """
 
     moves: Mapping[str, str]
@@ -74,6 +75,9 @@ class NamespaceMoves(NamedTuple):
         self, resource: Any, kind: str, row: Row, path: Path, fields: dict[Any, Any]
     ) -> bool:
         """Return whether a field is about the package's own resources, and not the cluster's."""
+        if "selector" in row:
+            labels = labels_at_path(resource, row["selector"])
+            return all(f"{key}={value}" in self.own_names for key, value in labels)
         if row.get("selects"):
             return False
         if path == ("metadata",) and kind == "RoleBinding":
@@ -100,6 +104,20 @@ class NamespaceMoves(NamedTuple):
 
     def _moved_in_patch(self, patch: str) -> str:
         return _IN_PATCH.sub(lambda field: field[1] + (self.moves.get(field[2]) or field[2]), patch)
+
+
+def names_of(resource: Manifest) -> Iterator[str]:
+    """Yield what a reference may call a resource: its name, its pods' account, and their labels."""
+    yield resource.name
+    if resource.holds_arbitrary_data:
+        return
+    selectable = [resource.data] if resource.kind == "Service" else []
+    for _, pod in find_fields(resource.data, "**") if "containers" in resource.text else ():
+        if value_at_path(pod, "spec.containers"):
+            selectable.append(pod)
+            yield str(value_at_path(pod, "spec.serviceAccountName") or "default")
+    for target in selectable:
+        yield from (f"{key}={value}" for key, value in labels_at_path(target, "metadata.labels"))
 
 
 def _patch_strings(holder: Any) -> Iterator[tuple[Any, Any]]:

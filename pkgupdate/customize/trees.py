@@ -8,6 +8,7 @@ from types import MappingProxyType
 from typing import Final, NamedTuple
 
 from pkgupdate.customize.documents import Customizer
+from pkgupdate.customize.namespace_fields import names_of
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.package.changes import FileChange
@@ -82,12 +83,14 @@ class CustomizedTree:
 
     @cached_property
     def _own_names(self) -> frozenset[str]:
-        """The names of the resources that this version has in the shared namespaces that move."""
+        """The `names_of` the resources that this version has in the shared namespaces that move."""
         namespaces = {"", *self._customizer.moves.shared}  # a kustomization may set the namespace
         names = set()
         for path in filter(self.is_manifest, self.source.entries):
             text = abridge_manifest(decode(self.source.read(path)) or "")
-            names |= {m.name for m in split_manifests(path, text) if m.namespace in namespaces}
+            for resource in split_manifests(path, text):
+                if resource.namespace in namespaces:
+                    names.update(names_of(resource))
         return frozenset(names)
 
     def _file(self, path: str) -> _File:

@@ -16,6 +16,7 @@ from pkgupdate.upstream.release_notes import (
     is_notes_file,
     needs_old_text,
     notes_step,
+    reading_order,
     select_notes,
 )
 
@@ -74,7 +75,7 @@ class NotesFinder:
                 for path, old, new in upstream.changed_files(self._old, self._new, may_have_notes)
                 if is_notes_file(path, self._directory, self._step)
             ]
-            self._files = files[:_MAX_FETCHED]
+            self._files = sorted(files, key=lambda file: reading_order(file.path))[:_MAX_FETCHED]
         return self._files
 
 

@@ -130,6 +130,13 @@ def _file_relation(path: str, step: NotesStep) -> _Relation:
     return step.relation_of(basename(dirname(path))) if relation is _Relation.NONE else relation
 
 
+def reading_order(path: str) -> tuple[bool, list[int], str]:
+    """Sort the files of a long step: those of a patch last, and otherwise the newest first."""
+    found = _NUMBERS.findall(path)
+    numbers = [int(number) for number in found[-1].split(".")] if found else []
+    return any(numbers[2:]), [-number for number in numbers], path
+
+
 def needs_old_text(path: str, step: NotesStep) -> bool:
     """Return whether only a part of a file is about the step."""
     return _file_relation(path, step) is not _Relation.IN_STEP
@@ -145,9 +152,9 @@ def select_notes(
     excerpts = []
     for path, old, new in files:
         if sections := sorted(_sections_of_step(path, old, new, step), key=lambda s: s.urgency):
-            excerpts.append((sections[0].urgency, path, _join(sections)))
+            excerpts.append((sections[0].urgency, reading_order(path), path, _join(sections)))
     notes, room = [], _MAX_TEXT
-    for _, path, text in sorted(excerpts)[:_MAX_FILES]:
+    for *_, path, text in sorted(excerpts)[:_MAX_FILES]:
         kept = _first_lines(redact(text), min(_MAX_FILE_TEXT, max(room, _MIN_TEXT)))
         notes.append(ReleaseNote(path, kept))
         room -= len(kept)

@@ -293,3 +293,15 @@ def test_a_hold_returns_with_its_tag(runner, host):
         ("closed", False),
         ("open", False),
     ]
+
+
+def test_a_patch_does_not_merge_around_a_reviewers_fix(runner, host, monkeypatch):
+    monkeypatch.setenv("PKGUPDATE_VERDICT", "strict")
+    runner.publish("v1.0.1")
+    runner.job(AUTO)
+    git(runner.local, "switch", "-q", "up-p")
+    runner.edit({"b.yaml": config_map("fix", a=1)})
+    git(runner.local, "push", "-q", "origin", "up-p")
+    runner.publish("v1.1.0")
+    runner.job(AUTO)
+    assert [request.may_auto_merge for request in host.requests] == [False, False]

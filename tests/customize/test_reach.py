@@ -58,6 +58,25 @@ def test_only_the_packages_own_resources_leave_a_shared_namespace(role, namespac
     assert [subject["namespace"] for subject in binding["subjects"]] == ["gauges", "kube-system"]
 
 
+@pytest.mark.parametrize(("app", "namespace"), [("gauge", "gauges"), ("kube-dns", "kube-system")])
+def test_a_monitor_follows_only_the_packages_own_pods(app, namespace):
+    where = "namespaceSelector: {matchNames: [kube-system]}"
+    monitor = resource(
+        "PodMonitor", f"spec: {{{where}, selector: {{matchLabels: {{app: {app}}}}}}}"
+    )
+    pods = deployment("gauge", "a", "kube-system")
+    result = customized(Customization({"kube-system": "gauges"}), monitor, pods=pods)
+    assert f"matchNames: [{namespace}]" in result
+
+
+def test_the_default_account_follows_the_pods_that_use_it():
+    binding = reader("gauge").replace("coredns", "default")
+    pods = deployment("gauge", "a", "kube-system")
+    assert "kube-system" not in customized(
+        Customization({"kube-system": "gauges"}), binding, pods=pods
+    )
+
+
 def test_a_selector_of_a_shared_namespace_stays():
     selector = "{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: kube-system}}}"
     text = resource("NetworkPolicy", f"spec: {{egress: [{{to: [{selector}]}}]}}")

@@ -66,3 +66,11 @@ def test_long_notes_are_cut_after_the_breaking_changes():
 @pytest.mark.parametrize("refs", [("v2.0.0", "v1.0.0"), ("main", "main"), ("v1", "v1")])
 def test_only_a_step_up_to_a_version_has_notes(refs):
     assert notes_step(*refs) is None
+
+
+def test_a_long_step_quotes_the_minor_releases_and_the_newest_patches():
+    versions = [f"1.{minor}.{patch}" for minor in (9, 10) for patch in range(5)]
+    files = [(f"changelog/{version}.md", None, "# Changes\n- more\n") for version in versions]
+    notes = select_notes(files, notes_step("v1.8.0", "v1.10.4"))
+    quoted = [note.path.removeprefix("changelog/").removesuffix(".md") for note in notes]
+    assert quoted == ["1.10.0", "1.9.0", "1.10.4", "1.10.3", "1.10.2"]
