@@ -85,7 +85,7 @@ class CustomizedTree:
     def _own_names(self) -> frozenset[str]:
         """The `names_of` the resources that this version has in the shared namespaces that move."""
         namespaces = {"", *self._customizer.moves.shared}  # a kustomization may set the namespace
-        names = set()
+        names: set[str] = set()
         for path in filter(self.is_manifest, self.source.entries):
             text = abridge_manifest(decode(self.source.read(path)) or "")
             for resource in split_manifests(path, text):
