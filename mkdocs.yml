@@ -35,45 +35,45 @@ validation:
   unrecognized_links: warn
 nav:
   - Home: index.md
-  - Tutorial:
-      - First minutes: first-minutes.md
-  - How-to guides:
-      - Adopt a copy: adopt.md
-      - Follow charts, URLs and OCI artifacts: sources.md
+  - Start: first-minutes.md
+  - Adopt a copy: adopt.md
+  - Customise by rule: customize.md
+  - Unattended updates: unattended.md
+  - Troubleshooting: troubleshooting.md
+  - More guides:
+      - Charts, URLs and OCI artifacts: sources.md
       - Overlays, Flux and Argo CD: overlays.md
-      - Switch from kpt: coming-from-kpt.md
-      - Customise by rule: customize.md
-      - Protect values: policy.md
-      - Review in a browser: review.md
-      - Walk and replay history: history.md
-      - Blame a value: provenance.md
-      - Git hooks and merge driver: git.md
-      - Unattended updates: unattended.md
-      - Update in CI: ci.md
-      - Update a fleet: fleet.md
-      - Run as a KRM function: krm-function.md
       - Patches and drift: patches.md
+      - Settings and protections: policy.md
+      - Review in a browser: review.md
+      - Blame a value: provenance.md
+      - Walk and replay history: history.md
+      - Git hooks and merge driver: git.md
+      - CI recipes: ci.md
+      - Update a fleet: fleet.md
+      - KRM function: krm-function.md
+      - Switch from kpt: coming-from-kpt.md
   - Reference:
       - Glossary: glossary.md
       - Commands: cli.md
       - Merge rules: merge-rules.md
-      - Pipelines: pipeline.md
-      - Matching and heuristics: matching.md
       - Warnings: warnings.md
       - The verdict: verdict.md
       - New privileges: privileges.md
+      - Pipelines: pipeline.md
       - Compatibility with kpt: kpt-compat.md
+      - Security: security.md
       - Errors and exit codes: errors.md
       - Python API: api.md
-      - Decision format: decision-format.md
       - JSON output: json.md
+      - Decision format: decision-format.md
       - Changelog: changelog.md
-  - Design:
+  - For contributors:
       - Architecture: architecture.md
+      - Matching passes: matching.md
       - Performance: performance.md
-      - Measurements: measurements.md
       - Fleet size: fleet-size.md
-      - Security: security.md
+      - Measurements: measurements.md
       - Decisions:
           - Decisions carry the edits: decisions/0001-decisions-carry-edits.md
           - Splice, do not dump: decisions/0002-splice-do-not-dump.md

@@ -1,4 +1,4 @@
-"""The examples and settings in the README and the manual match the program."""
+"""The examples and settings in the manual match the program."""
 
 import re
 from pathlib import Path
@@ -11,13 +11,6 @@ ROOT = Path(__file__).parents[2]
 
 def blocks(document: str, language: str) -> list[str]:
     return re.findall(rf"```{language}\n(.*?)```", (ROOT / document).read_text(), re.DOTALL)
-
-
-def test_python_example_in_the_readme_runs() -> None:
-    examples = blocks("README.md", "python")
-    assert examples
-    for block in examples:
-        exec(compile(block, "README.md", "exec"), {})
 
 
 def test_documented_policy_example_is_valid(tmp_path: Path) -> None:

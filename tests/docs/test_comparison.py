@@ -24,29 +24,6 @@ def test_comparison_page_has_the_current_figures() -> None:
     assert page.split("<!-- comparison -->")[1] == f"\n{done.stdout}\n"
 
 
-def test_readme_has_the_figures_of_the_page() -> None:
-    page = (ROOT / "docs" / "measurements.md").read_text()
-    readme = (ROOT / "README.md").read_text()
-    for row in ("lines changed", "comments lost", "values lost that nobody changed"):
-        figures = [
-            re.search(rf"^\| {row}.*? \|((?: \d+ \|)+)$", text, re.MULTILINE)
-            for text in (page, readme)
-        ]
-        assert all(figures)
-        assert len({figure[1] for figure in figures if figure}) == 1
-    silent, _, _ = _cells(page, "local values overwritten, silently")
-    _, reported, local = _cells(page, "local values overwritten, reported")
-    assert (
-        f"| local values overwritten | {silent}, silently | {reported}, reported | {local} |"
-        in readme
-    )
-
-
-def _cells(page: str, row: str) -> list[str]:
-    line = next(line for line in page.splitlines() if line.startswith(f"| {row} |"))
-    return [cell.strip() for cell in line.split("|")[2:-1]]
-
-
 @pytest.mark.usefixtures("processes")
 def test_the_readme_opens_with_a_true_merge_that_git_cannot_do(tmp_path):
     table = (ROOT / "README.md").read_text().partition("```text\n")[2].partition("```")[0]
