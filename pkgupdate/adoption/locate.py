@@ -102,7 +102,9 @@ class PathSearch:
         if variants[0].fit >= GOOD_VARIANT * lines:
             return variants
         anywhere = self.best_matching_paths(commits, is_file=is_file)
-        return [] if anywhere and variants[0].fit < NEARLY * anywhere[0].fit else variants
+        # Pieces from all over the repository cover any copy well, but cannot be followed.
+        rival = anywhere[0].fit if anywhere and anywhere[0].path != "/" else 0
+        return [] if rival and variants[0].fit < NEARLY * rival else variants
 
     def _rank_paths(
         self, versions: Iterable[dict[str, list[Features]]], is_file: bool
