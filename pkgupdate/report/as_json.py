@@ -148,7 +148,7 @@ def _package_json(package: PackageLine) -> dict[str, Any]:
     def version_json(ref: str, commit: str) -> dict[str, str] | None:
         return {"ref": ref, "commit": commit} if commit else None
 
-    return {
+    data: dict[str, Any] = {
         "directory": package.directory,
         "name": package.name,
         "repo": package.repo,
@@ -156,5 +156,7 @@ def _package_json(package: PackageLine) -> dict[str, Any]:
         "strategy": package.strategy,
         "from": version_json(package.from_ref, package.from_commit),
         "to": version_json(package.to_ref, package.to_commit),
-        "releaseNotes": [note._asdict() for note in package.release_notes or ()],
     }
+    if package.release_notes is not None:
+        data["releaseNotes"] = [note._asdict() for note in package.release_notes]
+    return data

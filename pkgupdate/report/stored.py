@@ -133,6 +133,7 @@ def _read_origin(data: Mapping[str, Any] | None) -> Origin | None:
 
 def _read_package(data: Mapping[str, Any]) -> PackageLine:
     old, new = (data[end] or {"ref": "", "commit": ""} for end in ("from", "to"))
+    notes = data.get("releaseNotes")
     return PackageLine(
         data["directory"],
         data["name"],
@@ -143,5 +144,5 @@ def _read_package(data: Mapping[str, Any]) -> PackageLine:
         old["commit"],
         new["ref"],
         new["commit"],
-        release_notes=tuple(ReleaseNote(**note) for note in data.get("releaseNotes", ())) or None,
+        release_notes=None if notes is None else tuple(ReleaseNote(**note) for note in notes),
     )
