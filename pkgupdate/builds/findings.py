@@ -14,6 +14,7 @@ from pkgupdate.field_paths import Path
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.references.files import relative_path
+from pkgupdate.references.importance import important_first
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -88,7 +89,7 @@ class Findings:
         self._drop_predictions(target, new)
         if hidden:
             fields = [warning.text.removesuffix(f": {warning.message}") for warning in hidden]
-            text = f"{target.name} hides upstream's change to {_names(fields)}"
+            text = f"{target.name} hides upstream's change to {_names(important_first(fields))}"
             self.add_note(Note.OVERLAY_HIDES_CHANGE, text)
 
     def add_note(self, name: Note, text: str) -> None:

@@ -15,6 +15,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Decision, Kind, Subject
+from pkgupdate.references.importance import importance_rank
 from pkgupdate.report.alerts import changes_prometheus_rules, rule_changes
 from pkgupdate.report.brief import (
     ADDED,
@@ -253,7 +254,13 @@ def _entry_names(entries: Iterable[_Entry]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(entry.name for entry in entries))
 
 
+def _line_importance(line: _Line) -> tuple[bool, bool]:
+    return importance_rank(" ".join([*_entry_names(line), line[0].change.what]))
+
+
 def _make_section(title: str, lines: Sequence[_Line], limit: int | None = None) -> Section:
+    if limit is not None and len(lines) > limit:
+        lines = sorted(lines, key=_line_importance)
     by_names: dict[tuple[str, ...], list[Change]] = defaultdict(list)
     for line in lines[:limit]:
         names, change = _entry_names(line), line[0].change

@@ -22,6 +22,12 @@ from pkgupdate.document.values import (
 )
 from pkgupdate.document.write.render import block_lines, flow_text, inline_lines, reads_as_json
 from pkgupdate.merge.text.diff import WORD, match_rewritten_lines
+from pkgupdate.references.image_ref import image_name
+from pkgupdate.report.images import (
+    abbreviate_digests,
+    split_at_changed_images,
+    versions_of_one_image,
+)
 from pkgupdate.report.styled import cell_len
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines
@@ -37,7 +43,6 @@ _PLAIN = regex(
 """Strings that are unambiguous without quotes."""
 _KEY = regex(r"(?:- )?[\w./-]+(?:: |=)")
 """The key of a config line, which is shown once and never cut."""
-_IMAGE = regex(r"[\w.:-]+(?:/[\w.-]+)+:[\w.-]+\Z")
 _NUMBER = regex(r"(?<![\w.-])v?\d+(?:(?:\.\d+)+[\w.+-]*|\b)")
 """Versions and numbers, which would be misleading if cut."""
 _LINE_COUNT = regex(r"\+\d+ -\d+ lines")
@@ -46,6 +51,8 @@ _MAX_DIFFERENCE = 60
 """A difference of up to this many characters is never cut, even if its line must wrap."""
 _CONTEXT = 8
 """Characters of context on each side of such a difference."""
+_BESIDE_IMAGE = 24
+"""The text before or after an image is not cut below this length."""
 _CONTEXT_WORDS = 4
 """Words of context on each side of a difference."""
 _MAX_ALIGNED_LINES = 2_000
@@ -67,12 +74,55 @@ def shorten_middle(text: str, width: int = WIDTH) -> str:
     return f"{text[: width - 1 - tail]}…{text[-tail:]}"
 
 
+def _cut_around_images(texts: Sequence[str], room: int) -> list[str]:
+    """Shorten digests and the text around changed images; return nothing if no image changed.
+
+    Names and tags stay whole, since both may differ. The result may therefore exceed `room`.
+    """
+    split = split_at_changed_images(texts)
+    if all(len(pieces) == 1 for pieces in split):
+        return []
+    abbreviated = abbreviate_digests(texts)
+    if sum(map(len, abbreviated)) <= room:
+        return abbreviated
+    gaps = [pieces[::2] for pieces in split]
+    gap_lengths = [len(gap) for its_gaps in gaps for gap in its_gaps if gap]
+    for_images = sum(map(len, abbreviated)) - sum(gap_lengths)
+    width = max((room - for_images) // max(len(gap_lengths), 1), _BESIDE_IMAGE)
+    are_parallel = len(set(map(len, gaps))) == 1
+    for number, column in enumerate(zip_longest(*gaps, fillvalue="")):
+        if are_parallel and len(set(column)) > 1:
+            excerpts = _cut_where_texts_differ(column, [width] * len(column))
+        else:
+            excerpts = [shorten_middle(gap, width) for gap in column]
+        for pieces, excerpt in zip(split, excerpts, strict=True):
+            if excerpt:
+                pieces[2 * number] = excerpt
+    return abbreviate_digests(["".join(pieces) for pieces in split])
+
+
+def _shorten_value(text: str, width: int) -> str:
+    """Shorten one value to about `width`, keeping its images."""
+    if len(text) > width and (with_images := _cut_around_images([text], width)):
+        return with_images[0]
+    return shorten_middle(text, width)
+
+
 def cut_around_difference(old: str, new: str, room: int) -> tuple[str, str]:
     """Cut two values around their first difference so that both fit in `room`.
 
-    A shared image name appears once: ``example.com/web:1.15``, ``1.17``.
+    A shared image name appears once: ``example.com/web:1.15``, ``1.17``. The tag of a changed
+    image is never cut, even if its line must wrap.
     """
-    name = old[: old.rfind(":") + 1]
+    if "/" in old and (versions := versions_of_one_image([old, new])):
+        old_version, new_version = versions
+        name = old[: len(image_name(old)) + 1]
+        for_name = max(room - len(new_version), room // 2) - len(old_version)
+        return _keep_end(name, max(for_name, _CONTEXT)) + old_version, new_version
+    is_too_long = len(old) + len(new) > room
+    if is_too_long and (with_images := _cut_around_images([old, new], room)):
+        return with_images[0], with_images[1]
+    name = old[: old.rfind(":") + 1]  # such as a URL before its port
     if "/" in name and " " not in old and new.startswith(name) and "/" not in new[len(name) :]:
         new = new.removeprefix(name)
         start = common_prefix_length([old.removeprefix(name), new])
@@ -80,7 +130,7 @@ def cut_around_difference(old: str, new: str, room: int) -> tuple[str, str]:
         return excerpt_at_position(old, len(old), max(room - len(new), least)), excerpt_at_position(
             new, start, least
         )
-    if len(old) + len(new) <= room or (_IMAGE.match(old) and _IMAGE.match(new)):
+    if not is_too_long:
         return old, new
     if min(len(old), len(new)) <= room // 3:  # one is short: the other has the rest
         rest = max(room - min(len(old), len(new)), 8)
@@ -104,6 +154,10 @@ def cut_around_difference(old: str, new: str, room: int) -> tuple[str, str]:
     return key[0] + excerpt_at_position(old[end:], start - end, rest), excerpt_at_position(
         new[end:], start - end, rest
     )
+
+
+def _keep_end(text: str, width: int) -> str:
+    return text if len(text) <= width else f"…{text[1 - width :]}"
 
 
 def _elide_ends(text: str, head: int, tail: int) -> str:
@@ -141,12 +195,11 @@ def excerpt_at_position(text: str, position: int, room: int) -> str:
 
 
 def cut_at_same_offsets(texts: Sequence[str], widths: Sequence[int]) -> list[str]:
-    """Cut all texts at the same positions, where they begin to differ.
+    """Cut all texts at the same positions, where they begin to differ. Changed images stay."""
+    return _cut_around_images(texts, sum(widths)) or _cut_where_texts_differ(texts, widths)
 
-    Image references are not cut, since the registry, the name and the tag may all differ.
-    """
-    if all(map(_IMAGE.match, texts)):
-        return [*texts]
+
+def _cut_where_texts_differ(texts: Sequence[str], widths: Sequence[int]) -> list[str]:
     places = sorted(
         {common_prefix_length(pair) for pair in combinations(texts, 2) if len({*pair}) > 1}
     )
@@ -216,8 +269,8 @@ def one_line(value: MaybeValue, width: int = WIDTH) -> str:
     if isinstance(value, str):
         if not (_PLAIN.match(value) and isinstance(parse_plain_scalar(value.rstrip()), str)):
             value = _quote_text(value)
-        return shorten_middle(_escape_combining(printable(value)), width)
-    return shorten_middle(printable(_flow_style_text(value)), width)
+        return _shorten_value(_escape_combining(printable(value)), width)
+    return _shorten_value(printable(_flow_style_text(value)), width)
 
 
 def _escape_combining(text: str) -> str:

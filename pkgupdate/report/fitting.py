@@ -29,6 +29,9 @@ COPIED = regex(
 """A word, or a URL or command that must not be wrapped because users copy it."""
 _JOINT = regex(r"(?<=[/:,._-])(?=[^\W\d])|(?=\[)|(?<=\])")
 """The positions at which an overlong word may break."""
+_TAG = regex(r"(?<=\w:)\w[\w.-]*+(?![/:])")
+"""What may be the tag of an image, which would be misread if it were broken."""
+_LONGEST_TAG: Final = 128
 _SHORTEST: Final = 8
 """The minimum width of an indented line."""
 
@@ -109,6 +112,15 @@ def _from_ansi(line: str) -> Text:
     return Text(parsed.plain, spans=(StyleSpan(*span) for span in parsed.spans))
 
 
+def _joints(text: str, first: int, last: int, word_end: int) -> set[int]:
+    """Return the offsets from `first` to `last` at which a word may break."""
+    joints = {joint.start() for joint in _JOINT.finditer(text, first, last + 1)}
+    for tag in _TAG.finditer(text, first, min(word_end, last + _LONGEST_TAG)):
+        joints -= set(range(*tag.span()))
+        joints |= {tag.start(), tag.end()}
+    return joints
+
+
 def _line_breaks(text: str, words: re.Pattern[str], room: int, rest: int) -> Iterator[int]:
     """Yield the break offsets for a first line of `room` columns and later lines of `rest`.
 
@@ -132,7 +144,7 @@ def _line_breaks(text: str, words: re.Pattern[str], room: int, rest: int) -> Ite
             fits = start + room
             while cell_len(text[start:fits]) > room:
                 fits -= 1
-            joints = [joint.start() for joint in _JOINT.finditer(text, first, fits + 1)]
+            joints = _joints(text, first, fits, end)
             cut = max((joint for joint in joints if first < joint <= fits), default=0)
             if not cut and start < first:
                 cut = first

@@ -7,6 +7,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple, TypeVar
 
 from pkgupdate.merge.decisions import Kind, Then
+from pkgupdate.references.importance import importance_rank, important_first
 from pkgupdate.report.brief import Change, Names, describe_decision, note_items, short_field_name
 from pkgupdate.report.collided import collision_explanation, compared_values, has_values
 from pkgupdate.report.display import common_prefix_length, count
@@ -69,8 +70,8 @@ def group_title(names: Sequence[str]) -> str:
 
 
 def member_names(names: Sequence[str]) -> list[str]:
-    """Return the names without the prefix that `group_title` shows."""
-    words = [name.split(" ") for name in names]
+    """Return the names without the prefix that `group_title` shows, workloads first."""
+    words = [name.split(" ") for name in important_first(names)]
     start = common_prefix_length(words)
     rests = (" ".join(name[start:]) for name in words)
     return [rest[1:-1] if rest.startswith("(") else rest for rest in rests]
@@ -110,6 +111,9 @@ def _description_section(title: str, items: Sequence[Item], names: Names) -> Sec
             skipped[printable(ruling.name)] += 1
         else:
             by_name[names.display_name(item.decision)].append(describe_decision(item))
+    if sum(map(len, by_name.values())) > _MAX_SENTENCES:
+        ranked = sorted(by_name, key=lambda name: importance_rank(" ".join([name, *by_name[name]])))
+        by_name = {name: important_first(by_name[name]) for name in ranked}
     rows, room, omitted = [], _MAX_SENTENCES, 0
     for group in group_repeats(by_name, lambda name: tuple(by_name[name])):
         sentences = by_name[group[0]]

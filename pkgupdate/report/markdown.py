@@ -13,6 +13,7 @@ from urllib.parse import quote as quote_url
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.merge.decisions import Decision, Kind
+from pkgupdate.references.importance import important_first
 from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
 from pkgupdate.report.brief import ADDED, CHANGED, Change, Names, short_field_name
 from pkgupdate.report.collided import (
@@ -236,7 +237,7 @@ def _render_collisions(report: Report, names: Names, most: int) -> Iterator[str]
         )
         listed = [f"{place} ({n})" if n > 1 else place for place, n in places.items()]
         yield ""
-        named = abbreviate_names(listed, most=_MAX_NAMED)
+        named = abbreviate_names(important_first(listed), most=_MAX_NAMED)
         yield f"{len(left)} {omitted_collisions_hint(report)}: {named}"
 
 

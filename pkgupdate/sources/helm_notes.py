@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
+from pkgupdate.references.importance import important_first
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -35,13 +36,13 @@ def chart_notes(
         add(
             Note.CHART_HOOKS,
             "hooks that Helm runs only on install are in files that kubectl skips; apply them "
-            f"once to a new cluster: {abbreviate_names(install_hooks, most=_LISTED)}",
+            f"once to a new cluster: {_list_resources(install_hooks)}",
         )
     if changed_on_upgrade:
         add(
             Note.CHART_RENDERED_FOR_INSTALL,
             "`helm upgrade` would change or delete these, which are rendered as for an install: "
-            f"{abbreviate_names(changed_on_upgrade, most=_LISTED)}",
+            f"{_list_resources(changed_on_upgrade)}",
         )
     if omitted_hooks:
         names = ", ".join(omitted_hooks)
@@ -53,3 +54,7 @@ def chart_notes(
             f"has: {' '.join(f'--api-versions {api}' for api in apis)}",
         )
     return notes
+
+
+def _list_resources(names: Sequence[str]) -> str:
+    return abbreviate_names(important_first(names), most=_LISTED)

@@ -18,6 +18,7 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import MemoryTree, Tree
+from pkgupdate.references.importance import important_first
 from pkgupdate.references.index import Manifest
 from pkgupdate.settings.customization import Customization
 from pkgupdate.util.listing import abbreviate_names
@@ -45,7 +46,7 @@ def rule_warnings(
         problems = _problems(builder, inputs.folder, upstream, rules)
         if problems and original:
             known = _problems(builder, inputs.folder, original, rules)
-        if new := [problem for problem in problems if problem not in known]:
+        if new := important_first(problem for problem in problems if problem not in known):
             message = f"with the customize rules, its build {abbreviate_names(new, most=_NAMED)}"
             file = inputs.kustomization.removeprefix(f"{_FOLDER}/")
             yield MergeWarning("rule-mismatch", file, "", (), message)
