@@ -26,7 +26,7 @@ from pkgupdate.report.display import (
     without_common_indent,
     without_common_lines,
 )
-from pkgupdate.report.images import versions_of_one_image
+from pkgupdate.report.images import image_spans, versions_of_one_image
 from pkgupdate.report.message import COMMENTS, PLAIN, describe_outcome, format_value
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.documents import HIDDEN
@@ -142,6 +142,8 @@ def differing_tags(decision: Decision, collision: ComparedValues) -> dict[str, l
         return {}
     if versions := versions_of_one_image(images):
         return {side: [version] for side, version in zip(collision.values, versions, strict=True)}
+    if any(any(image_spans(image)) for image in images):
+        return {}
     start = images[0][: common_prefix_length(images)]
     name = start[: max(start.rfind(":"), start.rfind("@")) + 1]
     if not name or any("/" in image[len(name) :] for image in images):

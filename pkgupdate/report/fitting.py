@@ -29,7 +29,7 @@ COPIED = regex(
 """A word, or a URL or command that must not be wrapped because users copy it."""
 _JOINT = regex(r"(?<=[/:,._-])(?=[^\W\d])|(?=\[)|(?<=\])")
 """The positions at which an overlong word may break."""
-_TAG = regex(r"(?<=\w:)\w[\w.-]*+(?![/:])")
+_TAG = regex(r"(?<=\w:)\w[\w.-]*+(?![/:])|(?<![\w.-])\w[\w.-]*+(?=@)")
 """What may be the tag of an image, which would be misread if it were broken."""
 _LONGEST_TAG: Final = 128
 _SHORTEST: Final = 8
