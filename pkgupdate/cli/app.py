@@ -150,7 +150,7 @@ class LazyGroup(_WithShared, TyperGroup):
         helps = GROUPS | {name: entry.help for name, entry in COMMANDS.items()}
         sections = {"Commands": self.list_commands(ctx)} if self.prefix else SECTIONS
         if self.is_brief and not self.prefix:
-            sections = {"Main commands": list(CORE_COMMANDS)}
+            sections = {"Everyday commands": list(CORE_COMMANDS)}
         widest = max(len(name) for names in sections.values() for name in names)
         for title, names in sections.items():
             with formatter.section(title):

@@ -214,10 +214,7 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
 _EVERYWHERE: Final = "Global options"
 _COMMON_SHARED: Final = ("--on-conflict", "--protect", "--allow-dirty", "--values", "--verbose")
 """The shared options that `-h` shows."""
-_RARE: Final = (
-    *("--accept-upstream", "--moved", "--max", "--continue", "--skip", "--abort"),
-    *("--install-completion", "--show-completion"),
-)
+_RARE: Final = ("--accept-upstream", "--moved", "--install-completion", "--show-completion")
 """The options of single commands that `-h` omits."""
 _VARIABLES: Final = {setting.name: [setting.env_variable] for setting in SETTINGS} | {
     "color": ["NO_COLOR", "FORCE_COLOR"],
@@ -233,13 +230,15 @@ def usage_line(command: Any) -> list[str]:
 
 
 def format_parameter(parameter: Any, context: Any) -> str:
-    """Format a parameter's name, such as ``-o, --output FILE``.
+    """Format a parameter's name, such as ``-o, --output FILE`` or ``--[no-]build``.
 
     Typer marks types in its own way, which differs from version to version: ``<text|json>``.
     """
     if parameter.param_type_name == "argument":
         return _argument_name(parameter)
     record: str = parameter.get_help_record(context)[0]
+    if twins := [flag for flag in parameter.opts if f"--no-{flag[2:]}" in parameter.secondary_opts]:
+        return ", ".join(f"--[no-]{f[2:]}" if f in twins else f for f in parameter.opts)
     return re.sub(r"[<[](\w.*)[]>]$", lambda m: m[1] if "|" in m[1] else m[1].upper(), record)
 
 
@@ -256,14 +255,15 @@ def write_examples(name: str, formatter: Any) -> None:
 def write_options(command: Any, context: Any, formatter: Any) -> None:
     """Write the arguments, then one section per option group."""
     sections: dict[str, list[tuple[str, str]]] = {"Arguments": [], "Options": []}
-    for parameter in command.get_params(context):
+    for parameter in _in_help_order(command.get_params(context)):
         record = parameter.get_help_record(context)
         if not record or (command.is_brief and not _is_common_option(parameter)):
             continue
         title = _EVERYWHERE if parameter.name == "help" else parameter.rich_help_panel
         name, text = format_parameter(parameter, context), record[1]
         if command.is_brief:
-            title, name, text = "", name.partition(" / ")[0], re.sub(r"(?<=\.) +[A-Z[].*", "", text)
+            title, name = "", name.replace("[no-]", "")
+            text = re.sub(r"(?<=\.) +[A-Z[].*", "", text)
         elif not parameter.expose_value:  # a plain option may share the name of a setting
             text += "".join(f"  [${each}]" for each in _VARIABLES.get(parameter.name, ()))
         title = "Arguments" if parameter.param_type_name == "argument" else title
@@ -277,6 +277,17 @@ def write_options(command: Any, context: Any, formatter: Any) -> None:
     if command.is_brief:
         formatter.write_paragraph()
         formatter.write_text(f"`{context.command_path} --help` lists everything.")
+
+
+def _in_help_order(parameters: list[Any]) -> list[Any]:
+    """Put a command's own options after the shared ones of their section: --max after --walk."""
+    last = {p.rich_help_panel: i for i, p in enumerate(parameters) if p.rich_help_panel}
+
+    def position(numbered: tuple[int, Any]) -> tuple[int, bool]:
+        index, parameter = numbered
+        return last.get(parameter.rich_help_panel, index), parameter.expose_value
+
+    return [parameter for _, parameter in sorted(enumerate(parameters), key=position)]
 
 
 def _is_common_option(parameter: Any) -> bool:

@@ -220,6 +220,10 @@ def _disable_walk(context: typer.Context, param: typer.CallbackParam, value: boo
         context.meta.setdefault(_FLAGS, {})["walk"] = "false"
 
 
+WALK_SECTION = "Walking (one commit per upstream commit)"
+"""The heading of `walk_options` in the help, under which `update` lists some of its own."""
+
+
 def walk_options(
     walk: Annotated[
         WalkChoice | None,
@@ -354,7 +358,7 @@ def common_options(
             "-v",
             count=True,
             show_default=False,
-            help="Explain every decision. -vv: also trace Git commands.",
+            help="Show more, such as each decision's rule. -vv: also trace Git commands.",
             callback=console.set_verbose,
             expose_value=False,
         ),

@@ -158,30 +158,21 @@ GROUPS: dict[str, str] = {
     "config": "Show and validate settings.",
 }
 
-CORE_COMMANDS = ("get", "adopt", "outdated", "update", "choose", "protect", "undo")
-"""The commands that `pkgupdate -h` lists."""
+CORE_COMMANDS = (
+    *("adopt", "get", "update", "outdated", "status"),
+    *("diff", "choose", "protect", "undo", "bot"),
+)
+"""The everyday commands. `pkgupdate -h` lists only these."""
 
 SECTIONS: dict[str, tuple[str, ...]] = {
-    "Follow an upstream": (
-        "get",
-        "adopt",
-        "update",
-        "plan",
-        "plan show",
-        "review",
-        "apply",
-        "choose",
-        "undo",
-        "recover",
-        "replay",
-        "render",
-        "eval",
-    ),
-    "Inspect packages": ("status", "outdated", "log", "diff", "blame", "bisect", "tree"),
-    "Manage many forks": ("bot", "fleet"),
-    "Set merge policy": ("protect", "unprotect", "config"),
+    "Everyday commands": CORE_COMMANDS,
+    "Update in separate steps": ("plan", "plan show", "review", "apply", "recover"),
+    "Inspect packages": ("log", "blame", "bisect", "tree"),
+    "Manage many forks": ("fleet", "replay"),
+    "Set merge policy": ("unprotect", "config"),
     "Merge in Git": ("git", "check", "resolve"),
-    "Work on files and resources": ("init", "merge", "patch", "match", "fn"),
+    "Run KRM functions": ("render", "eval", "fn"),
+    "Work on files and resources": ("init", "merge", "patch", "match"),
     "More": ("explain", "help", "cache"),
 }
 """The commands that `pkgupdate --help` lists. The others are called by Git."""

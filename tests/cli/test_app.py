@@ -54,6 +54,29 @@ def test_command_group_help_has_examples(name: str, run: Run) -> None:
     assert run(name, "--help").out.count(f"\n  pkgupdate {name} ") == 2
 
 
+def test_help_starts_with_the_everyday_commands(run: Run) -> None:
+    commands = re.findall(r"^  ([a-z]+)  ", run("--help").out, re.MULTILINE)
+    assert (
+        " ".join(commands[:10]) == "adopt get update outdated status diff choose protect undo bot"
+    )
+
+
+def test_help_shows_each_negated_option_with_its_twin(run: Run) -> None:
+    out = run("update", "--help").out
+    command = build_root_command().get_command(None, "update")
+    negated = [flag for parameter in command.params for flag in parameter.secondary_opts]
+    assert "--no-build" in negated
+    for flag in negated:
+        assert flag.replace("--no-", "\n  --[no-]") in out
+        assert flag not in out
+
+
+def test_help_keeps_the_options_of_a_walk_together(run: Run) -> None:
+    [section] = [s for s in run("update", "--help").out.split("\n\n") if s.startswith("Walking")]
+    options = re.findall(r"^  (--[a-z]+)", section, re.MULTILINE)
+    assert options == ["--walk", "--squash", "--max", "--continue", "--skip", "--abort"]
+
+
 def test_help_shows_environment_variables_only_for_settings(run: Run) -> None:
     assert "[$PKGUPDATE_ON_CONFLICT]" in run("update", "--help").out
     assert "PKGUPDATE_WALK" not in run("undo", "--help").out

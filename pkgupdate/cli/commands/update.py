@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import Annotated, Any
 
 import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.options import (
+    WALK_SECTION,
     AcceptUpstreamOption,
     AllOption,
     ExitCodeOption,
@@ -22,6 +23,10 @@ from pkgupdate.cli.options import (
 )
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.target import find_targets
+
+
+def _walk_option(flag: str, text: str, **details: Any) -> Any:
+    return typer.Option(flag, help=text, rich_help_panel=WALK_SECTION, **details)
 
 
 def update(
@@ -45,13 +50,13 @@ def update(
     accept_upstream: AcceptUpstreamOption = False,
     max_commits: Annotated[
         int | None,
-        typer.Option("--max", metavar="N", min=1, help="Stop --walk after N commits."),
+        _walk_option("--max", "Stop --walk after N commits.", metavar="N", min=1),
     ] = None,
-    resume: Annotated[bool, typer.Option("--continue", help="Resume a stopped --walk.")] = False,
+    resume: Annotated[bool, _walk_option("--continue", "Resume a stopped --walk.")] = False,
     skip: Annotated[
-        bool, typer.Option("--skip", help="Resume a stopped --walk, skipping its current step.")
+        bool, _walk_option("--skip", "Resume a stopped --walk, skipping its current step.")
     ] = False,
-    abort: Annotated[bool, typer.Option("--abort", help="Revert a stopped --walk.")] = False,
+    abort: Annotated[bool, _walk_option("--abort", "Revert a stopped --walk.")] = False,
     form: Annotated[
         Format,
         typer.Option("--format", "-o", help="The output format.", callback=check_format_available),
