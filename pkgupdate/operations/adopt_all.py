@@ -7,7 +7,7 @@ from pathlib import Path
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.operations.adopt import adopt_package
-from pkgupdate.operations.adopt_copy import MIN_EXPLAINED, Adoption
+from pkgupdate.operations.adopt_copy import Adoption
 from pkgupdate.operations.adopt_scan import ScanReport, Suggestion
 from pkgupdate.planning.update_options import UpdateOptions
 
@@ -41,6 +41,6 @@ def _try_adoption(suggestion: Suggestion, options: UpdateOptions) -> Adoption | 
         adoption = adopt_package(Path(suggestion.path), address, options, dry_run=True)
     except PkgUpdateError as error:
         return [f"error[{error.code}]: {error.what}"]
-    if adoption.doubts or adoption.base.explained < MIN_EXPLAINED:
+    if adoption.is_in_doubt:
         return adoption.doubts or [f"the base explains only {adoption.base.explained:.0%}"]
     return adoption

@@ -75,6 +75,11 @@ class Adoption:
     doubts: list[str] = field(default_factory=list, kw_only=True)
     """Those of the notes that say why the base may be wrong."""
 
+    @property
+    def is_in_doubt(self) -> bool:
+        """Whether a person should check the base."""
+        return bool(self.doubts) or self.base.explained < MIN_EXPLAINED
+
 
 class LocalCopy:
     """The local files. `path` is a folder, or one file in the folder that gets the Kptfile.

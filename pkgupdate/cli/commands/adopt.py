@@ -154,7 +154,9 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
     title = f"{'Would adopt' if dry_run else 'Adopt'} {found.root} from {found.source}"
     yield console.style(printable(title), "title")
     yield f"\n  base       {found.base}"
-    yield from (f"  runner-up  {candidate}" for candidate in found.runners_up)
+    explains_choice = found.is_in_doubt or console.is_verbose()
+    if explains_choice:
+        yield from (f"  runner-up  {candidate}" for candidate in found.runners_up)
     if "." in found.upstream_paths:
         yield f"  path       {printable(found.upstream_paths['.'])}"
     for file in found.files:
@@ -163,7 +165,8 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
     yield from (
         console.wrap_for_terminal(f"  note       {printable(note)}") for note in found.notes
     )
-    yield console.wrap_for_terminal(f"\n{_LEGEND}")
+    if explains_choice:
+        yield console.wrap_for_terminal(f"\n{_LEGEND}")
     if found.rules:
         heading = "Remembered rules" if remember else "Rules that --remember would store"
         yield "\n" + console.style(f"{heading}:", "title")
