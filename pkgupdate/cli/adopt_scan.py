@@ -59,7 +59,7 @@ def scan_lines(report: ScanReport, *, has_adopted: bool = False) -> Iterator[str
     elif not report.suggestions and not has_adopted:
         yield "No untracked manifests were found."
     if report.suggestions and has_adopted:
-        yield "The copies with a note were not adopted. Settle it, and run their command."
+        yield "The copies with a `next:` command were not adopted. Their notes say why."
     elif report.suggestions:
         yield "Nothing was written. `adopt` checks each address against your files."
         if not all(suggestion.notes for suggestion in report.suggestions):

@@ -15,7 +15,7 @@ from pathlib import Path
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import Value
-from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, UpstreamError
+from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, PolicyError, UpstreamError
 from pkgupdate.git.duplicates import identity_problems
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.markers import MARK, read_conflicts
@@ -291,8 +291,21 @@ def check_packages(
             if not problems:
                 problems, unchecked = check_leftovers(root, directory, fail=fail)
                 warnings += unchecked
-            found += problems
-    return found
+            found += problems or _check_policy(root, start)
+    return list(dict.fromkeys(found))  # packages share the policy of a parent folder
+
+
+def _check_policy(root: Path, start: Path) -> list[PackageProblem]:
+    """Report a policy that every update of the package would fail on."""
+    try:
+        load_config(root).policy()
+    except PolicyError as error:
+        if not error.where.file:  # about this machine, such as a missing library
+            return []
+        file = Path(os.path.relpath(error.where.file, start)).as_posix()
+        message = "; ".join(filter(None, (error.what, error.why)))
+        return [PackageProblem(Code.INVALID_POLICY, file, error.where.line, message, error.hint)]
+    return []
 
 
 def check_leftovers(

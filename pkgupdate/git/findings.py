@@ -28,6 +28,7 @@ class Code(StrEnum):
     CONFIG = "config-clash"
     INVALID_PIPELINE = "invalid-pipeline"
     LEFTOVER = "merge-leftover"
+    INVALID_POLICY = "invalid-policy"
 
 
 _DESCRIPTIONS: Final = {
@@ -40,6 +41,7 @@ _DESCRIPTIONS: Final = {
     Code.LOCK: "A package's upstream and lock are inconsistent.",
     Code.INVALID_PIPELINE: "kpt rejects the Kptfile or its pipeline.",
     Code.LEFTOVER: "A merge kept changes of a version that the lock does not record.",
+    Code.INVALID_POLICY: "A policy file cannot be used, so the package cannot be updated.",
     Code.CONFIG: "A function has more than one kind of configuration.",
 }
 

@@ -8,7 +8,7 @@ from shlex import quote
 from typing import Final
 
 from pkgupdate.adoption.base import BaseFinder, Candidate, Coverage, FileBase, FoundBase
-from pkgupdate.adoption.locate import MIN_LEAD, NEARLY, PathMatch, PathSearch
+from pkgupdate.adoption.locate import MIN_LEAD, PathMatch, PathSearch
 from pkgupdate.errors import PackageError, UpstreamError, UsageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
@@ -82,8 +82,11 @@ def adopt_from_git(
     original, notes = None, list[str]()
     if options.original is not None:
         original = upstream.resolve(check_ref(options.original or address.ref), address.directory)
+    rivals: list[str] = []
     if address.directory == "/" and coverage is not Coverage.WHOLE:
-        address = _locate_upstream_path(copy, upstream, address, original, options, notes)
+        address, rivals = _locate_upstream_path(copy, upstream, address, original, options)
+        if address.directory != "/":
+            notes.append(f"found the copy at {address.directory}")
     finder = BaseFinder(upstream, address, copy.contents, original, options.progress)
     found = finder.find_base(copy.last_commit_time(), coverage)
     base, source = found.candidates[0], address._replace(ref="").redacted()
@@ -114,6 +117,12 @@ def adopt_from_git(
     adoption = copy.compare_with_base(
         source, found.candidates, files, locked_tree(upstream, lock, kptfile)
     )
+    if rivals and adoption.local_changes:  # they may be the difference between two variants
+        doubts.append(
+            f"{' or '.join(rivals)} fits about as well; if the local changes are not yours, "
+            "adopt from that path"
+        )
+        notes.append(doubts[-1])
     adoption.notes, adoption.doubts = notes + adoption.notes, doubts
     adoption.upstream_paths = _upstream_paths(found)
     return adoption
@@ -132,9 +141,11 @@ def _locate_upstream_path(
     address: Address,
     original: ResolvedRef | None,
     options: UpdateOptions,
-    notes: list[str],
-) -> Address:
-    """Complete the address of a whole repository. Raises `base-not-found` if paths tie."""
+) -> tuple[Address, list[str]]:
+    """Complete the address of a whole repository, and list the variants that fit about as well.
+
+    Raises `base-not-found` if paths tie that are no known variants.
+    """
     known = recognize_in_repository(copy, address.repo)
     patterns = [pattern for each in known for pattern in each.path_patterns()]
     tags = (each.upstream.tags + each.version for each in known)
@@ -144,14 +155,14 @@ def _locate_upstream_path(
     if original:
         upstream.cache_history_trees(commits := [original.commit])
     if any(upstream.content_id(commit, f"/{KPTFILE}") for commit in commits):
-        return address
+        return address, []
     variants = search.best_matching_variants(commits, patterns, is_file=copy.is_file)
     matches = variants or search.best_matching_paths(commits, is_file=copy.is_file)
     best, *others = matches or [PathMatch("/", 0)]
     if best.path == "/":
         size = max((len(upstream.tree(commit, "/")) for commit in commits), default=0)
         if size <= max(MAX_ROOT_FILES, 2 * len(copy.contents)):
-            return address
+            return address, []
         raise PackageError(
             "base-not-found",
             f"no single folder of {address._replace(ref='').redacted()} fits {copy.path}",
@@ -167,10 +178,8 @@ def _locate_upstream_path(
             why="\n".join(["the candidates are:", *map(printable, dict.fromkeys(paths))]),
             hint="run the command again with the address that you copied from",
         )
-    close = [each.path for each in others if each.fit >= NEARLY * best.fit]
-    runner_up = f"; check that it is not from {' or '.join(close)}" if close else ""
-    notes.append(f"found the copy at {best.path}{runner_up}")
-    return address._replace(directory=best.path)
+    rivals = [each.path for each in others if each.fit >= best.fit - MIN_LEAD]
+    return address._replace(directory=best.path), rivals
 
 
 def _reasons_to_review(

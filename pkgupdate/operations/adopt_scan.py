@@ -79,15 +79,24 @@ def scan_for_copies(folder: Path) -> ScanReport:
             if follows := read_kptfile(read(kptfile).encode(), kptfile).upstream:
                 followed[posixpath.dirname(kptfile)] = follows.repo
     result = Scan(paths, candidates, read, first_commits, followed.keys()).run()
+    own_addresses = _origin_addresses(top) if is_repository else []
     suggestions = []
     for proposal in result.proposals:
+        git = proposal.source.git
+        if git and any(same_repo(git.repo, address) for address in own_addresses):
+            continue  # such as a README that links to the team's own manifests
         repo = followed.get(posixpath.dirname(proposal.path)) if proposal.path in paths else None
-        if repo and not (proposal.source.git and same_repo(proposal.source.git.repo, repo)):
+        if repo and not (git and same_repo(git.repo, repo)):
             doubt = "its folder follows another upstream; first move it to its own folder"
             proposal = proposal._replace(doubts=(*proposal.doubts, doubt))
         suggestions.append(_suggest(proposal, top))
     charts = {_from_here(top, path): chart for path, chart in result.charts.items()}
     return ScanReport(suggestions, [_from_here(top, path) for path in result.unknown], charts)
+
+
+def _origin_addresses(top: Path) -> list[str]:
+    """Only `origin` is the repository itself: another remote may well be an upstream."""
+    return Git(top).run("config", "--get-all", "remote.origin.url").text.splitlines()
 
 
 def _files_of_package(path: str, text: str, candidates: Set[str]) -> set[str]:

@@ -67,6 +67,11 @@ _MAX_NAMED: Final = 50
 _MAX_COMMITS: Final = 30
 _MAX_REASONS: Final = 30
 _MAX_POLICY_LINES: Final = 3
+_WHERE_POLICY_LINES_GO: Final = (
+    "Those lines go into the package's policy file: `pkgupdate.policy` if its Kptfile names that, "
+    "and otherwise `pkgupdate.yaml`. A new file starts with `apiVersion: pkgupdate.dev/v1alpha1` "
+    "and `kind: UpdatePolicy`."
+)
 _MAX_FILES: Final = 100
 _MAX_MEMBERS: Final = 3
 """How many members of a group are named."""
@@ -114,7 +119,7 @@ def render_verdict(verdict: UpdateVerdict, reports: Mapping[str, Report]) -> str
         lines += (f"  {line}" for line in _omitted_count_line(len(policy) - _MAX_POLICY_LINES))
     lines += _omitted_count_line(len(verdict.reasons) - _MAX_REASONS)
     if any(accepting.values()):
-        lines += ["", "Those lines go into the `pkgupdate.yaml` in the package's folder."]
+        lines += ["", _WHERE_POLICY_LINES_GO]
     return "\n".join(lines)
 
 

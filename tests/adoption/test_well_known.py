@@ -2,6 +2,7 @@
 
 import json
 import socket
+import subprocess
 from importlib.resources import files
 from pathlib import Path
 
@@ -174,3 +175,20 @@ def test_scan_skips_a_folder_that_is_tracked(fork, known):
     write(fork, {"shop/README.md": readme})
     fork.ok("adopt", "--scan", "--all")
     assert Path("shop/Kptfile").exists() and commands(fork) == []
+
+
+@pytest.mark.parametrize(("edit", "is_adopted"), [("", True), ("  paused: true\n", False)])
+def test_an_edited_copy_of_twin_variants_is_left_to_a_person(fork, known, edit, is_adopted):
+    twin = shop("v1.2.0").replace("spec:\n", "spec:\n  paused: false\n", 1)
+    fork.release({"one.yaml": shop("v1.2.0"), "twin.yaml": twin}, "v1.2.0")
+    write(fork, {"shop/all.yaml": shop("v1.2.0").replace("spec:\n", f"spec:\n{edit}", 1)})
+    output = fork.ok("adopt", "--scan", "--all")
+    assert Path("shop/Kptfile").exists() is is_adopted
+    assert ("fits about as well" in " ".join(output.split())) is not is_adopted
+
+
+def test_the_repository_is_not_proposed_as_its_own_upstream(fork):
+    write(fork, {"own/a.yaml": f"# {REPO}/blob/main/own/a.yaml\n{resource('own')}"})
+    assert len(commands(fork)) == 1
+    subprocess.run(["git", "remote", "add", "origin", f"{REPO}.git"], check=True)
+    assert commands(fork) == []

@@ -155,3 +155,23 @@ def test_check_reports_how_much_it_checked(broken: Repository) -> None:
     for options, code in (((), 0), (("--exit-code",), 1)):
         done = broken.pkgupdate("check", "empty", *options)
         assert done.returncode == code and "no package found" in done.stderr
+
+
+POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\n"
+
+
+@pytest.mark.parametrize(
+    ("policies", "reported"),
+    [
+        ({"shop/pkgupdate.yaml": POLICY}, []),
+        ({"shop/pkgupdate.yaml": POLICY + "verdikt: strict\n"}, ["shop/pkgupdate.yaml"]),
+        ({"shop/pkgupdate.yaml": POLICY, "shop/pkgupdate.policy": POLICY}, ["shop/pkgupdate.yaml"]),
+        ({"pkgupdate.yaml": POLICY + "verdikt: strict\n"}, ["pkgupdate.yaml"]),
+    ],
+)
+def test_a_policy_that_updates_would_fail_on_is_a_finding(
+    repository, monkeypatch, policies, reported
+):
+    repository.write({"shop/Kptfile": KPTFILE, "bank/Kptfile": KPTFILE} | policies)
+    monkeypatch.chdir(repository.path)
+    assert [finding[:2] for finding in found(".")] == [("invalid-policy", f) for f in reported]
