@@ -124,6 +124,8 @@ class LocalCopy:
                 f"{self.path} is a file, but the upstream is a folder",
                 hint="name two files or two folders",
             )
+        if rules := self.kptfile.tracking.get(CUSTOMIZED):  # the files follow them under any base
+            found[CUSTOMIZED] = rules
         default = UNDEPLOYED_POLICY if KPTFILE not in self.tree.entries else ""
         name = find_policy_file(self.tree.entries) or self.kptfile.tracking.get(
             "policy-file", default

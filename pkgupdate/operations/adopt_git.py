@@ -57,6 +57,12 @@ def git_address(copy: LocalCopy, text: str | None) -> Address:
     if text:
         return parse_address(text)
     if follows := copy.kptfile.upstream:
+        if copy.kptfile.stores_base:
+            raise UsageError(
+                "usage",
+                f"{copy.path} does not follow Git, so there is no history to take a base from",
+                hint="also give the source of that version: its address, --chart or --from",
+            )
         selected = selected_files(copy.kptfile.tracking) if "paths" in copy.kptfile.tracking else []
         if len(own := [file.path for file in selected if file.local == copy.path.name]) == 1:
             return Address(follows.repo, own[0], follows.ref)

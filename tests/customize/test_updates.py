@@ -212,6 +212,27 @@ def test_adopt_remembers_or_prints_the_command(copy: Copy, remembers: bool) -> N
     assert "lb: platform" in copy.read("pkgupdate.policy")
 
 
+def test_a_new_base_keeps_the_exceptions_to_a_rule(copy: Copy) -> None:
+    copy.declare(*RULES)
+    for number in (1, 2):
+        copy.publish(f"v{number}", release(number))
+    assert copy.run("get", f"{copy.address}@v1", "p").code == 0
+    copy.local.commit({"p/speaker.yaml": release(1)["speaker.yaml"]})
+    assert copy.run("adopt", "p", "--original", "v1").code == 0
+    copy.local.commit({})
+    copy.update("v2")
+    assert copy.namespaces() == {"platform", "lb"}
+
+
+def test_a_new_base_for_a_generated_package_needs_its_output(copy: Copy, tmp_path: Path) -> None:
+    (tmp_path / "1.yaml").write_text("---\n".join(release(1).values()))
+    assert copy.run("get", "--from", tmp_path / "1.yaml", "p").code == 0
+    copy.local.commit({})
+    refused = copy.run("adopt", "p", "--original", "v0")
+    assert refused.code == 2 and "--from" in refused.err
+    assert copy.run("adopt", "p", "--original", "v0", "--from", tmp_path / "1.yaml").code == 0
+
+
 def test_a_generated_package_follows_the_rules(copy: Copy, tmp_path: Path) -> None:
     copy.declare(*RULES)
     for number in (1, 2):
