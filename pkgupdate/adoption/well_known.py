@@ -126,6 +126,8 @@ def _add_traces(recognition: Recognition, path: str, resources: set[str], images
     own_resources = resources.intersection(upstream.resources)
     own_images = set(filter(upstream.has_image, images))
     workloads = {each for each in resources if each.startswith(_WORKLOADS)}
+    if not images:  # a workload without an image is a patch
+        own_resources -= workloads
     namesakes = {each for each in workloads if own_images and upstream.name in each}
     if workloads and not namesakes and workloads.isdisjoint(own_resources):
         # The file installs another program, as OpenEBS's does beside the snapshot CRDs.

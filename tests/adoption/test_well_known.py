@@ -61,12 +61,17 @@ def test_each_row_is_recognized_under_any_mirror(row):
 
 SPEAKER = manifest("DaemonSet/speaker", "quay.io/metallb/speaker:v0.14.9")
 METRICS = manifest("Deployment/metrics-server", "m.io/metrics-server:v0.7.1")
+CERT_MANAGER = ("cert-manager", "cert-manager-webhook", "cert-manager-cainjector")
 CASES = {
     "copy": ({"lb/a.yaml": SPEAKER}, [f"lb {METALLB}"]),
     "sidecar": ({"a/a.yaml": manifest("Deployment/proxy", "brancz/kube-rbac-proxy:v0.1.0")}, []),
     "own job": ({"a/a.yaml": manifest("CronJob/sync", "quay.io/argoproj/argocd:v2.0.0")}, []),
     "patch": (
         {"lb/a.yaml": SPEAKER, "lb/kustomization.yaml": "patches:\n- path: a.yaml\n"},
+        [],
+    ),
+    "patches that no kustomization lists": (
+        {f"a/{name}.yaml": manifest(f"Deployment/{name}") for name in CERT_MANAGER},
         [],
     ),
     "CRD of another program's manifest": (
