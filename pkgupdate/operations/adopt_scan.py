@@ -22,6 +22,7 @@ from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.upstream.remote import same_repo
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.repository import find_repository
 
 
@@ -96,7 +97,7 @@ def scan_for_copies(folder: Path) -> ScanReport:
 
 def _origin_addresses(top: Path) -> list[str]:
     """Only `origin` is the repository itself: another remote may well be an upstream."""
-    return Git(top).run("config", "--get-all", "remote.origin.url").text.splitlines()
+    return plain_lines(Git(top).run("config", "--get-all", "remote.origin.url").text)
 
 
 def _files_of_package(path: str, text: str, candidates: Set[str]) -> set[str]:
