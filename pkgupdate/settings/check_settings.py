@@ -24,6 +24,7 @@ FINDINGS: Final = (
     "config-clash",
     "invalid-pipeline",
     "merge-leftover",
+    "invalid-policy",
 )
 """The errors of `check` and the hooks. A policy can ignore each, or reduce it to a warning."""
 _EXAMPLES: Final[dict[str, dict[str, str]]] = {
