@@ -10,10 +10,9 @@ from pkgupdate.adoption.mentions import UNKNOWN_VERSION, Source
 from pkgupdate.adoption.proposals import Evidence, Proposal
 from pkgupdate.adoption.well_known import Recognition, RenderedChart, recognize, rendered_chart
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.kustomization import Kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors
-from pkgupdate.references.fields import field_values
-from pkgupdate.references.files import join_path
 
 
 def patch_files(paths: Iterable[str], read: Callable[[str], str]) -> set[str]:
@@ -21,11 +20,8 @@ def patch_files(paths: Iterable[str], read: Callable[[str], str]) -> set[str]:
     patches = set()
     for path in filter(is_kustomization, paths):
         for document in split_manifests(path, read(path)):
-            names = field_values(
-                document.data, "patches.*.path", "patches.*", "patchesStrategicMerge.*"
-            )
-            folder = posixpath.dirname(path)
-            patches |= {join_path(folder, name) for name in names if isinstance(name, str)}
+            entries = Kustomization(path, document.data).patches()
+            patches |= {entry.path for entry in entries if entry.path}
     return patches
 
 

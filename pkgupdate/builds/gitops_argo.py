@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from functools import partial
-from typing import Any, Final
+from typing import Any, Final, cast
 
 from pkgupdate.builds.gitops_deployer import (
     ANY_TEXT,
@@ -76,20 +76,13 @@ def source_deployers(
         # `mergeSourceParameters` applies the files as JSON merge patches.
         for document in split_manifests(file, repository.text(file))[:1]:
             if isinstance(document.data, dict):
-                source = _merge_patch(source, document.data)
+                from pkgupdate.patch import json_merge  # late: few repositories have such a file
+
+                source = cast("dict[str, Any]", json_merge.apply(source, document.data))
             elif not document.part.is_empty:
                 yield _refusing(deployer, f"Argo CD cannot read {file}")
                 return
     yield _by_source_type(deployer, source, repository)
-
-
-def _merge_patch(data: Any, patch: Any) -> Any:
-    if not isinstance(patch, dict):
-        return patch
-    merged = dict(data) if isinstance(data, dict) else {}
-    for key, value in patch.items():
-        merged[key] = _merge_patch(merged.get(key), value)
-    return {key: value for key, value in merged.items() if value is not None}
 
 
 def _refusing(deployer: Deployer, refusal: str) -> Deployer:

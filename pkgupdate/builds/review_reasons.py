@@ -11,7 +11,7 @@ from pkgupdate.field_paths import Path
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.resource_changes import ResourceChanges
 from pkgupdate.references.fields import find_fields
-from pkgupdate.references.image_ref import ImageRef, parse_image
+from pkgupdate.references.image_ref import ImageRef, base_name, parse_image
 from pkgupdate.references.index import Manifest
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 
@@ -66,7 +66,7 @@ def _image_overrides(base: Manifest, built: Manifest) -> dict[str, _ImageOverrid
     """Index by the image's final path component, which outlives a renamed container."""
     deployed = _images(built)
     return {
-        image.name.rpartition("/")[2]: _ImageOverride(path, image, deployed[path])
+        base_name(image.name): _ImageOverride(path, image, deployed[path])
         for path, image in _images(base).items()
         if path in deployed
     }

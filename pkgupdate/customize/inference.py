@@ -18,7 +18,7 @@ from pkgupdate.package.model.local_config import is_local_config
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import Tree
 from pkgupdate.references.fields import value_at_path
-from pkgupdate.references.image_ref import image_name, repository_path
+from pkgupdate.references.image_ref import base_name, image_name, repository_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.settings.customization import (
     ANY_REGISTRY,
@@ -54,8 +54,8 @@ def infer_rules(original: Tree, local: Tree, known: Customization) -> Customizat
 
 def _digest_rules(before: Set[str], after: Set[str]) -> dict[str, str]:
     """Find out whether the copy dropped the digest of every image that it kept."""
-    pinned = {_base_name(image_name(image)) for image in before if "@" in image}
-    kept = [image for image in after if _base_name(image_name(image)) in pinned]
+    pinned = {base_name(image_name(image)) for image in before if "@" in image}
+    kept = [image for image in after if base_name(image_name(image)) in pinned]
     is_consistent = len(kept) >= _LEAST_RESOURCES and not any("@" in image for image in kept)
     return {ANY_REGISTRY: DROP} if is_consistent else {}
 
@@ -138,8 +138,8 @@ def _image_names(tree: Tree) -> set[str]:
 
 def _registry_rules(before: Set[str], after: Set[str], known: Mapping[str, str]) -> dict[str, str]:
     """Find the widest prefixes whose surviving images all moved to a mirror in the same way."""
-    local_base_names = {_base_name(name) for name in after}
-    surviving = {name for name in before if _base_name(name) in local_base_names}
+    local_base_names = {base_name(name) for name in after}
+    surviving = {name for name in before if base_name(name) in local_base_names}
     unexplained = {name for name in surviving if mirrored_name(name, known) == name}
     candidates: set[tuple[str, str]] = set()
     for old in unexplained - after:
@@ -170,7 +170,7 @@ def _candidate_rules(old: str, new: str) -> Iterator[tuple[str, str]]:
         yield host, mirror
         if not mirror.endswith(f"/{host}"):
             yield ANY_REGISTRY, mirror
-    if _base_name(old) == _base_name(new):
+    if base_name(old) == base_name(new):
         yield old.rpartition("/")[0], new.rpartition("/")[0]
 
 
@@ -184,7 +184,3 @@ def _is_enough_evidence(source: str, target: str, covered: Set[str]) -> bool:
 
 def _host(name: str) -> str:
     return name.partition("/")[0]
-
-
-def _base_name(name: str) -> str:
-    return name.rpartition("/")[2]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from functools import cache
 from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode
@@ -125,11 +124,6 @@ def _manifests_before_and_after(
 
 
 def _read_manifests(paths: Iterable[str], read: Callable[[str], bytes]) -> Sequence[Manifest]:
-    from pkgupdate.package.model.excerpts import abridge_manifest
-    from pkgupdate.package.model.manifests import split_manifests
-    from pkgupdate.references.index import ReferenceIndex
+    from pkgupdate.package.model.manifests import abridged_manifests
 
-    def read_text(path: str) -> str:
-        return abridge_manifest(decode(read(path)) or "")
-
-    return ReferenceIndex(set(paths), cache(read_text), split_manifests).manifests
+    return abridged_manifests(paths, lambda path: decode(read(path)) or "")

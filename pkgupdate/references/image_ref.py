@@ -37,6 +37,11 @@ def parse_image(value: object) -> ImageRef | None:
     return ImageRef(found["name"], found["tag"] or "", found["digest"] or "") if found else None
 
 
+def base_name(name: str) -> str:
+    """Return the final path component of an image's name, which a mirror keeps."""
+    return name.rpartition("/")[2]
+
+
 def split_prefixed_image(text: str) -> tuple[str, str]:
     """Split `[prefix=]image`. Return empty strings unless it has a registry and a version."""
     found = _PREFIX.match(text)

@@ -20,7 +20,7 @@ from pkgupdate.references.image_fields import (
     is_kustomize_images_entry,
     referenced_images,
 )
-from pkgupdate.references.image_ref import full_name, is_docker_official_image
+from pkgupdate.references.image_ref import base_name, full_name, is_docker_official_image
 from pkgupdate.references.index import ReferenceIndex
 
 _ROUTES: Final = (Route.RESOURCES, Route.KPTFILE)
@@ -135,7 +135,7 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
     composed = files_by_image.keys() - in_upstream
     collided = set(_images_in_collisions(ctx.decisions))
     for image, reason in _find_unmirrored_images(pods, functions, composed):
-        name = _image_base_name(image)
+        name = base_name(image)
         files = [path for path in files_by_image.get(image, ()) if (path, name) not in collided]
         if files:
             count = f" (in {len(files)} files)" if len(files) > 1 else ""
@@ -189,7 +189,7 @@ def _find_unmirrored_images(
         return _RegistryMirror.from_images(original, local)
 
     pod_mirror, function_mirror = mirror_of(pods), mirror_of(functions)
-    moved = set(map(_image_base_name, (original & local) - result))
+    moved = set(map(base_name, (original & local) - result))
     for image in sorted(result - local):
         mirror = pod_mirror if image in pods.result else function_mirror
         registry = _registry_host(image)
@@ -197,7 +197,7 @@ def _find_unmirrored_images(
             yield image, f"upstream's image; the local package used {replacement}"
         elif image in composed and registry in mirror.registries:
             yield image, "a guess: upstream moved the image, and the mirror may not have this path"
-        elif _image_base_name(image) not in moved and mirror.mirrors_registry(registry):
+        elif base_name(image) not in moved and mirror.mirrors_registry(registry):
             yield image, f"new; other images come from {', '.join(sorted(mirror.registries))}"
 
 
@@ -218,12 +218,10 @@ class _RegistryMirror(NamedTuple):
         """Match original and local images by their final path component."""
         upstreams, own = {*map(_registry_host, original)}, local - original
         mirrors = {name for name in own if _registry_host(name) not in upstreams}
-        common = {*map(_image_base_name, mirrors)} & {*map(_image_base_name, original - local)}
-        replaced = [name for name in original - local if _image_base_name(name) in common]
+        common = {*map(base_name, mirrors)} & {*map(base_name, original - local)}
+        replaced = [name for name in original - local if base_name(name) in common]
         return cls(
-            registries={
-                _registry_host(name) for name in mirrors if _image_base_name(name) in common
-            },
+            registries={_registry_host(name) for name in mirrors if base_name(name) in common},
             own=set(map(_registry_host, own)),
             replaced=Counter(map(_registry_host, replaced)),
             left=Counter(map(_registry_host, original & local)),
@@ -257,8 +255,8 @@ def _effective_images(
         new = full_name(str(entry.get("newName", name)))
         if new != full_name(name) or new not in renamed:
             renamed[full_name(name)] = new
-    known = {*map(_image_base_name, images)}
-    of_remote_bases = {new for name, new in renamed.items() if _image_base_name(name) not in known}
+    known = {*map(base_name, images)}
+    of_remote_bases = {new for name, new in renamed.items() if base_name(name) not in known}
     return of_remote_bases.union(renamed.get(name, name) for name in images)
 
 
@@ -273,10 +271,6 @@ def _images_in_collisions(decisions: Iterable[Decision]) -> Iterator[tuple[str, 
 
 def _registry_host(image: str) -> str:
     return image.partition("/")[0]
-
-
-def _image_base_name(image: str) -> str:
-    return image.rpartition("/")[2]
 
 
 def _file_route(path: str) -> Route:

@@ -12,7 +12,7 @@ from pkgupdate.package.model.resource_changes import ResourceChanges, resource_c
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.image_fields import tagged_images
-from pkgupdate.references.image_ref import ImageRef, parse_image
+from pkgupdate.references.image_ref import ImageRef, base_name, parse_image
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.reasons import ReasonName, review_finding
@@ -94,7 +94,7 @@ def _major_image_steps(old: Manifest, new: Manifest) -> Iterator[str]:
         previous = replaced.get(container)
         if previous is None or _major(previous) is None:
             continue
-        is_same_name = _base_name(previous) == _base_name(image)
+        is_same_name = base_name(previous.name) == base_name(image.name)
         if _major(image) is None or (_major(image) != _major(previous) and not is_same_name):
             yield f"the container {container} goes from {''.join(previous)} to {''.join(image)}"
 
@@ -114,14 +114,10 @@ def _major(image: ImageRef) -> int | None:
     return int(number[1]) if number else None
 
 
-def _base_name(image: ImageRef) -> str:
-    return image.name.rpartition("/")[2]
-
-
 def _image_majors(resource: Manifest) -> dict[str, set[int]]:
     """Return the major versions by the image's final path component, which a mirror keeps."""
     majors = defaultdict(set)
     for image in tagged_images(resource.text):
         if (major := _major(image)) is not None:
-            majors[_base_name(image)].add(major)
+            majors[base_name(image.name)].add(major)
     return majors

@@ -3,18 +3,25 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cache
 
 from pkgupdate.document.stream import Part, Stream
-from pkgupdate.package.model.excerpts import excerpt_at_path, list_items
+from pkgupdate.package.model.excerpts import abridge_manifest, excerpt_at_path, list_items
 from pkgupdate.package.model.identity import document_identity
-from pkgupdate.references.index import Manifest
+from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.schema.lists import LIST_KIND, expand_list, is_list_data
 
 
 def split_manifests(path: str, text: str) -> Sequence[Manifest]:
     """Return the documents of a YAML file. A `List` is followed by its items."""
     return [manifest for part in Stream(text, name=path).parts for manifest in _with_items(part)]
+
+
+def abridged_manifests(paths: Iterable[str], read: Callable[[str], str]) -> Sequence[Manifest]:
+    """Return the documents of some files, without the bulk that no check reads."""
+    read_abridged = cache(lambda path: abridge_manifest(read(path)))
+    return ReferenceIndex(set(paths), read_abridged, split_manifests).manifests
 
 
 def _with_items(part: Part) -> Iterator[Manifest]:

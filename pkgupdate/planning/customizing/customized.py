@@ -228,12 +228,12 @@ def _namespace_mentions(file: FileState | None, names: set[str]) -> Counter[tupl
         for (name, _), count in count_namespace_mentions(part.text).items():
             if name in names:
                 mentions[str(identity), name] += count
-        for name in (name for name in names if name in part.text):
+        mentioned = [name for name in names if name in part.text]
+        uncommented = _COMMENT.sub("", part.text) if mentioned else ""
+        for name in mentioned:
             for row in profiles.rows("customize", "namespace_mention"):
                 pattern = row["pattern"].replace("{namespace}", name)
-                mentions[str(identity), name] += len(
-                    re.findall(pattern, _COMMENT.sub("", part.text))
-                )
+                mentions[str(identity), name] += len(re.findall(pattern, uncommented))
     return +mentions
 
 

@@ -7,8 +7,7 @@ Every update loads this module, so it only decides what can be skipped. The anal
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from functools import cache
+from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.encoding import decode
@@ -41,12 +40,16 @@ def privileges_of_changes(
     if not paths:
         return []
 
+    from pkgupdate.package.model.manifests import abridged_manifests
+
     def all_resources() -> Sequence[Manifest]:
         tree = result()
         files = [path for path, entry in tree.entries.items() if entry.kind.is_file]
-        return _read_manifests(files, lambda path: decode(tree.read(path)) or "")
+        return abridged_manifests(files, lambda path: decode(tree.read(path)) or "")
 
-    return new_privileges(_manifests_in(before, paths), _manifests_in(after, paths), all_resources)
+    old_documents = abridged_manifests(paths, before.__getitem__)
+    new_documents = abridged_manifests(paths, after.__getitem__)
+    return new_privileges(old_documents, new_documents, all_resources)
 
 
 def new_privileges(
@@ -80,16 +83,3 @@ def _text(state: FileState | None) -> str:
 
 def _without_images(text: str) -> str:
     return _IMAGE.sub(" image:", text)
-
-
-def _manifests_in(texts: Mapping[str, str], paths: Iterable[str]) -> Sequence[Manifest]:
-    return _read_manifests(paths, texts.__getitem__)
-
-
-def _read_manifests(paths: Iterable[str], read: Callable[[str], str]) -> Sequence[Manifest]:
-    from pkgupdate.package.model.excerpts import abridge_manifest
-    from pkgupdate.package.model.manifests import split_manifests
-    from pkgupdate.references.index import ReferenceIndex
-
-    read_abridged = cache(lambda path: abridge_manifest(read(path)))
-    return ReferenceIndex(set(paths), read_abridged, split_manifests).manifests
