@@ -21,10 +21,10 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.merge.comments.attachment import became_json
 from pkgupdate.merge.comments.examples import apply_upstream_examples
 from pkgupdate.merge.comments.gaps import (
-    COMMENT_LINE,
     content_lines,
     entry_name,
     fill_comment_gaps,
+    has_full_line_comment,
     is_comment,
     is_content_line,
     line_counts,
@@ -54,7 +54,7 @@ def needs_comment_line_merge(texts: Sides[str], merged: str) -> bool:
     Usually it cannot, which is much cheaper to test than to merge.
     """
     texts, bare = texts.map(lambda text: text.removeprefix(BOM)), merged.removeprefix(BOM)
-    return any(map(COMMENT_LINE.search, texts)) or has_unexplained_spacing(texts, bare)
+    return any(map(has_full_line_comment, texts)) or has_unexplained_spacing(texts, bare)
 
 
 def has_unchanged_comments(*texts: str) -> bool:
@@ -295,7 +295,7 @@ def _restore_lost_comments(
     """
     if any(d.rule in _DECIDED and isinstance(d.result, Missing) for d in decisions):
         return None
-    if not COMMENT_LINE.search(texts.local):
+    if not has_full_line_comment(texts.local):
         return None
     now = line_counts(merged)
     common = _common_comment_counts(texts, _comments_above_repeated_lines(texts, merged))

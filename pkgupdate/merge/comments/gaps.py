@@ -15,7 +15,7 @@ from pkgupdate.util.lines import lines_of
 from pkgupdate.util.regex import regex
 
 _BEFORE_COMMENT: Final = r"(?:[ \t]*+|---[ \t]+|\.\.\.[ \t]+)"
-COMMENT_LINE: Final = regex(rf"(?m)^{_BEFORE_COMMENT}#")
+_COMMENT_LINE: Final = regex(rf"{_BEFORE_COMMENT}#")
 """A comment on its own line or after a document marker."""
 _COMMENT_TEXT: Final = regex(rf"\n{_BEFORE_COMMENT}(#.*)")  # faster than `^` in long texts
 
@@ -235,7 +235,7 @@ def is_content_line(line: str) -> bool:
 
 def is_comment(line: str) -> bool:
     """Return whether the line contains only a comment."""
-    return COMMENT_LINE.match(line) is not None
+    return _COMMENT_LINE.match(line) is not None
 
 
 @lru_cache(maxsize=8)  # enough for the inputs and candidates of one file
@@ -245,5 +245,10 @@ def line_counts(text: str) -> Counter[str]:
 
 
 def full_line_comments(text: str) -> list[str]:
-    """Return the comments that `COMMENT_LINE` finds."""
+    """Return the comments that are on their own line or after a document marker."""
     return _COMMENT_TEXT.findall(f"\n{text}")
+
+
+def has_full_line_comment(text: str) -> bool:
+    """Return whether `full_line_comments` would find any."""
+    return _COMMENT_TEXT.search(f"\n{text}") is not None

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import Final
 
@@ -60,19 +60,29 @@ def may_add_removed_api(ctx: CheckContext) -> bool:
 
 def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report the first resources that need server-side apply. Later ones are not reported."""
-    paths = [change.path for change in ctx.changes if change.path.endswith(MANIFEST_SUFFIXES)]
-    large = [path for path in paths if _may_exceed_annotation_limit(ctx.full_text(path))]
-    large = [path for path in large if not ctx.is_ignored(path)]
-    if not large or _needed_server_side_apply(ctx, paths):
+    after = _large_changed_files(ctx)
+    # Measuring a resource near the limit needs a parse, and the result usually settles it alone.
+    if not _has_oversized(after):
+        return
+    before = {path: ctx.sources.local.text(path) or "" for path in _changed_manifests(ctx)}
+    if _has_oversized(before):
         return
     message = f"exceeds the {MAX_ANNOTATIONS:,} bytes that client-side apply can record"
-    for path in large:
-        for resource in oversized_in_file(path, ctx.full_text(path)):
+    for path, text in after.items():
+        for resource in oversized_in_file(path, text):
             yield Finding(place_of(resource), message)
 
 
-def _needed_server_side_apply(ctx: CheckContext, paths: list[str]) -> bool:
-    texts = {path: ctx.sources.local.text(path) or "" for path in paths}
+def _changed_manifests(ctx: CheckContext) -> list[str]:
+    return [change.path for change in ctx.changes if change.path.endswith(MANIFEST_SUFFIXES)]
+
+
+def _large_changed_files(ctx: CheckContext) -> dict[str, str]:
+    large = (p for p in _changed_manifests(ctx) if _may_exceed_annotation_limit(ctx.full_text(p)))
+    return {path: ctx.full_text(path) for path in large if not ctx.is_ignored(path)}
+
+
+def _has_oversized(texts: Mapping[str, str]) -> bool:
     # The largest CRD is the likeliest to settle this without parsing.
     ordered = sorted(texts, key=lambda p: ("openAPIV3Schema" not in texts[p], -len(texts[p])))
     return any(any(oversized_in_file(path, texts[path])) for path in ordered)
