@@ -135,6 +135,7 @@ def test_single_edit_changes_only_its_own_range(data: st.DataObject) -> None:
 
 @settings(max_examples=200, deadline=None)
 @given(st.data())
+@pytest.mark.slow
 def test_several_edits_at_once_give_the_intended_value(data: st.DataObject) -> None:
     text = data.draw(st.sampled_from(documents()))
     document = reformatted(text, data.draw(st.integers(0, 5)))

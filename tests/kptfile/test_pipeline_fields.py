@@ -188,7 +188,9 @@ def random_pipelines(seed, *, new_fields):
     return [package(*version(rate), c=VALUES.format("dev")) for rate in (0, 0.5, 0.5)]
 
 
-@pytest.mark.parametrize("winner", ["rules", "upstream", "local"])
+@pytest.mark.parametrize(
+    "winner", ["rules", *(pytest.param(w, marks=pytest.mark.slow) for w in ("upstream", "local"))]
+)
 def test_valid_pipelines_merge_into_a_valid_one(winner):
     for seed in range(150):
         files = merge(*random_pipelines(seed, new_fields=True), on_conflict=winner)[2]

@@ -124,6 +124,7 @@ def test_local_removing_its_last_step_still_receives_new_ones(empty):
     assert outcome(([A], [step("a.io/a:v1", k="v")], []), empty) == ([], 1)
 
 
+@pytest.mark.slow
 def test_an_absent_list_merges_like_an_empty_one():
     for seed in range(120):
         chance = random.Random(seed)

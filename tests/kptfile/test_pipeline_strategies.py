@@ -224,6 +224,7 @@ def local_marks(value):
     return set(re.findall(r"local\d", str(value)))
 
 
+@pytest.mark.slow
 def test_every_local_function_and_edit_is_kept_or_collides():
     strategies = set()
     for seed in range(400):

@@ -318,6 +318,7 @@ def test_three_way_keeps_live_fields_and_sets_desired_ones(seed: int) -> None:
     assert json_equal(strategic.apply(result, again, schema), result)
 
 
+@pytest.mark.slow
 def test_work_is_linear_in_the_number_of_items(calls) -> None:
     def there_and_back(count: int):
         names = [f"v{i}" for i in range(count)]

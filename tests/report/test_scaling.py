@@ -71,6 +71,7 @@ def with_crd_fields(count):
     ("versions_of", "expected"),
     [(with_warnings, "no longer selects"), (with_collisions, "collided"), (with_crd_fields, "CRD")],
 )
+@pytest.mark.slow
 def test_ten_times_the_input_takes_at_most_twelve_times_the_calls(calls, versions_of, expected):
     def update(count):
         result = merge(*versions_of(count))
