@@ -251,7 +251,7 @@ class DocumentMerge:
             proposal = Proposal(decide_three_way(*node.values))
         if (outcome := proposal.outcome) is None:
             return True
-        restriction = self.record.restriction_at(node.path, is_leaf=not node.has_collection)
+        restriction = partial_policy.restriction_of_node(node)
         if restriction.allowed is Allowed.PART and partial_policy.upstream_would_win(node, outcome):
             if partial_policy.deletes_withheld_field(node, outcome):
                 self._merge_fields(node.sides, node.path, node.schema)

@@ -43,7 +43,7 @@ class NamedPlaces(PackagePlaces):
         targets: list[Target] = []
         try:
             targets = _parse_targets(words)
-            problems = [self.explain_no_match(target) * (target not in known) for target in targets]
+            problems = [self._explain_no_direct_match(t) * (t not in known) for t in targets]
             if "" in problems:
                 return targets[problems.index("")], False
             what = problems[-1] if is_path else what
@@ -58,6 +58,8 @@ class NamedPlaces(PackagePlaces):
             raise UsageError("unknown-place", what, hint="\n".join(str(each) for each, _ in found))
         if found:
             return found[0]
+        if targets and self._matches_in_list(targets[-1]):
+            return targets[-1], False
         if anyway and targets and self._is_plausible_path(targets[-1]):
             return targets[-1], False
         near = "" if NEAR in what else self._suggest_report_name(text)

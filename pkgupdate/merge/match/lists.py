@@ -239,6 +239,8 @@ def match_list_items(
         key_of = key_by_identity
         if matching := match_resources(items):
             return matching
+        if matching := match_resources(items.map(lambda side: [*map(_with_any_kind, side)])):
+            return matching.addressed_by_position()
     elif not schema.is_known and (matching := _match_by_name(items)):
         matching = join_renamed_items(matching, items, sides, ["name"])
         return join_matching_rows(matching, items, KEY_PASSES[:1], _CHANGED + _ADDED)
@@ -424,6 +426,11 @@ def join_renamed_items(
     before = set(matching.rows)
     renamed = [s for s, row in zip(joined.segments, joined.rows, strict=True) if row not in before]
     return joined._replace(new_keys=frozenset(product(renamed, keys)))
+
+
+def _with_any_kind(item: Value) -> Value:
+    """The items of a typed list, such as a `RoleList`, have one kind and may omit it."""
+    return {"kind": "Item", **item} if isinstance(item, dict) else item
 
 
 def _hoist_metadata_name(item: Value) -> Value:

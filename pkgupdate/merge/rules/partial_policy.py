@@ -8,7 +8,7 @@ from typing import NamedTuple, TypeAlias
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.document.write.edits import FromData
 from pkgupdate.field_paths import Path
-from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import ASKED, Allowed, Restriction, default_winner
 from pkgupdate.merge.match.item_names import item_path_segments, item_policy_selectors
 from pkgupdate.merge.record import Record
@@ -78,6 +78,22 @@ def split_by_policy(
             kept_items.append(part)
     record.policy = policy  # item positions differ between versions
     return kept_items or MISSING, withheld
+
+
+def restriction_of_node(node: Node) -> Restriction:
+    """Return how much of a value upstream may change.
+
+    A resource in a List is added or deleted whole, like one in a document of its own.
+    """
+    record, path, (_, upstream, local) = node.record, node.path, node.values
+    restriction = record.restriction_at(path, is_leaf=not node.has_collection)
+    is_list_item = bool(path) and not isinstance(path[-1], str)
+    is_targeted = restriction.rule in (Rule.PROTECTED, Rule.SCOPE)
+    if not (is_targeted and is_list_item and node.schema.is_resource):
+        return restriction
+    if upstream is MISSING:
+        return restriction._replace(allowed=Allowed.NOTHING)
+    return record.restriction_at(path, is_leaf=True) if local is MISSING else restriction
 
 
 def upstream_would_win(node: Node, outcome: Outcome) -> bool:

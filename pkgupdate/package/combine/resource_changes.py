@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from glob import escape
@@ -10,8 +11,9 @@ from pkgupdate.document.values import MISSING, MaybeValue, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Place, Rule, Subject
 from pkgupdate.merge.judge import Case
-from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.three_way import Outcome, decide_three_way
+from pkgupdate.package.load.list_targets import targets_in_list
 from pkgupdate.package.load.normalize import has_same_data
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.resources import Unit
@@ -24,23 +26,33 @@ def resource_name(resource: Resource) -> str:
 
 
 def extend_targets(policy: Policy, unit: Unit) -> Policy:
-    """Extend the policy's targets to a local resource that they name in another version."""
-    original, upstream, local = unit
-    if local is None or not (policy.protected or policy.scope):
+    """Extend the policy's targets to a local resource that they select without naming it."""
+    if unit.local is None or not (policy.protected or policy.scope):
         return policy
-    current = resource_name(local), local.path
-    others = {(resource_name(r), r.path) for r in (original, upstream) if r} - {current}
     protected, scope = (
-        tuple(
-            target._replace(resource=escape(current[0] or current[1]), directory="")
-            for target in targets
-            if not target.names(*current) and any(target.names(*other) for other in others)
-        )
+        tuple(dict.fromkeys(_indirect_targets(targets, unit, unit.local)))
         for targets in (policy.protected, policy.scope)
     )
     if not (protected or scope):
         return policy
     return replace(policy, protected=(*policy.protected, *protected), scope=(*policy.scope, *scope))
+
+
+def _indirect_targets(targets: Sequence[Target], unit: Unit, local: Resource) -> Iterator[Target]:
+    """Yield the targets that name a resource in another version, or an item of it as a List."""
+    current = resource_name(local), local.path
+    others = {(resource_name(r), r.path) for r in unit if r} - {current}
+    indirect = [
+        target
+        for target in targets
+        if not target.names(*current) and any(target.names(*other) for other in others)
+    ]
+    indirect += targets_in_list(targets, local)
+    if unit.upstream:
+        indirect += targets_in_list(targets, unit.upstream, "+")
+    if unit.original:
+        indirect += targets_in_list(targets, unit.original, "~")
+    yield from (Target(escape(current[0] or current[1]), target.path) for target in indirect)
 
 
 def resource_location(resource: Resource, policy: Policy) -> Place:

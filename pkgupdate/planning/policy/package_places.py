@@ -35,6 +35,7 @@ from pkgupdate.merge.policy import short_name as in_short
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.crds import PackageSchemas
+from pkgupdate.package.load.list_targets import targets_in_list
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.load.templates import LocalVersion
@@ -105,6 +106,15 @@ class PackagePlaces:
 
     def explain_no_match(self, target: Target) -> str:
         """Explain why the target matches nothing; return an empty string if it matches."""
+        why = self._explain_no_direct_match(target)
+        return "" if why and self._matches_in_list(target) else why
+
+    def _matches_in_list(self, target: Target) -> bool:
+        documents = (entry.resource for entry in self._entries if entry.resource)
+        in_lists = (found for each in documents for found in targets_in_list([target], each))
+        return not all(map(self._explain_no_direct_match, in_lists))
+
+    def _explain_no_direct_match(self, target: Target) -> str:
         found = [entry for entry in self._entries if target.names(entry.policy_name, entry.file)]
         if not found:
             names = {
