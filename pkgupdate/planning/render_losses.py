@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
-from typing import TypeAlias
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from typing import Final, TypeAlias
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.values import MaybeValue, Missing, to_plain
@@ -19,6 +20,7 @@ from pkgupdate.planning.trees import changed_paths
 
 Loss: TypeAlias = tuple[tuple[str, str, Path], str]
 """The file, resource and field, and what happens there."""
+_DATA: Final = (Subject.VALUE, Subject.RESOURCE, Subject.FILE)
 
 
 def overwritten_edits(merged: Tree, rendered: Tree, edited: Collection[str]) -> Iterator[Loss]:
@@ -26,6 +28,66 @@ def overwritten_edits(merged: Tree, rendered: Tree, edited: Collection[str]) -> 
     for difference in _changed_values(merged, rendered, edited):
         if difference.change_type == "changed":
             yield _place(difference), "the updated pipeline overwrites this local value"
+
+
+def reset_hand_edits(
+    unrendered: Sides[Tree], rendered: Sides[Tree], result: Tree, as_shipped: Callable[[], Tree]
+) -> Iterator[Loss]:
+    """Report the hand edits that the local pipeline overwrites before the merge can see them.
+
+    A value is no hand edit if upstream shipped it, or if a function wrote it.
+    as_shipped: renders the original with its own settings instead of the local ones.
+    """
+    local = unrendered.local
+    overwritten = _changed_values(local, rendered.local, changed_paths(local, rendered.local))
+    edits = [difference for difference in overwritten if difference.change_type != "added"]
+    for version in (unrendered.original, rendered.original, result):
+        edits = _with_other_value_in(version, local, edits)
+    if not edits:
+        return
+    shipped = as_shipped()
+    earlier_settings = _earlier_settings(edits, rendered.original, shipped)
+    for edit in _with_other_value_in(shipped, local, edits):
+        if (_text(edit.before), _text(edit.after)) not in earlier_settings:
+            yield _place(edit), "the pipeline overwrites this local value"
+
+
+def _with_other_value_in(version: Tree, local: Tree, values: list[Difference]) -> list[Difference]:
+    """Return those of some local values that a version of the package does not share."""
+    by_file = defaultdict(list)
+    for difference in diff_trees(local, version) if values else ():
+        if difference.place.subject in _DATA and difference.change_type != "moved":
+            by_file[difference.place.file].append(difference.place)
+
+    def differs(file: str, resource: str, path: Path) -> bool:
+        in_resource = (place for place in by_file[file] if place.resource in ("", resource))
+        return any(covers_path(p.path, path) or covers_path(path, p.path) for p in in_resource)
+
+    return [value for value in values if differs(*_place(value))]
+
+
+def _earlier_settings(
+    edits: Iterable[Difference], configured: Tree, shipped: Tree
+) -> set[tuple[str, str]]:
+    """Return the old and the new value of each local setting that changed since the last render.
+
+    A heuristic: nothing records the earlier settings. But after `namespace: test` becomes `prod`
+    in the Kptfile, all resources that the setting governs still have the same old value. With only
+    one resource, that cannot be distinguished from a hand edit.
+    """
+    governed = defaultdict(set)
+    for output in _changed_values(configured, shipped, changed_paths(configured, shipped)):
+        governed[_text(output.before)].add((output.place.file, output.place.path))
+    fields, resources = defaultdict(set), defaultdict(set)
+    for edit in edits:
+        values = _text(edit.before), _text(edit.after)
+        fields[values].add((edit.place.file, edit.place.path))
+        resources[values].add(edit.place.resource)
+    return {
+        (old, new)
+        for old, new in fields
+        if len(resources[old, new]) > 1 and new in governed and governed[new] <= fields[old, new]
+    }
 
 
 def overwritten_protections(

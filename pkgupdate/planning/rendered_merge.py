@@ -15,6 +15,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import Final
 
 from pkgupdate.errors import PackageError
@@ -34,6 +35,7 @@ from pkgupdate.planning.render_losses import (
     lost_settings,
     overwritten_edits,
     overwritten_protections,
+    reset_hand_edits,
 )
 from pkgupdate.planning.rendered import renamed_identities
 from pkgupdate.planning.resource_merge import MergeSettings
@@ -41,6 +43,9 @@ from pkgupdate.planning.strategies import Strategy
 from pkgupdate.planning.trees import changed_tree
 
 _CHECK: Final = "render-differs"
+_KEEP_VALUE: Final = (
+    "To keep the value, set it in the function's config, or exclude the resource from that step."
+)
 
 
 @dataclass(slots=True)
@@ -129,12 +134,23 @@ def compare_with_fresh_render(
             yield MergeWarning(_CHECK, path, "", (), message)
     has_no_hand_edits = _SameData(original, local)
     edited = [change.path for change in last_run.changes if not has_no_hand_edits(change.path)]
+    as_shipped = partial(_rendered_as_shipped, rendered.unrendered.original, render)
     overwritten = [
+        *reset_hand_edits(rendered.unrendered, rendered.sides, result, as_shipped),
         *overwritten_edits(as_merged, result, edited),
         *overwritten_protections(rendered.unrendered.local, local, policy.protected),
-        *lost_settings(rendered.unrendered, rendered.sides, result, decided),
     ]
-    yield from (MergeWarning(_CHECK, *place, message) for place, message in overwritten)
+    for place, message in dict(overwritten).items():
+        yield MergeWarning(_CHECK, *place, message, _KEEP_VALUE)
+    for place, message in lost_settings(rendered.unrendered, rendered.sides, result, decided):
+        yield MergeWarning(_CHECK, *place, message)
+
+
+def _rendered_as_shipped(original: Tree, render: RenderSettings) -> Tree:
+    try:
+        return changed_tree(original, run_pipelines(original, render).changes)
+    except PackageError:  # a blueprint may need settings before it renders
+        return original
 
 
 class _SameData:

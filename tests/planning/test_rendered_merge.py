@@ -299,3 +299,42 @@ def test_a_local_setting_that_loses_its_effect_warns():
     upstream = files | {"a.yaml": config_map("a", size="tiny")}  # without the setter's comment
     local = files | {"Kptfile": kptfile(SETTERS | {"configMap": {"size": "large"}})}
     assert update(tree(files), tree(upstream), rendered(tree(local)))[1] == ["render-differs"]
+
+
+def with_desk(setting, *desks, **data):
+    """A package whose step sets an annotation, which its resources have with these values."""
+    files = {"Kptfile": kptfile(NOTES | {"configMap": {"desk": setting}})}
+    for name, desk in zip("abc", desks, strict=False):
+        files[f"{name}.yaml"] = config_map(name, {"annotations": {"desk": desk}}, **data)
+    return files
+
+
+@pytest.mark.parametrize(
+    ("local", "warnings"),
+    [
+        pytest.param(with_desk("front", "gold", "front"), 1, id="hand edit"),
+        pytest.param(with_desk("front", "gold", "gold"), 2, id="hand edits of all"),
+        pytest.param(with_desk("back", "gold", "back"), 1, id="hand edit of a local setting"),
+        pytest.param(with_desk("back", "gold", "silver"), 2, id="different hand edits"),
+        pytest.param(with_desk("front", "front", "front", "own"), 1, id="local resource"),
+        pytest.param(with_desk("back", "unset", "unset"), 0, id="never rendered"),
+        pytest.param(with_desk("back", "front", "unset"), 0, id="output of upstream's setting"),
+        pytest.param(with_desk("back", "side", "side"), 0, id="output of an earlier setting"),
+    ],
+)
+def test_only_a_hand_edit_that_the_old_pipeline_overwrites_warns(local, warnings):
+    original = with_desk("front", "unset", "unset")
+    upstream = original | {"new.yaml": config_map("new")}
+    assert update(tree(original), tree(upstream), tree(local))[1] == ["render-differs"] * warnings
+
+
+def test_a_hand_edit_that_upstream_adopts_does_not_warn():
+    versions = with_desk("front", "unset"), with_desk("gold", "unset"), with_desk("front", "gold")
+    assert update(*map(tree, versions))[1] == []
+
+
+def test_a_moved_file_that_was_never_rendered_has_no_hand_edit():
+    original = with_desk("front", "unset")
+    local = {"Kptfile": original["Kptfile"], "mine.yaml": original["a.yaml"]}
+    upstream = with_desk("front", "unset", town="new")
+    assert update(tree(original), tree(upstream), tree(local))[1] == []
