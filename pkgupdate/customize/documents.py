@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Set
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any, Final, NamedTuple
 
@@ -17,6 +17,7 @@ from pkgupdate.customize.fields import (
     selector_changes,
 )
 from pkgupdate.customize.namespace_fields import NamespaceMoves
+from pkgupdate.customize.shared_namespaces import OwnResources
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode, encode_like_previous
@@ -61,28 +62,26 @@ class Customizer:
     """Applies one set of rules. A document that several versions share is edited once.
 
     lists_images: find the images even if no rule renames any.
-    own_names: see `NamespaceMoves`.
+    own: see `NamespaceMoves`.
     """
 
     def __init__(
-        self, rules: Customization, *, lists_images: bool = False, own_names: Set[str] = frozenset()
+        self, rules: Customization, *, lists_images: bool = False, own: OwnResources | None = None
     ) -> None:
         self.rules = rules
-        self.moves = NamespaceMoves(rules.namespaces, rules.edition, own_names)
+        self.moves = NamespaceMoves(rules.namespaces, rules.edition, own or OwnResources())
         self._reads_images = lists_images or bool(rules.registries or rules.digests)
-        self._by_package: dict[frozenset[str], Customizer] = {}
+        self._by_package: dict[OwnResources, Customizer] = {}
         self._documents: dict[tuple[str, bool], Customized] = {}
         names = "|".join(map(re.escape, rules.namespaces))
         self._namespace_mention = re.compile(rf"(?:{names})(?![\w.-])")
         self._namespace_field = re.compile(rf"namespace[\"']?:\s*[\"']?(?:{names})")
 
-    def for_package(self, own_names: frozenset[str]) -> Customizer:
+    def for_package(self, own: OwnResources) -> Customizer:
         """Return a customizer for the versions of a package that have these resources."""
-        if own_names not in self._by_package:
-            self._by_package[own_names] = Customizer(
-                self.rules, lists_images=self._reads_images, own_names=own_names
-            )
-        return self._by_package[own_names]
+        if own not in self._by_package:
+            self._by_package[own] = Customizer(self.rules, lists_images=self._reads_images, own=own)
+        return self._by_package[own]
 
     def customize_file(self, path: str, content: bytes) -> tuple[bytes, dict[str, str]]:
         """Return a file's new content and its images. Raises DocumentError `edit-failed`."""

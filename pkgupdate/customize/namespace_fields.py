@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Set
+from collections.abc import Iterator, Mapping
 from typing import Any, Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.customize.fields import FieldChange
+from pkgupdate.customize.shared_namespaces import OwnResources
 from pkgupdate.field_paths import Path
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import evaluate_condition, find_fields, value_at_path
-from pkgupdate.references.index import Manifest, labels_at_path
+from pkgupdate.references.fields import evaluate_condition, find_fields
+from pkgupdate.references.index import labels_at_path
 from pkgupdate.settings.customization import EDITION
 from pkgupdate.util.regex import regex
 
@@ -26,12 +27,12 @@ _SELECTS_BUILT_RESOURCES: Final = ("Kustomization", "Component")
 class NamespaceMoves(NamedTuple):
     """The namespace rules, for one version of a package.
 
-    own_names: the `names_of` the package's resources in the shared namespaces that move.
+    own: what the package has in the shared namespaces that move.
     """
 
     moves: Mapping[str, str]
     edition: int = EDITION
-    own_names: Set[str] = frozenset()
+    own: OwnResources = OwnResources()
 
     @property
     def shared(self) -> set[str]:
@@ -76,15 +77,13 @@ class NamespaceMoves(NamedTuple):
     ) -> bool:
         """Return whether a field is about the package's own resources, and not the cluster's."""
         if "selector" in row:
-            labels = labels_at_path(resource, row["selector"])
-            return all(f"{key}={value}" in self.own_names for key, value in labels)
+            return self.own.has_selected(kind, labels_at_path(resource, row["selector"]))
         if row.get("selects"):
             return False
-        if path == ("metadata",) and kind == "RoleBinding":
-            # A binding must be beside its Role, as with extension-apiserver-authentication-reader.
-            is_to_role = value_at_path(resource, "roleRef.kind") == "Role"
-            return not is_to_role or value_at_path(resource, "roleRef.name") in self.own_names
         name = fields.get("name")
+        named_kind = kind if path == ("metadata",) else fields.get("kind")
+        if (str(named_kind), str(name)) in self.own.staying:
+            return False
         if (
             path[:1] == ("metadata",)
             or kind in _SELECTS_BUILT_RESOURCES
@@ -93,7 +92,7 @@ class NamespaceMoves(NamedTuple):
             return True
         # `system:serviceaccount:NAMESPACE:NAME`
         own_name = name.rpartition(":")[2] if row.get("pattern") else name
-        return own_name in self.own_names
+        return self.own.has_name(own_name)
 
     def _patch_changes(self, resource: Any, kind: str) -> Iterator[FieldChange]:
         for row in profiles.rows("customize", "inline_patch"):
@@ -104,20 +103,6 @@ class NamespaceMoves(NamedTuple):
 
     def _moved_in_patch(self, patch: str) -> str:
         return _IN_PATCH.sub(lambda field: field[1] + (self.moves.get(field[2]) or field[2]), patch)
-
-
-def names_of(resource: Manifest) -> Iterator[str]:
-    """Yield what a reference may call a resource: its name, its pods' account, and their labels."""
-    yield resource.name
-    if resource.holds_arbitrary_data:
-        return
-    selectable = [resource.data] if resource.kind == "Service" else []
-    for _, pod in find_fields(resource.data, "**") if "containers" in resource.text else ():
-        if value_at_path(pod, "spec.containers"):
-            selectable.append(pod)
-            yield str(value_at_path(pod, "spec.serviceAccountName") or "default")
-    for target in selectable:
-        yield from (f"{key}={value}" for key, value in labels_at_path(target, "metadata.labels"))
 
 
 def _patch_strings(holder: Any) -> Iterator[tuple[Any, Any]]:

@@ -8,16 +8,18 @@ from types import MappingProxyType
 from typing import Final, NamedTuple
 
 from pkgupdate.customize.documents import Customizer
-from pkgupdate.customize.namespace_fields import names_of
+from pkgupdate.customize.shared_namespaces import OwnResources, outside_target, own_resources
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.excerpts import abridge_manifest
-from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
 from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree, blob_id
+from pkgupdate.references.fields import value_at_path
+from pkgupdate.references.index import Manifest
 from pkgupdate.settings.customization import Customization
 from pkgupdate.settings.policy_file import is_policy_file
 
@@ -81,24 +83,42 @@ class CustomizedTree:
                 if identity and identity.is_named:
                     yield identity
 
+    def separated_from_targets(self) -> Iterator[tuple[Manifest, str]]:
+        """Yield the resources that leave a shared namespace without something that they need."""
+        shared = self._customizer.moves.shared
+        if not shared:
+            return
+        resources = self._in_shared_namespaces
+        is_set_by_kustomization = any(
+            str(value_at_path(r.data, "namespace")) in shared
+            for r in resources
+            if is_kustomization(r.file)
+        )
+        for resource in resources:
+            stays = (resource.kind, resource.name) in self._own.staying
+            moves = not stays if resource.namespace else is_set_by_kustomization
+            if moves and (target := outside_target(resource, self._own)):
+                yield resource, target.description
+
     @cached_property
-    def _own_names(self) -> frozenset[str]:
-        """The `names_of` the resources that this version has in the shared namespaces that move."""
+    def _in_shared_namespaces(self) -> list[Manifest]:
         namespaces = {"", *self._customizer.moves.shared}  # a kustomization may set the namespace
-        names: set[str] = set()
+        resources: list[Manifest] = []
         for path in filter(self.is_manifest, self.source.entries):
             text = abridge_manifest(decode(self.source.read(path)) or "")
-            for resource in split_manifests(path, text):
-                if resource.namespace in namespaces:
-                    names.update(names_of(resource))
-        return frozenset(names)
+            resources += (r for r in split_manifests(path, text) if r.namespace in namespaces)
+        return resources
+
+    @cached_property
+    def _own(self) -> OwnResources:
+        return own_resources(self._in_shared_namespaces)
 
     def _file(self, path: str) -> _File:
         if path not in self._files:
             before = self.source.read(path)
             customizer = self._other_rules.get(path, self._customizer)
             if customizer.moves.shared:
-                customizer = customizer.for_package(self._own_names)
+                customizer = customizer.for_package(self._own)
             self._files[path] = _File(before, *customizer.customize_file(path, before))
         return self._files[path]
 

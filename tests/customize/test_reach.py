@@ -73,7 +73,7 @@ def test_the_default_account_follows_the_pods_that_use_it():
     binding = reader("gauge").replace("coredns", "default")
     pods = deployment("gauge", "a", "kube-system")
     assert "kube-system" not in customized(
-        Customization({"kube-system": "gauges"}), binding, pods=pods
+        Customization({"kube-system": "gauges"}), binding, pods=pods, role=resource("Role", "")
     )
 
 

@@ -13,6 +13,7 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.customize.documents import Customizer
+from pkgupdate.customize.shared_namespaces import may_stay
 from pkgupdate.customize.trees import CustomizedTree, moved_identity, with_real_ids
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.merge_comment import MERGE_MARK, read_merge_comment
@@ -75,6 +76,8 @@ class CustomizedSides:
         """Report what the update adds and no rule could customise."""
         reported = {(warning.check, warning.file) for warning in merged.warnings}
         warnings = list(stale_namespace_warnings(merged.changes, self.rules.namespaces))
+        if self.changed:
+            warnings += separation_warnings(self.upstream, self.rules.namespaces, self.original)
         if self.rules.registries:
             warnings += self._unmirrored_images(merged.changes)
             warnings += unreached_image_warnings(merged.changes, self.rules)
@@ -108,7 +111,7 @@ class CustomizedSides:
                 wanted = self.rules.namespaces.get(fetched_namespace)
                 identity = None if wanted is None else document_identity(part)
                 stays_by_rule = (
-                    identity and identity.kind == "RoleBinding" and identity.namespace in shared
+                    identity and may_stay(identity.kind) and identity.namespace in shared
                 )
                 if identity and identity.namespace != wanted and not stays_by_rule:
                     exceptions.append(f"{identity.kind} {identity.name} in `{identity.namespace}`")
@@ -215,6 +218,24 @@ def stale_namespace_warnings(
             yield MergeWarning("stale-namespace", path, resource, (), message, hint)
 
 
+def separation_warnings(
+    tree: CustomizedTree, moves: Mapping[str, str], before: CustomizedTree
+) -> Iterator[MergeWarning]:
+    """Report resources that leave a shared namespace, but may serve something that stays in it.
+
+    before: an earlier version, or the same with earlier rules. Its cases are not reported again.
+    """
+    separated = list(tree.separated_from_targets())
+    known = {(r.id, what) for r, what in before.separated_from_targets()} if separated else set()
+    for resource, what in separated:
+        if (resource.id, what) not in known:
+            identity = str(moved_identity(Identity(*resource.key), moves))
+            namespace = f"`{resource.namespace}`" if resource.namespace else "a shared namespace"
+            message = f"leaves {namespace}, but {what}, which the package does not have"
+            hint = "If that stays behind, move this resource back; later updates keep it there."
+            yield MergeWarning("stale-namespace", resource.file, identity, (), message, hint)
+
+
 def _namespace_mentions(file: FileState | None, names: set[str]) -> Counter[tuple[str, str]]:
     """Count how often each resource of a file mentions each of these namespaces."""
     mentions: Counter[tuple[str, str]] = Counter()
@@ -223,8 +244,8 @@ def _namespace_mentions(file: FileState | None, names: set[str]) -> Counter[tupl
         identity = document_identity(part)
         if identity is None or identity.kind == "CustomResourceDefinition":
             continue
-        if identity.kind == "RoleBinding" and identity.namespace in names:
-            continue  # the rule left it beside a Role of the cluster
+        if may_stay(identity.kind) and identity.namespace in names:
+            continue  # the rule left it beside something of the cluster
         for (name, _), count in count_namespace_mentions(part.text).items():
             if name in names:
                 mentions[str(identity), name] += count

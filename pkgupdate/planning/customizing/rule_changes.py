@@ -18,7 +18,11 @@ from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, rules_en
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.package_merge import check_result, merge_trees
 from pkgupdate.package.tree import Tree, read_file_state
-from pkgupdate.planning.customizing.customized import mirror_notes, stale_namespace_warnings
+from pkgupdate.planning.customizing.customized import (
+    mirror_notes,
+    separation_warnings,
+    stale_namespace_warnings,
+)
 from pkgupdate.planning.customizing.package_rules import PackageRules
 from pkgupdate.planning.trees import changed_paths, changed_tree
 from pkgupdate.settings.customization import Customization
@@ -80,6 +84,7 @@ def apply_rule_change(
     manifests = filter(moved_local.is_manifest, sorted(result.entries)) if moves else ()
     whole_files = [FileChange(path, None, read_file_state(result, path)) for path in manifests]
     own += stale_namespace_warnings(whole_files, moves)
+    own += separation_warnings(new, wanted.namespaces, old)
     undecided = [d for d in merge.decisions if d.kind is Kind.COLLISION and d.is_whole]
     notes += mirror_notes(images & _mirrored_images(new))
     return RuleChange(changes, undecided, warnings + apply_warning_rules(own, policy), notes)
