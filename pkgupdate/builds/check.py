@@ -5,13 +5,14 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from functools import cached_property
+from functools import cache, cached_property
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
 from pkgupdate.builds.findings import BuildReport, Findings
 from pkgupdate.builds.inputs import BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildOutput, BuildSkipped
+from pkgupdate.builds.local_patches import local_patch_targets
 from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.resources import (
     Layers,
@@ -265,7 +266,8 @@ class _BuildCheck:
         before, after = comparison.before.built, comparison.after.built
         # Only the output shows a privilege that a JSON patch or a newly listed file adds.
         yield from new_privileges(before, after, lambda: after)
-        yield from undeployed_resources(comparison)
+        patch_targets = cache(lambda: local_patch_targets(target.before, self._update))
+        yield from undeployed_resources(comparison, patch_targets)
         if self._is_strict:
             yield from structural_changes_of_build(comparison)
 

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import NamedTuple
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison
+from pkgupdate.builds.local_patches import selects
 from pkgupdate.builds.resources import match_previous_resources
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.warnings import MergeWarning
@@ -16,8 +17,13 @@ from pkgupdate.references.index import Manifest
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 
 
-def undeployed_resources(build: BuildComparison) -> Iterator[MergeWarning]:
-    """Report a build that becomes empty, and locally edited resources that leave a build."""
+def undeployed_resources(
+    build: BuildComparison, patch_targets: Callable[[], Sequence[Any]]
+) -> Iterator[MergeWarning]:
+    """Report a build that becomes empty, and locally changed resources that leave a build.
+
+    patch_targets: returns the targets of the build's local patches.
+    """
     if build.before.built and not build.after.built:
         yield review_finding(ReasonName.UNDEPLOYED, f"the build of {build.name} is now empty")
     for old in _removed_resources(build):
@@ -27,6 +33,12 @@ def undeployed_resources(build: BuildComparison) -> Iterator[MergeWarning]:
         original = match_previous_resources(build.unedited(local.file), [local]).get(local)
         if original is None or original.data != local.data:
             message = f"it was changed locally, and the build of {build.name} no longer has it"
+            yield review_finding(ReasonName.UNDEPLOYED, message, local.file, local.id)
+            continue
+        # A patch may use the name from before or after a prefix.
+        versions = (local, build.before.bases.find_source_resource(old) or local, old)
+        if any(selects(target, version) for target in patch_targets() for version in versions):
+            message = f"a local patch changes it, and the build of {build.name} no longer has it"
             yield review_finding(ReasonName.UNDEPLOYED, message, local.file, local.id)
 
 

@@ -62,3 +62,29 @@ def test_an_overlay_also_holds_a_version_that_upstream_sets_in_its_kustomization
     upstream = {"kustomization.yaml": pinned("web.yaml", "v1.1.0"), "web.yaml": renamed}
     site.prepare(original, upstream, {"prod/kustomization.yaml": pinned("../base", "v1.0.0")})
     assert ("held-image", "Pod/web") in reasons(site)
+
+
+def patched(target):
+    return f"patches: [{{target: {target}, patch: '- {{op: add, path: /data/k, value: z}}'}}]\n"
+
+
+@pytest.mark.parametrize(
+    ("shipped", "local", "needs_review"),
+    [
+        ("", patched("{kind: ConfigMap}"), True),
+        ("", patched("{name: b}") + "namePrefix: prod-\n", True),
+        ("", patched("{labelSelector: '!tier'}"), True),
+        ("", patched("{labelSelector: tier=web}"), False),
+        ("", patched("{name: a}"), False),
+        ("", "namespace: prod\n", False),
+        (patched("{name: b}"), "", False),
+    ],
+)
+def test_a_locally_patched_resource_that_leaves_the_build_needs_a_review(
+    site, shipped, local, needs_review
+):
+    files = {"a.yaml": config_map("a", x="1"), "b.yaml": config_map("b", x="1")}
+    files["kustomization.yaml"] = f"resources: [a.yaml, b.yaml]\n{shipped}"
+    overlay = {"prod/kustomization.yaml": f"resources: [../base]\n{local}"}
+    site.prepare(files, listing("a.yaml"), overlay)
+    assert reasons(site) == [("undeployed", "ConfigMap/b")] * needs_review

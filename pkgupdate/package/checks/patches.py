@@ -52,9 +52,13 @@ def is_patch(manifest: Manifest, index: ReferenceIndex) -> bool:
 
 
 def _target_selects(target: Any, manifest: Manifest) -> bool:
-    """Match a patch target. Of regular expressions, only `.*` and `|` are understood."""
     if value_at_path(target, "labelSelector") or value_at_path(target, "annotationSelector"):
         return False  # transformers may add what they select, so only a build knows
+    return target_names(target, manifest)
+
+
+def target_names(target: Any, manifest: Manifest) -> bool:
+    """Match a target's kind and name. Of regular expressions, only `.*` and `|` are understood."""
     for key, value in (("kind", manifest.kind), ("name", manifest.name)):
         expression = str(value_at_path(target, key) or "*")
         globs = expression.replace(".*", "*").split("|")
