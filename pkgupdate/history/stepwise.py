@@ -44,6 +44,7 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan, plan_in_checkout, plan_tree, plan_update
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update import UpdateResult, write_update
+from pkgupdate.planning.versions.locks import version_of_locked_commit
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import (
     Item,
@@ -57,6 +58,7 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.repository import path_in_repository
 from pkgupdate.verdict.notes import NamedNote
+from pkgupdate.verdict.versions import version_of
 
 if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
@@ -106,6 +108,7 @@ class Walk:
     """The steps of a dry run that would be commits."""
     _replay: StepReplay = field(init=False)
     """The function replay of the current step."""
+    _from_version: str = field(init=False, default="")
 
     @property
     def has_commits(self) -> bool:
@@ -116,6 +119,7 @@ class Walk:
         """Merge the steps, and return whether the target was reached. Errors keep earlier steps."""
         steps = self.route.steps
         made = 0
+        self._from_version = self._version_before_steps()
         if not (self.state.staged or self.dry_run):
             begin_walk(self.root)
             git = Git(work_tree_root(self.root))
@@ -161,6 +165,22 @@ class Walk:
         if not self.dry_run:
             save_walk_progress(self.root, None)
         return True
+
+    def _version_before_steps(self) -> str:
+        """Return the release that the package is at; empty if that is unknown.
+
+        The first step cannot say, since its merge base may be a skipped commit. A walk that
+        stopped between two releases counts from the one at which it began.
+        """
+        if self.options.original:
+            return ""
+        lock = read_package_kptfile(self.root).require_lock()
+        upstream = self.repositories.open(lock.repo)
+        version = version_of_locked_commit(upstream, lock, self.route.target)
+        if version or version_of(lock.ref):
+            return version or lock.ref
+        began = lock._replace(ref=self.state.since, commit=self.state.since)
+        return version_of_locked_commit(upstream, began, self.route.target) if began.commit else ""
 
     def _outcome_of_merged_step(self, plan: Plan) -> StepOutcome:
         has_run = self._replay.all_functions_ran if self._replay.is_recorded else plan.is_rendered
@@ -238,6 +258,7 @@ class Walk:
         )
         packages = tuple(
             start._replace(
+                from_version=self._from_version or start.from_version,
                 to_ref=end.to_ref,
                 to_commit=end.to_commit,
                 to_version=end.to_version,

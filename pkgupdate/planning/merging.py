@@ -88,14 +88,12 @@ class PackageMerger:
         plan.decisions += merged.decisions
         plan.warnings += merged.warnings
         self._check_untracked_files(plan, sides.local, trees, merged, settings.policy)
+        # `sides.local` is a view of the workspace, so it must be read before the changes arrive.
+        plan.upstream_settings = settings_from_upstream(sides, merged.decisions)
         self._workspace.add_changes(plan.directory, merged.changes)
         if rules.applied or rules.wanted:
             record_rules(self._workspace, plan.directory, rules.wanted)
         self._note_filtered_changes(plan)
-        if not plan.directory:  # a subpackage's settings do not apply to this run
-            plan.upstream_settings = settings_from_upstream(
-                sides.original, sides.local, merged.decisions
-            )
 
     def _merge_settings(self, directory: str) -> MergeSettings:
         return MergeSettings(

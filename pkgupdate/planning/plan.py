@@ -235,6 +235,7 @@ def plan_tree(
         plan.changes = workspace.changes()
         collect_after(sum(len(change.after.content) for change in plan.changes if change.after))
         _withhold_policy_changes(plan, tree, has_policy=options.has_policy)
+        _remove_dropped_waivers(plan, tree)
         _store_remembered_rules(plan, tree)
         if plan.changes:
             _check_changes(plan, workspace, tree, options)
@@ -269,6 +270,7 @@ def _check_changes(plan: Plan, workspace: Workspace, local: Tree, options: Updat
         from pkgupdate.planning.policy.protected_positions import displaced_protection_notes
 
         plan.notes += displaced_protection_notes(options.policy.protected, plan.changes)
+    # A subpackage's settings do not apply to this run.
     from_upstream = plan.packages[0].upstream_settings
     if from_upstream.waives_itself:
         plan.verdict_rules = plan.verdict_rules.without_waivers_of(ReasonName.UPSTREAM_POLICY)
@@ -370,6 +372,29 @@ def _withhold_policy_changes(plan: Plan, local: Tree, *, has_policy: bool) -> No
                 d for d in package.decisions if path_in(package.directory, d.file) not in paths
             ]
         plan.packages[0].decisions += withheld
+
+
+def _remove_dropped_waivers(plan: Plan, local: Tree) -> None:
+    """Remove the waivers that upstream no longer ships, after the guard that would keep them."""
+    if not any(package.upstream_settings.dropped for package in plan.packages):
+        return
+    from pkgupdate.settings.customization_edit import without_settings
+
+    workspace = Workspace(local)
+    workspace.add_changes("", plan.changes)
+    for package in plan.packages:
+        settings = package.upstream_settings
+        path = path_in(package.directory, settings.path)
+        is_accepted = plan.verdict_rules.waives(ReasonName.UPSTREAM_POLICY, file=path)
+        if not settings.dropped or path not in workspace:
+            continue
+        if is_accepted and not settings.waives_itself:
+            continue
+        workspace.rewrite_file(path, without_settings(workspace.read(path), path, settings.dropped))
+        keys = ", ".join(dict.fromkeys(key for key, _ in settings.dropped))
+        text = f"removed the waivers ({keys}) from {path} that upstream no longer has"
+        plan.notes.append(NamedNote(Note.UPSTREAM_WAIVERS_REMOVED, printable(text)))
+    plan.changes = workspace.changes()
 
 
 def _store_remembered_rules(plan: Plan, local: Tree) -> None:

@@ -11,7 +11,7 @@ from pkgupdate.merge.warnings import HINTS
 from pkgupdate.profiles import Row
 from pkgupdate.settings.field_reader import FieldReader
 from pkgupdate.settings.table import did_you_mean
-from pkgupdate.verdict.reasons import WAIVABLE
+from pkgupdate.verdict.reasons import NOT_WAIVABLE, WAIVABLE
 
 FINDINGS: Final = (
     "conflict-markers",
@@ -39,13 +39,18 @@ def read_warning_rule(reader: FieldReader, node: Node) -> WarningRule:
     fields = {"check": "*", "resource": "*"} | reader.plain_fields(
         node, ("check", "resource", "then")
     )
+    if remedy := NOT_WAIVABLE.get(str(fields["check"])):
+        message = f"the reason `{fields['check']}` cannot be waived"
+        raise reader.error("policy-shape", message, node, hint=remedy)
     checks = ("*", *HINTS, *FINDINGS, *WAIVABLE)
     # A reason for a review never stops an update.
     is_reason = fields["check"] in WAIVABLE
     actions = ("ignore", "warn") if is_reason else ("ignore", "warn", "fail")
-    for key, allowed in (("check", checks), ("then", actions)):
+    any_check = "use the name that a report shows for a warning or for a reason of its verdict"
+    any_action = f"use one of {', '.join(actions)}"
+    for key, allowed, advice in (("check", checks, any_check), ("then", actions, any_action)):
         if fields.get(key) not in allowed:
-            hint = did_you_mean(str(fields.get(key)), allowed) or f"use one of {', '.join(allowed)}"
+            hint = did_you_mean(str(fields.get(key)), allowed) or advice
             raise reader.error(
                 "policy-shape", f"this entry of warnings needs a valid `{key}`", node, hint=hint
             )

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import detect_encoding, encode
 from pkgupdate.document.nodes import Mapping
-from pkgupdate.document.values import NULL, Value, from_plain
+from pkgupdate.document.nodes import Sequence as SequenceNode
+from pkgupdate.document.values import NULL, Value, from_plain, to_plain
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, InsertEntry, SetValue
 from pkgupdate.settings.customization import Customization
@@ -46,4 +48,22 @@ def without_keys(content: bytes, name: str, keys: Iterable[str]) -> bytes:
     if not isinstance(root, Mapping):
         return content
     edits = [DeleteEntry(root, root.index(key)) for key in keys if root.index(key) >= 0]
+    return encode(apply_edits(document, edits), detect_encoding(content))
+
+
+def without_settings(content: bytes, name: str, settings: Sequence[tuple[str, Any]]) -> bytes:
+    """Return a policy file without some settings, each a key with its value or a list entry."""
+    document = Document(settings_text(content, name), name=name)
+    root = document.root
+    assert isinstance(root, Mapping)
+    edits: list[Edit] = []
+    for key in dict.fromkeys(key for key, _ in settings if root.index(key) >= 0):
+        node = root.get(key)
+        if isinstance(node, SequenceNode):
+            items = enumerate(to_plain(node.data))
+            positions = [index for index, item in items if (key, item) in settings]
+            if len(positions) < len(node.entries):
+                edits += (DeleteEntry(node, index) for index in positions)
+                continue
+        edits.append(DeleteEntry(root, root.index(key)))
     return encode(apply_edits(document, edits), detect_encoding(content))

@@ -32,6 +32,16 @@ def lenient_settings(content: bytes, name: str) -> list[tuple[str, Any]]:
     return settings
 
 
+def is_waiver(key: str, value: Any) -> bool:
+    """Return whether one of the `lenient_settings` can only spare reviews.
+
+    Others, such as `range` or `customize`, say what the package is, so removing them is not safe.
+    """
+    if key in ("warnings", "rules"):
+        return isinstance(value, dict) and value.get("then") not in ("fail", "ask")
+    return key in BY_KEY and BY_KEY[key].strictest is not None
+
+
 def _is_stricter(key: str, value: Any) -> bool:
     if key in (*HARMLESS_KEYS, *_MORE_CHECKS):
         return True

@@ -71,6 +71,7 @@ class Note(Enum):
     PROTECTION_DISPLACED = "protection-displaced", ReasonName.NOT_CHECKED
     PROTECTION_ADDED = "protection-added", _INFORMATION
     UPSTREAM_SETTINGS_LEFT_OUT = "upstream-settings-left-out", _INFORMATION
+    UPSTREAM_WAIVERS_REMOVED = "upstream-waivers-removed", ReasonName.UPSTREAM_POLICY
 
     # Functions and builds
     RENDERED = "rendered", _INFORMATION

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from enum import StrEnum
 from typing import Final
 
@@ -32,13 +33,17 @@ class ReasonName(StrEnum):
     OTHER_COMMITS = "other-commits"
 
 
-_NOT_WAIVABLE: Final = (
-    ReasonName.COLLISION,  # a protection or a policy rule decides it instead
-    ReasonName.WARNING,  # ignored by the name of its check
-    ReasonName.ERROR,
-    ReasonName.OTHER_COMMITS,  # no package's policy can vouch for them
-)
-WAIVABLE: Final = tuple(name.value for name in ReasonName if name not in _NOT_WAIVABLE)
+NOT_WAIVABLE: Final[Mapping[str, str]] = {
+    ReasonName.COLLISION: (
+        "decide it in advance with a `protect` entry, a `rules` entry or a `customize` rule"
+    ),
+    ReasonName.WARNING: "give the name that the report shows for it, as in `check: removed-api`",
+    ReasonName.ERROR: "fix its cause; `pkgupdate explain CODE` describes each error",
+    # No package's policy can vouch for them.
+    ReasonName.OTHER_COMMITS: "run the bot on a commit that the base branch has",
+}
+"""The reasons that a policy cannot waive, and what to do instead."""
+WAIVABLE: Final = tuple(name.value for name in ReasonName if name not in NOT_WAIVABLE)
 """The names that a policy's `warnings` list can waive."""
 
 

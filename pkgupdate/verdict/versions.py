@@ -65,7 +65,13 @@ def describe_minor_step(step: VersionStep) -> str:
     old, new = version_of(step.old), version_of(step.new)
     if not (old and new and _are_comparable(old, new)):
         return f"{_short(step.old)} and {_short(step.new)} cannot be compared as versions"
-    return "" if old.numbers[:2] == new.numbers[:2] else f"{step.old} → {step.new}"
+    is_patch = old.numbers[:2] == new.numbers[:2] and not any(map(_precedes_minor, (old, new)))
+    return "" if is_patch or old.tag == new.tag else f"{step.old} → {step.new}"
+
+
+def _precedes_minor(version: Version) -> bool:
+    """Between `v1.5.0-alpha.1` and `v1.5.0`, any part of the minor release may still arrive."""
+    return version.is_candidate and not any(version.numbers[2:])
 
 
 def _are_comparable(old: Version, new: Version) -> bool:

@@ -7,8 +7,10 @@ from pathlib import Path
 import pytest
 
 from pkgupdate import profiles
+from pkgupdate.errors import PolicyError
+from pkgupdate.settings.policy_file import parse_policy
 from pkgupdate.verdict.notes import NamedNote, Note
-from pkgupdate.verdict.reasons import ReasonName
+from pkgupdate.verdict.reasons import NOT_WAIVABLE, ReasonName
 from pkgupdate.verdict.tool_files import steered_by
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
@@ -223,3 +225,51 @@ def test_a_resource_that_becomes_invalid_yaml_warns(fork):
     start(fork)
     fork.release({"a.yaml": config_map(a="[1")}, "v1.0.1")
     assert [warning["check"] for warning in report(fork)["warnings"]] == ["broken-file"]
+
+
+@pytest.mark.parametrize("new_policy", [None, POLICY, "not: [yaml\n"])
+def test_waivers_that_upstream_drops_do_not_become_the_teams(fork, new_policy):
+    own = "- {check: moved-tag, then: ignore}\n"
+    shipped = POLICY + "prereleases: true\nverdict: standard\n" + WAIVER
+    start(fork, ONE | {"pkgupdate.yaml": shipped}, edits={"pkgupdate.yaml": shipped + own})
+    fork.release({"pkgupdate.yaml": new_policy}, "v1.0.1")
+    assert "upstream-policy" in fork.ok("update", "p@latest")
+    fork.edit({})
+    assert fork.read("pkgupdate.yaml") == POLICY + "prereleases: true\nwarnings:\n" + own
+    fork.release(TWO, "v2.0.0")
+    assert names(fork) == ["major-version"]
+
+
+def test_waivers_that_the_team_accepted_outlive_upstreams_file(fork):
+    accepted = POLICY + WAIVER + "- {check: upstream-policy, then: ignore}\n"
+    start(fork, ONE | {"pkgupdate.yaml": POLICY + WAIVER}, edits={"pkgupdate.yaml": accepted})
+    fork.release({"pkgupdate.yaml": None}, "v1.0.1")
+    fork.ok("update", "p@latest")
+    assert fork.read("pkgupdate.yaml") == accepted
+
+
+@pytest.mark.parametrize(
+    ("before_stop", "at_stop", "target", "expected"),
+    [
+        (["v1.0.1"], ["v1.0.2"], "v1.0.3", []),
+        ([], [], "v1.0.1", []),
+        (["v1.0.1"], ["v2.0.0"], "v2.0.1", ["major-version"]),
+    ],
+)
+def test_a_continued_walk_counts_from_the_release_that_the_package_had(
+    fork, before_stop, at_stop, target, expected
+):
+    start(fork, edits={"a.yaml": config_map(a=9)})
+    fork.release({"one.txt": "1"}, *before_stop)
+    fork.release(TWO, *at_stop)
+    fork.release({"two.txt": "2"}, target)
+    assert "walk-stopped" in fork.run("update", f"p@{target}", "--walk", "--on-conflict=fail").err
+    verdict = json.loads(fork.ok("update", "p", "--skip", "--format=json"))["verdict"]
+    assert [reason["name"] for reason in verdict["reasons"]] == expected
+
+
+@pytest.mark.parametrize("name", sorted(NOT_WAIVABLE))
+def test_a_reason_that_cannot_be_waived_says_what_to_do_instead(name):
+    with pytest.raises(PolicyError, match=f"`{name}` cannot be waived") as raised:
+        parse_policy(POLICY + f"warnings: [{{check: {name}, then: ignore}}]\n", "pkgupdate.yaml")
+    assert raised.value.hint == NOT_WAIVABLE[name]
