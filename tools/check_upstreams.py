@@ -57,7 +57,9 @@ def problems(row: KnownUpstream, clone: Path) -> Iterator[str]:
     """Yield what the clone contradicts, or does not confirm."""
     names = {tag: tag for tag in git(clone, "tag").split()}
     versions = versions_with_tag_prefix(names, row.tags.removesuffix("v"))
-    releases = [v for v in versions if not v.is_prerelease and v.tag == row.tags + v.number]
+    versions = [v for v in versions if not v.is_candidate and v.tag == row.tags + v.number]
+    # Every tag of the MySQL operator has a suffix, as in `9.1.0-2.2.2`.
+    releases = [v for v in versions if not v.is_prerelease] or versions
     if not releases:
         yield f"no release is tagged {row.tags}VERSION"
         return
@@ -65,8 +67,10 @@ def problems(row: KnownUpstream, clone: Path) -> Iterator[str]:
     tags = [release.tag for release in sample]
     words = [row.chart.rpartition("/")[0]] if row.chart else []
     if row.assets:
-        words += [asset.rpartition("}")[2] for asset in row.assets]
+        words += [asset.rpartition("}")[2].lstrip("/") for asset in row.assets]
         words += [*row.images, *(resource.partition("/")[2] for resource in row.resources)]
+        former = (p for p in row.paths if not git(clone, "rev-list", "-1", "--all", "--", p))
+        yield from (f"no {path}" for path in former)
     else:
         files, paths, newest = {}, set(row.paths), {}
         for release in sample:

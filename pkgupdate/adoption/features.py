@@ -103,6 +103,11 @@ def resource_keys_in(content: bytes) -> set[Key]:
     return set(filter(all, map(kind_and_name, split_documents(content))))
 
 
+def resource_keys_in_text(text: str) -> set[Key]:
+    """Return the kinds and names of the resources in a decoded file."""
+    return resource_keys_in(text.encode("utf-8", "surrogateescape"))
+
+
 def deployed_resource_keys(content: bytes) -> set[Key]:
     """Leave out function configs, which unrelated kpt packages have in common."""
     from pkgupdate.package.model.local_config import says_local_config

@@ -4,15 +4,22 @@ from __future__ import annotations
 
 import posixpath
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Set
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set
+from typing import Final
 
+from pkgupdate import profiles
+from pkgupdate.adoption.features import resource_keys_in_text
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION, Source
 from pkgupdate.adoption.proposals import Evidence, Proposal
 from pkgupdate.adoption.well_known import Recognition, RenderedChart, recognize, rendered_chart
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.kustomization import Kustomization
 from pkgupdate.package.model.manifests import split_manifests
-from pkgupdate.package.model.sources import ancestors
+from pkgupdate.package.model.sources import ancestors, is_below
+from pkgupdate.references.image_fields import container_images
+from pkgupdate.util.regex import regex
+
+_ACCOUNT: Final = regex(r"serviceAccount(?:Name)?: *[\"']?([\w.-]+)")
 
 
 def patch_files(paths: Iterable[str], read: Callable[[str], str]) -> set[str]:
@@ -29,18 +36,95 @@ def known_copies(
     manifests: Set[str], read: Callable[[str], str], packages: Collection[str]
 ) -> Iterator[Proposal]:
     """Yield a proposal for each add-on. packages: the folders that follow an upstream already."""
-    by_folder = _recognize_by_folder(manifests, read)
-    for folder, recognitions in by_folder.items():
+    undeployed = set(profiles.names("upstreams", "undeployed_folder"))
+    manifests = {path for path in manifests if undeployed.isdisjoint(path.split("/"))}
+    layout = _Layout(manifests, read)
+    by_folder = _join_parts(_recognize_by_folder(manifests, read), layout)
+    for folder, add_ons in by_folder.items():
+        recognitions = [copy for add_on in add_ons for copy in _separate_copies(add_on, read)]
         has_others_below = any(folder in ancestors(other) for other in by_folder)
         for recognition in recognitions:
             is_shared = len(recognitions) > 1
             names_file = is_shared or has_others_below or not folder or folder in packages
+            names_file = names_file or _is_one_file_among_others(recognition, folder, layout)
             path = posixpath.commonpath(list(recognition.files)) if names_file else folder
             if proposal := _proposal(path, recognition, read):
                 if is_shared:
-                    doubt = "the folder holds several add-ons; first give each its own folder"
+                    doubt = "the folder holds several copies; first give each its own folder"
                     proposal = proposal._replace(doubts=(*proposal.doubts, doubt))
                 yield proposal
+
+
+def _separate_copies(recognition: Recognition, read: Callable[[str], str]) -> list[Recognition]:
+    """Files such as `calico-3.26.yaml` and `calico-3.28.yaml` each hold the whole add-on."""
+    if len(recognition.files) == 1 or len(recognition.resources) == 1:
+        return [recognition]
+    copies = [each for path in sorted(recognition.files) for each in recognize({path: read(path)})]
+    whole = [copy for copy in copies if copy.resources == recognition.resources]
+    return whole if len(whole) == len(recognition.files) else [recognition]
+
+
+class _Layout:
+    """Answers questions about the manifests around a copy."""
+
+    def __init__(self, manifests: Set[str], read: Callable[[str], str]) -> None:
+        self._manifests, self._read = manifests, read
+
+    def below(self, *folders: str) -> set[str]:
+        return {path for path in self._manifests for folder in folders if is_below(path, folder)}
+
+    def has_workload(self, paths: Iterable[str]) -> bool:
+        return any(container_images([self._read(path)]) for path in paths)
+
+    def has_account_of(self, recognition: Recognition, paths: Iterable[str]) -> bool:
+        """Return whether some files define a ServiceAccount that the add-on runs as."""
+        used = {name for path in recognition.files for name in _ACCOUNT.findall(self._read(path))}
+        return any(not used.isdisjoint(self.names("ServiceAccount", [path])) for path in paths)
+
+    def names(self, kind: str, paths: Iterable[str]) -> set[str]:
+        texts = (text for text in map(self._read, paths) if kind in text)
+        keys = (key for text in texts for key in resource_keys_in_text(text))
+        return {name for own_kind, name in keys if own_kind == kind}
+
+
+def _is_one_file_among_others(recognition: Recognition, folder: str, layout: _Layout) -> bool:
+    """`adopt FOLDER` would search upstream for the team's own workloads too, and fail."""
+    if len(recognition.files) > 1:
+        return False
+    others = layout.below(folder) - recognition.files
+    return layout.has_workload(others) and not layout.has_account_of(recognition, others)
+
+
+def _join_parts(
+    by_folder: Mapping[str, list[Recognition]], layout: _Layout
+) -> dict[str, list[Recognition]]:
+    """Widen a copy to the folder around `crds`, `rbac` and `operator`, if it holds nothing else."""
+    joined = dict(by_folder)
+    parents = {posixpath.dirname(folder) for folder in by_folder} - {"", *by_folder}
+    for parent in sorted(parents, reverse=True):
+        folders = [folder for folder in joined if is_below(folder, parent)]
+        first, *rest = (recognition for folder in folders for recognition in joined[folder])
+        inside = layout.below(*folders)
+        outside = layout.below(parent) - inside
+        if rest:
+            is_split = _are_parts_of_one_copy([first, *rest])
+        else:
+            is_split = not layout.names("ClusterRole", inside) and any(
+                first.upstream.name in role for role in layout.names("ClusterRole", outside)
+            )
+        if is_split and not layout.has_workload(outside):
+            for folder in folders:
+                del joined[folder]
+            for part in rest:
+                first.add(part)
+            joined[parent] = [first]
+    return joined
+
+
+def _are_parts_of_one_copy(parts: Sequence[Recognition]) -> bool:
+    """A trace that occurs twice means two installations, such as one for each cluster."""
+    traces = [trace for part in parts for trace in (*part.resources, *part.images)]
+    return len({part.upstream.name for part in parts}) == 1 and len(traces) == len(set(traces))
 
 
 def _recognize_by_folder(
@@ -75,8 +159,13 @@ def _proposal(path: str, recognition: Recognition, read: Callable[[str], str]) -
         )
         return Proposal(path, _chart_source(upstream.chart, chart), evidence, files, (doubt,))
     first, *variants = upstream.addresses(recognition.version or UNKNOWN_VERSION)
-    source = Source("download" if upstream.assets else "repository", first)
-    doubts = () if recognition.is_sure else ("only the image fits; the manifests may be your own",)
+    source = Source(
+        "download" if upstream.is_download(recognition.version) else "repository", first
+    )
+    doubts: tuple[str, ...] = ()
+    if not recognition.is_sure:
+        doubts += ("only the image fits; the manifests may be your own",)
+    doubts += (upstream.note,) if upstream.note else ()
     return Proposal(path, source, evidence, files, doubts, bool(variants and recognition.version))
 
 

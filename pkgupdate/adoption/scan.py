@@ -1,6 +1,7 @@
 """Heuristic: find untracked manifests, and their upstream.
 
-An address that the repository itself names wins over a well-known add-on's traces.
+An address that the repository ties to a file wins over a well-known add-on's traces. Any other
+address comes after those, and counts only if the content supports it.
 The scan only reads local files. `adopt` then verifies each proposal against the content.
 """
 
@@ -13,7 +14,6 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from itertools import pairwise, takewhile
 from typing import Final, NamedTuple
 
-from pkgupdate import profiles
 from pkgupdate.adoption.clones import copies_from_clones
 from pkgupdate.adoption.features import is_manifest
 from pkgupdate.adoption.known_copies import known_copies, patch_files
@@ -25,12 +25,20 @@ from pkgupdate.adoption.mentions import (
 )
 from pkgupdate.adoption.proposals import Evidence, Proposal
 from pkgupdate.adoption.scripts import Command, read_commands
+from pkgupdate.adoption.support import (
+    file_name,
+    is_contradicted,
+    is_supported_namesake,
+    names_file,
+    supporting_files,
+)
 from pkgupdate.adoption.vendir import vendir_sources
 from pkgupdate.adoption.well_known import rendered_chart
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.files import join_path
+from pkgupdate.references.image_fields import container_images
 from pkgupdate.util.lines import is_blank_or_comment, plain_lines
 
 _SCRIPT: Final = re.compile(r"(?i)(?:gnu)?makefile.*|.*\.(?:mk|sh|bash)|justfile|taskfile\.ya?ml")
@@ -41,6 +49,7 @@ _COPYING: Final = re.compile(
 )
 _RESOURCE: Final = re.compile(r"(?m)^kind: *[\"']?(?!Kustomization|Component|Config\b)\w")
 _CHART_RELEASE: Final = re.compile(r"(?m)^kind: *[\"']?(?:HelmChart|HelmRelease|Application)\b")
+_DOWNLOADING: Final = re.compile(r"\b(?:curl|wget)\b(?!.*kubectl)")
 
 
 class ScanResult(NamedTuple):
@@ -92,22 +101,30 @@ class Scan:
     def run(self) -> ScanResult:
         """Ask each kind of evidence in turn, the most reliable first, about what is left."""
         proposals: list[Proposal] = []
-        left = set(self._manifests)
+        unclaimed = set(self._manifests)
         for find in (
             self._from_vendir,
             self._from_scripts,
             self._from_headers,
             self._from_readmes,
-            self._from_commits,
             self._from_content,
+            self._from_commits,
+            self._from_links,
         ):
-            candidates = [p for p in find(left) if not left.isdisjoint(self._covered_by(p))]
+            candidates = [p for p in find(unclaimed) if unclaimed & self._covered_by(p)]
             for proposal in _join_paths_of_one_repository(candidates):
-                if proposal.path not in self._packages:
+                # A script may name two sources for one file, and a link may be tied already.
+                is_repeated = any(
+                    (earlier.path, earlier.files) == (proposal.path, proposal.files)
+                    or (find == self._from_links and earlier.evidence == proposal.evidence)
+                    for earlier in proposals
+                )
+                if proposal.path not in self._packages and not is_repeated:
                     proposals.append(self._with_chart_version(proposal))
             for proposal in proposals:
-                # The patches beside a download are the team's own, so they need no upstream.
-                left -= self._below[self._component_of(proposal)]
+                unclaimed -= self._below[proposal.path]
+        # The patches beside a download are the team's own, so they need no upstream.
+        left = unclaimed.difference(*(self._below[self._component_of(p)] for p in proposals))
         unknown = {posixpath.dirname(path) for path in left} - set(self._packages)
         outermost = [f for f in unknown if unknown.isdisjoint(ancestors(f))]
         proposals.sort(key=lambda proposal: proposal.path)
@@ -122,8 +139,19 @@ class Scan:
         return charts
 
     def _from_content(self, left: Set[str]) -> Iterator[Proposal]:
-        manifests = left - patch_files(self._paths, self._read)
-        return known_copies(manifests, self._read, self._packages)
+        """Recognize claimed files too: the rest of their add-on is no second copy."""
+        manifests = self._manifests - patch_files(self._paths, self._read)
+        for copy in known_copies(manifests, self._read, self._packages):
+            if copy.files <= left:
+                yield copy
+            elif container_images(map(self._read, copy.files & left)):
+                # Only a part, such as Rook's toolbox, has an address of its own.
+                rest = manifests & left & self._below[copy.path]
+                others = known_copies(rest, self._read, self._packages)
+                yield from (other for other in others if other.files <= copy.files)
+
+    def _texts(self, paths: Iterable[str]) -> dict[str, str]:
+        return {path: self._read(path) for path in paths}
 
     def _covered_by(self, proposal: Proposal) -> Set[str]:
         return proposal.files or self._below[proposal.path]
@@ -162,32 +190,53 @@ class Scan:
             if _README.fullmatch(posixpath.basename(path)):
                 yield from self._from_text(path)
 
-    def _from_text(self, path: str) -> list[Proposal]:
-        """Propose the sources whose files are known; else those that can only mean the folder."""
+    def _from_text(self, path: str) -> Iterator[Proposal]:
+        """Propose the sources that a script or README ties to files."""
         folder, commands = posixpath.dirname(path), self._commands[path]
-        with_files, for_folder = list(self._from_clones(path)), []
-        charts = self._chart_repositories | self._chart_dependencies(folder)
-        for index, command in enumerate(commands):
-            for source in sources_in(command, charts):
-                source = self._with_local_values(source, folder)
-                evidence = (Evidence(f"{path}:{command.line}", source.address),)
-                files = self._files_written(folder, source, commands[index:])
-                files = files or self._files_rendered_from(folder, source)
-                if files:
-                    with_files.append(Proposal(_common_path(files), source, evidence, files))
-                elif folder and self._may_be_source_of(folder, source, command):
-                    for_folder.append(Proposal(folder, source, evidence))
-        if with_files:
-            return with_files
-        return [p for p in for_folder if p.source.kind != "repository"][:1] or for_folder[:1]
+        yield from self._from_clones(path)
+        namesakes: dict[str, list[Proposal]] = defaultdict(list)
+        for index, source, evidence in self._sources_in_text(path):
+            files = self._files_written(folder, source, commands[index:])
+            files = files or self._files_rendered_from(folder, source)
+            if files:
+                yield Proposal(_common_path(files), source, (evidence,), files)
+            elif file := self._namesake(folder, source):
+                proposal = Proposal(file, source, (evidence,), frozenset([file]))
+                namesakes[posixpath.dirname(source.address)].append(proposal)
+        for proposals in namesakes.values():
+            # One file that is shown to be a copy vouches for the `rbac.yaml` from the same folder.
+            if any(is_supported_namesake(p.source, p.path, self._read(p.path)) for p in proposals):
+                yield from proposals
 
-    def _may_be_source_of(self, folder: str, source: Source, command: Command) -> bool:
-        if not _describes_folder(source, command, folder):
-            return False
-        if source.kind != "chart" or "template" in command.text:
-            return True
-        # Beside `helm install cert-manager`, a folder mostly holds the team's own ClusterIssuer.
-        return bool(rendered_chart(map(self._read, self._below[folder]), None))
+    def _sources_in_text(self, path: str) -> Iterator[tuple[int, Source, Evidence]]:
+        """Yield each source with the index of its command."""
+        folder = posixpath.dirname(path)
+        charts = self._chart_repositories | self._chart_dependencies(folder)
+        for index, command in enumerate(self._commands[path]):
+            for source in sources_in(command, charts):
+                evidence = Evidence(f"{path}:{command.line}", source.address)
+                yield index, self._with_local_values(source, folder), evidence
+
+    def _from_links(self, left: Set[str]) -> Iterator[Proposal]:
+        """Propose the addresses that are tied to no file, for the files that support them."""
+        free = set(left)
+        for path in sorted(self._commands, key=lambda path: -path.count("/")):
+            folder = posixpath.dirname(path)
+            if not folder or free.isdisjoint(self._below[folder]):
+                continue
+            # A path says more than a whole repository does.
+            links = sorted(self._sources_in_text(path), key=lambda s: s[1].kind == "repository")
+            for index, source, evidence in links:
+                command = self._commands[path][index]
+                if files := self._supporting(source, command, free & self._below[folder]):
+                    copy = posixpath.commonpath([posixpath.dirname(file) for file in files])
+                    free -= self._below[copy]
+                    yield Proposal(copy, source, (evidence,), files)
+
+    def _supporting(self, source: Source, command: Command, paths: Set[str]) -> frozenset[str]:
+        if source.kind == "repository" and not _COPYING.search(command.text):
+            return frozenset()  # a link to a program's home says nothing about its manifests
+        return supporting_files(source, self._texts(paths))
 
     def _from_clones(self, path: str) -> Iterator[Proposal]:
         folder = posixpath.dirname(path)
@@ -207,8 +256,10 @@ class Scan:
         if source.kind == "repository":
             return frozenset()
         first, *rest = commands
-        download = posixpath.basename(source.address.partition("?")[0].partition("@")[0])
-        outputs = _outputs(first) or ({download} if is_manifest(download) else set())
+        download = file_name(source)
+        outputs = _outputs(first)
+        if not outputs and is_manifest(download) and _DOWNLOADING.search(first.text):
+            outputs = {download}
         for command in rest:
             written = _outputs(command)
             if written and not outputs.isdisjoint(set(command.words) - written):
@@ -216,10 +267,17 @@ class Scan:
         files: set[str] = set()
         for output in outputs:
             files |= self._manifests_at(folder, output)
-        if not files and is_manifest(download):  # it was moved by hand, or in a way unknown here
-            namesakes = [p for p in self._below[folder] if posixpath.basename(p) == download]
-            files.update(namesakes if len(namesakes) == 1 else ())
+        if len(files) == 1 and is_contradicted(source, self._read(min(files))):
+            return frozenset()
         return frozenset(files)
+
+    def _namesake(self, folder: str, source: Source) -> str:
+        """Find a linked file that was saved or moved by hand; empty if there is none."""
+        name = file_name(source)
+        paths = [path for path in self._below[folder] if posixpath.basename(path) == name]
+        paths = [path for path in paths if posixpath.dirname(path) == folder] or paths
+        is_one = len(paths) == 1 and not is_contradicted(source, self._read(paths[0]))
+        return paths[0] if is_one else ""
 
     def _chart_dependencies(self, folder: str) -> dict[str, str]:
         """Read a Chart.yaml that only pins a chart's version, so that Renovate can raise it."""
@@ -283,10 +341,19 @@ class Scan:
             for command in read_commands("\n".join(header)):
                 sources = sources_in(command, self._chart_repositories)
                 source = next((s for s in sources if s.kind != "repository"), None)
-                if source and not _installs_chart(self._read(path), source):
+                if source and self._is_source_in_header(source, command, path):
                     evidence = Evidence(f"{path}:{command.line}", source.address)
                     yield Proposal(path, source, (evidence,), frozenset([path]))
                     break
+
+    def _is_source_in_header(self, source: Source, command: Command, path: str) -> bool:
+        """A header also links to documentation, and says what to install first."""
+        text = self._read(path)
+        if _CHART_RELEASE.search(text) and not is_manifest(source.address):
+            return False  # a HelmRelease is no copy of its chart
+        if names_file(source) and "kubectl" not in command.text:
+            return not is_contradicted(source, text)
+        return bool(supporting_files(source, {path: text}))
 
     def _from_commits(self, left: Set[str]) -> Iterator[Proposal]:
         added: dict[tuple[str, str], set[str]] = defaultdict(set)
@@ -296,7 +363,7 @@ class Scan:
             path = _common_path(files)
             for command in read_commands(message) if path else ():
                 sources = sources_in(command, self._chart_repositories)
-                source = next((s for s in sources if _describes_folder(s, command, path)), None)
+                source = next((s for s in sources if self._supporting(s, command, files)), None)
                 if source:
                     evidence = Evidence(f"commit {commit[:12]}", source.address)
                     yield Proposal(path, source, (evidence,), frozenset(files))
@@ -306,29 +373,6 @@ class Scan:
 def _chart_folders(paths: Sequence[str]) -> set[str]:
     charts = {posixpath.dirname(path) for path in paths if path.endswith("/Chart.yaml")}
     return charts & {path.partition("/templates/")[0] for path in paths}
-
-
-def _installs_chart(text: str, source: Source) -> bool:
-    """A HelmRelease's header often links to its chart, of which it is no copy."""
-    is_chart = not is_manifest(source.address) or source.address.endswith("/Chart.yaml")
-    return is_chart and bool(_CHART_RELEASE.search(text))
-
-
-def _describes_folder(source: Source, command: Command, path: str) -> bool:
-    """Return whether a source is about a path, and not a prerequisite or further reading.
-
-    READMEs link to many projects, so the address must share a word with the path.
-    """
-    if source.kind == "repository" and not _COPYING.search(command.text):
-        return False  # a link to a program's home says nothing about who wrote the manifests
-    is_rendered = source.kind == "chart" and "template" in command.words
-    return is_rendered or not _words(source.address).isdisjoint(_words(path))
-
-
-def _words(text: str) -> set[str]:
-    """Return the words of an address or path that could name a product."""
-    words = re.findall(r"[a-z][a-z0-9]{2,}", text.lower())
-    return set(words).difference(profiles.names("file_references", "common_word"))
 
 
 def _outputs(command: Command) -> set[str]:

@@ -13,7 +13,7 @@ from functools import cache
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
-from pkgupdate.adoption.features import resource_keys_in
+from pkgupdate.adoption.features import resource_keys_in_text
 from pkgupdate.references.image_fields import container_images, tagged_images
 from pkgupdate.sources.addresses import VERSION
 from pkgupdate.upstream.versions import higher_version
@@ -39,17 +39,36 @@ class KnownUpstream(NamedTuple):
     chart: str = ""
     rendered: str = ""
     rendered_before: str = ""
+    unique: bool = False
+    note: str = ""
+    assets_since: str = ""
 
     def has_image(self, image: str) -> bool:
         """Return whether an image is the add-on's. Some mirrors join a name's parts with `-`."""
         flat = f"-{image.replace('/', '-')}"
-        return any(flat.endswith(f"-{own.replace('/', '-')}") for own in self.images)
+        return flat.endswith(_flat_endings(tuple(self.images)))
+
+    def is_download(self, version: str) -> bool:
+        """Return whether a release's manifests are downloads, and no files of the repository."""
+        since = self.assets_since
+        return bool(self.assets) and not (since and higher_version(version, since) == since)
 
     def addresses(self, version: str) -> list[str]:
         """Return what to adopt from: the repository, or each variant of a release's download."""
+        if not self.is_download(version):
+            return [f"{self.source}.git"]
         release = f"{self.source}/releases/download/{self.tags}{version}"
-        downloads = [f"{release}/{asset.replace(VERSION, version)}" for asset in self.assets]
-        return downloads or [f"{self.source}.git"]
+        return [
+            f"{asset}@{version}"
+            if "://" in asset
+            else f"{release}/{asset.replace(VERSION, version)}"
+            for asset in self.assets
+        ]
+
+
+@cache
+def _flat_endings(images: tuple[str, ...]) -> tuple[str, ...]:
+    return tuple(f"-{image.replace('/', '-')}" for image in images)
 
 
 @dataclass(slots=True)
@@ -71,7 +90,8 @@ class Recognition:
     def is_sure(self) -> bool:
         """Whether two traces agree, or a CRD has the add-on's own API group."""
         has_crd = any(resource.startswith(_CRD) for resource in self.resources)
-        return has_crd or len(self.resources) + bool(self.images) >= 2
+        needed = 1 if self.upstream.unique else 2
+        return has_crd or len(self.resources) + bool(self.images) >= needed
 
     @property
     def version(self) -> str:
@@ -84,6 +104,14 @@ class Recognition:
         last = self.upstream.rendered_before
         is_later = last and self.version and higher_version(self.version, last) != last
         return "" if is_later else self.upstream.rendered
+
+    def add(self, part: Recognition) -> None:
+        """Add the traces in another part of the same copy."""
+        self.files |= part.files
+        self.images |= part.images
+        self.resources |= part.resources
+        self.namesakes |= part.namesakes
+        self.versions |= part.versions
 
     def describe(self) -> str:
         """Name the add-on and a trace of each kind."""
@@ -110,26 +138,38 @@ def recognize(texts: Mapping[str, str]) -> list[Recognition]:
     """
     traces = {upstream.name: Recognition(upstream) for upstream in known_upstreams()}
     for path, text in texts.items():
-        keys = resource_keys_in(text.encode("utf-8", "surrogateescape"))
+        keys = resource_keys_in_text(text)
         resources, images = {"/".join(key) for key in keys}, container_images([text])
         for recognition in traces.values():
             _add_traces(recognition, path, resources, images)
     found = [each for each in traces.values() if each.is_sure or each.namesakes]
     for recognition in found:
         recognition.versions = _versions(recognition, [texts[path] for path in recognition.files])
-    bundled = {name for each in found for name in each.upstream.includes}
-    return [each for each in found if each.upstream.name not in bundled]
+    return [each for each in found if not any(_bundles(other, each) for other in found)]
+
+
+def _bundles(outer: Recognition, inner: Recognition) -> bool:
+    """`calico.yaml` is complete in one file, so a `kube-flannel.yml` beside it is another copy."""
+    is_apart = len(outer.files) == 1 and outer.files.isdisjoint(inner.files)
+    return inner.upstream.name in outer.upstream.includes and not is_apart
 
 
 def _add_traces(recognition: Recognition, path: str, resources: set[str], images: set[str]) -> None:
     upstream = recognition.upstream
     own_resources = resources.intersection(upstream.resources)
     own_images = set(filter(upstream.has_image, images))
+    if not own_resources and not own_images:
+        return
     workloads = {each for each in resources if each.startswith(_WORKLOADS)}
     if not images:  # a workload without an image is a patch
         own_resources -= workloads
     namesakes = {each for each in workloads if own_images and upstream.name in each}
-    if workloads and not namesakes and workloads.isdisjoint(own_resources):
+    if own_images and workloads and not namesakes and not own_resources:
+        # The workload was renamed, but its ServiceAccount or ClusterRole was not.
+        typical = {resource.partition("/")[2] for resource in upstream.resources}
+        namesakes = {each for each in resources if each.partition("/")[2] in typical}
+    is_related = any(upstream.name in each or each in own_resources for each in workloads)
+    if workloads and not is_related:
         # The file installs another program, as OpenEBS's does beside the snapshot CRDs.
         own_resources = {each for each in own_resources if not each.startswith(_CRD)}
     if own_resources or namesakes:

@@ -16,6 +16,20 @@ RAW = "https://raw.githubusercontent.com/acme/shop"
 RELEASE = "https://github.com/acme/shop/releases/download"
 CHARTS = "https://charts.example.com"
 WEB = resource("web")
+OPERATOR = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: a
+spec:
+  containers:
+  - image: acme/shop:v1
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: a
+"""
 RENDERED = f"# Source: shop/templates/web.yaml\n{WEB}  helm.sh/chart: shop-2.1.0\n"
 
 
@@ -142,13 +156,68 @@ CASES = {
     ),
     "readme": (
         {"shop/README.md": "Don't edit [it](https://github.com/acme/shop/tree/v1/deploy).\n"},
-        {"shop/a.yaml": WEB},
+        {"shop/a.yaml": OPERATOR},
         ["shop https://github.com/acme/shop/tree/v1/deploy"],
     ),
     "readme names the repository": (
         {"shop/README.md": "Copied from https://github.com/acme/shop\n"},
-        {"shop/a.yaml": WEB},
+        {"shop/a.yaml": OPERATOR},
         ["shop https://github.com/acme/shop.git"],
+    ),
+    "link that only the folder's name supports": (
+        {"shop/README.md": f"kubectl apply -f {RAW}/v1/shop.yaml\nhelm template a acme/shop\n"},
+        {"shop/a.yaml": WEB},
+        [],
+    ),
+    "source code of the team's application": (
+        {"shop/README.md": "git clone https://github.com/acme/shop\n"},
+        {"shop/a.yaml": OPERATOR.replace("ClusterRole", "Service")},
+        [],
+    ),
+    "link to the operator of the program in the folder": (
+        {"shop/README.md": f"kubectl apply -f {RAW}-operator/v1/crds.yaml\n"},
+        {"shop/a.yaml": OPERATOR},
+        [],
+    ),
+    "link that a subfolder supports": (
+        {"apps/README.md": f"See {RAW}/v1/install.yaml\n"},
+        {"apps/one/a.yaml": OPERATOR, "apps/own/a.yaml": WEB},
+        [f"apps/one {RAW}/v1/install.yaml"],
+    ),
+    "namesake of a linked file": (
+        {"shop/README.md": f"kubectl apply -f {RAW}/v1/basket.yaml\n"},
+        {"shop/basket.yaml": WEB},
+        [f"shop/basket.yaml {RAW}/v1/basket.yaml"],
+    ),
+    "namesake with a common name": (
+        {"shop/README.md": f"kubectl apply -f {RAW}/v1/ingress.yaml\n"},
+        {"shop/ingress.yaml": WEB},
+        [],
+    ),
+    "common name beside a copy from the same folder": (
+        {"shop/README.md": f"{RAW}/v1/deploy/rbac.yaml\n{RAW}/v1/deploy/basket.yaml\n"},
+        {"shop/rbac.yaml": WEB, "shop/basket.yaml": WEB},
+        ["shop https://github.com/acme/shop.git/deploy@v1"],
+    ),
+    "address of the file itself": (
+        {"shop/README.md": "kubectl apply -f https://h.test/we/cluster/main/shop/basket.yaml\n"},
+        {"shop/basket.yaml": WEB},
+        [],
+    ),
+    "header says what to install first": (
+        {},
+        {"a.yaml": f"# kubectl apply -f {RELEASE}/v1/shop.yaml\n{WEB}"},
+        [],
+    ),
+    "header links to a chart's values": (
+        {},
+        {"a.yaml": f"# {RAW}/v1/chart/values.yaml\n{WEB}"},
+        [],
+    ),
+    "two sources for one file": (
+        {"shop/get.sh": f"curl {RAW}/v1/a.yaml > a.yaml\ncurl {RAW}/v2/a.yaml > a.yaml\n"},
+        {"shop/a.yaml": WEB},
+        [f"shop/a.yaml {RAW}/v1/a.yaml"],
     ),
     "kustomize address": (
         {"shop/get.sh": "kustomize build github.com/acme/shop//base?ref=v1 > a.yaml\n"},
@@ -193,7 +262,8 @@ def test_scan_proposes_the_named_upstream(fork, case, encode):
 
 
 def test_the_commit_that_added_a_folder_is_evidence(fork):
-    write(fork, {"shop/a.yaml": WEB, "shop/b.yaml": WEB}, f"Add the shop\n\nFrom {RAW}/v1/all.yaml")
+    copy = {"shop/a.yaml": OPERATOR, "shop/b.yaml": WEB}
+    write(fork, copy, f"Add the shop\n\nFrom {RAW}/v1/all.yaml")
     write(fork, {"own/a.yaml": WEB}, f"Add our own\n\nLike {RAW}/v1/all.yaml")
     text = fork.ok("adopt", "--scan")
     assert f"next: pkgupdate adopt shop {RAW}/v1/all.yaml\n" in text

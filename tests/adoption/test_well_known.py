@@ -49,18 +49,22 @@ def known(fork, monkeypatch):
 
 @pytest.mark.parametrize("row", known_upstreams(), ids=lambda row: row.name)
 def test_each_row_is_recognized_under_any_mirror(row):
-    assert bool(row.paths) != bool(row.assets)
+    assert bool(row.paths) != bool(row.assets) or row.assets_since
     assert set(row.includes) <= {other.name for other in known_upstreams()}
     mirrored = [f"mirror.example/{name}" for name in row.images]
     flattened = [f"mirror.example/copy-{name.replace('/', '-')}" for name in row.images]
     for image in [f"{name}:v1.2.3" for name in mirrored + flattened] or [""]:
         keys = row.resources[:1] if image else row.resources
-        (found,) = recognize({key: manifest(key, image) for key in keys})
+        (found,) = recognize({key: manifest(key, image or "alpine") for key in keys})
         assert (found.upstream, found.is_sure, found.version) == (row, True, image[-5:])
 
 
 SPEAKER = manifest("DaemonSet/speaker", "quay.io/metallb/speaker:v0.14.9")
 METRICS = manifest("Deployment/metrics-server", "m.io/metrics-server:v0.7.1")
+OWN = manifest("Deployment/own", "acme/own:v1")
+CALICO = manifest("DaemonSet/calico-node", "calico/node:v3.26.0")
+POOLS = manifest("CustomResourceDefinition/ipaddresspools.metallb.io")
+INSTALLER = "https://raw.githubusercontent.com/metallb/metallb/v0.9.5/manifests/metallb.yaml"
 CERT_MANAGER = ("cert-manager", "cert-manager-webhook", "cert-manager-cainjector")
 CASES = {
     "copy": ({"lb/a.yaml": SPEAKER}, [f"lb {METALLB}"]),
@@ -91,6 +95,68 @@ CASES = {
         {"lb/a.yaml": f"# https://raw.githubusercontent.com/my/fork/v1/a.yaml\n{SPEAKER}"},
         ["lb/a.yaml https://raw.githubusercontent.com/my/fork/v1/a.yaml"],
     ),
+    "own file with the name of the linked installer": (
+        {
+            "lb/README.md": f"kubectl apply -f {INSTALLER}\n",
+            "lb/metallb.yaml": manifest("IPAddressPool/own"),
+        },
+        [],
+    ),
+    "link to another add-on": (
+        {"lb/README.md": "https://h.test/basket.yaml\n", "lb/basket.yaml": SPEAKER},
+        [f"lb {METALLB}"],
+    ),
+    "copy below a README that is about another file": (
+        {
+            "x/README.md": "curl -O https://h.test/a.yaml\n",
+            "x/a.yaml": resource("own"),
+            "x/lb/b.yaml": SPEAKER,
+        },
+        ["x/a.yaml https://h.test/a.yaml", f"x/lb {METALLB}"],
+    ),
+    "one file among own workloads": (
+        {"all/a.yaml": SPEAKER, "all/b.yaml": OWN},
+        [f"all/a.yaml {METALLB}"],
+    ),
+    "workload with its ServiceAccount in another file": (
+        {
+            "lb/a.yaml": f"{SPEAKER}  serviceAccountName: speaker\n",
+            "lb/b.yaml": manifest("ServiceAccount/speaker"),
+            "lb/c.yaml": OWN,
+        },
+        [f"lb {METALLB}"],
+    ),
+    "parts in sibling folders": (
+        {"lb/crds/a.yaml": POOLS, "lb/pods/a.yaml": SPEAKER},
+        [f"lb {METALLB}"],
+    ),
+    "RBAC in a sibling folder": (
+        {"lb/rbac/a.yaml": manifest("ClusterRole/metallb"), "lb/pods/a.yaml": SPEAKER},
+        [f"lb {METALLB}"],
+    ),
+    "one copy for each cluster": (
+        {"lb/east/a.yaml": SPEAKER, "lb/west/a.yaml": SPEAKER},
+        [f"lb/east {METALLB}", f"lb/west {METALLB}"],
+    ),
+    "two copies in one folder": (
+        {f"lb/{name}.yaml": f"{POOLS}---\n{SPEAKER}" for name in "ab"},
+        [f"lb/a.yaml {METALLB}", f"lb/b.yaml {METALLB}"],
+    ),
+    "add-on beside a file that can bundle it": (
+        {
+            "cni/a.yaml": CALICO,
+            "cni/b.yaml": manifest("DaemonSet/kube-flannel-ds", "coreos/flannel"),
+        },
+        [
+            "cni/a.yaml https://github.com/projectcalico/calico.git",
+            "cni/b.yaml https://github.com/flannel-io/flannel.git",
+        ],
+    ),
+    "release from before the downloads": (
+        {"m/a.yaml": METRICS.replace("0.7.1", "0.3.1")},
+        ["m https://github.com/kubernetes-sigs/metrics-server.git"],
+    ),
+    "test data": ({"testdata/lb/a.yaml": SPEAKER}, []),
     "bundle": (
         {
             "mon/a.yaml": manifest("Prometheus/k8s"),
