@@ -44,6 +44,7 @@ from pkgupdate.planning.tracking.selected_files import (
 )
 from pkgupdate.planning.tracking.views import local_view
 from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.versions.locks import abandoned_family_note
 from pkgupdate.planning.versions.version_range import newer_in_range
 from pkgupdate.report.as_json import API_VERSION, error_json
 from pkgupdate.report.display import Style, count, fit_table, unstyled
@@ -96,6 +97,7 @@ class PackageStatus:
     range: the setting that limits `newest`, if it was consulted.
     pending_files: the files that the KRM function skipped when it advanced the lock.
     locked_commit: the commit that the lock means; kpt may lock a tag object or a branch name.
+    family_note: says that upstream's releases went on under another tag prefix.
     """
 
     root: Path
@@ -110,6 +112,7 @@ class PackageStatus:
     range: str | None = None
     pending_files: Sequence[str] = ()
     locked_commit: str = ""
+    family_note: str = ""
 
     @property
     def upstream_section(self) -> UpstreamSection | None:
@@ -289,6 +292,9 @@ class _StatusCollector:
                 status.commits_behind = _commits_to_release_path(upstream, lock, status.newest)
             if status.is_fixed and not status.commits_behind and _is_unversioned_tag(status.newest):
                 status.newest = status.commits_behind = None
+            elif status.is_fixed and not status.commits_behind:
+                directory = normalize_directory(follows.directory)
+                status.family_note = abandoned_family_note(upstream, directory, status.newest)
             if self._local:
                 locked.cache_commits([lock.commit], normalize_directory(lock.directory))
         except PkgUpdateError as e:
@@ -482,6 +488,8 @@ def _detail_lines(status: PackageStatus, style: Style, verbose: bool) -> Iterato
         )
     if status.pending_files:
         yield style(_describe_pending_files(status), "warning")
+    if status.family_note:
+        yield style(status.family_note, "warning")
     if status.error:
         yield style(error_line(status), "error")
     if verbose:
@@ -522,6 +530,8 @@ def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
         if old == new:
             old, new = (f"{old} ({c[:_COMMIT]})" for c in (lock.commit, newest.commit))
         yield f"{style('Update', 'title')} {name} {printable(f'{old} → {new}')} ({commits})"
+    elif status.family_note:
+        yield f"{name}: {status.family_note}"
     elif lock and newest is None and status.stores_base:
         yield f"{name} is at {printable(lock.ref)}; its source lists no comparable versions"
     elif lock and (newest is None or _is_unversioned_tag(newest)):

@@ -56,7 +56,8 @@ def check_package(root: Path) -> None:
             hint=f"did you mean: {', '.join(near[:MAX_LISTED])}?"
             if near
             else _submodule_hint(root)
-            or f"track copied manifests with: pkgupdate adopt {quote(str(root))} REPO.git/PATH\n"
+            or f"find copied manifests with: pkgupdate adopt --scan {quote(str(root))}\n"
+            f"track them with: pkgupdate adopt {quote(str(root))} REPO.git/PATH\n"
             "or fetch a package with: pkgupdate get REPO.git/DIRECTORY@REF",
         )
 

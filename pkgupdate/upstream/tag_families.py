@@ -1,7 +1,8 @@
-"""Heuristic: find the tag family of a package that is at no tag, if its directory names none.
+"""Heuristic: find the tag family of a package that is at no tag, and the successor of a family.
 
 ingress-nginx tags `controller-v1.9.4` and `helm-chart-4.8.3`. Its manifests are in `deploy/static`,
-and only their image, `controller:v1.9.4`, shows which of the two families releases them.
+and only their image, `controller:v1.9.4`, shows which of the two families releases them. For a
+well-known add-on, `profiles/upstreams.toml` names the family.
 """
 
 from __future__ import annotations
@@ -9,8 +10,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Set
 from typing import Final, Protocol
 
+from pkgupdate import profiles
 from pkgupdate.upstream.objects import TreeEntry
 from pkgupdate.upstream.refs import Refs, package_versions
+from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.versions import Version, compare_versions, parse_version
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.regex import regex
@@ -25,7 +28,10 @@ _MAX_READ: Final = 100
 class _Repository(Protocol):
     """The methods of `Upstream` that finding a family needs."""
 
+    @property
+    def repo(self) -> str: ...
     def refs(self) -> Refs: ...
+    def newest_commit(self, among: Iterable[str]) -> str: ...
     def cache_commits(self, commits: Iterable[str], directory: str) -> None: ...
     def cache_history(self, commits: Iterable[str]) -> None: ...
     def tree(self, commit: str, directory: str) -> Mapping[str, TreeEntry]: ...
@@ -63,12 +69,50 @@ def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> 
     usual, others = package_versions(refs, directory, ""), _prefixed_versions(refs)
     if not others or (usual and usual[0].family):
         return ""
+    known = _known_families(upstream.repo, directory)
+    if tag := _tag_of_only_family([version for version in others if version.family in known]):
+        return tag
     upstream.cache_commits([commit], directory)
     entries = upstream.tree(commit, directory).values()
     files = [e for e in entries if e.kind in ("file", "exec") and e.path.endswith(YAML_SUFFIXES)]
     numbers = image_versions(upstream.read_one(file.oid) for file in files[:_MAX_READ])
     named = tag_named_by_images(refs, directory, numbers)
     return named if named or usual else _only_family_in_history(upstream, commit, others)
+
+
+def successor_tag(upstream: _Repository, tag: str, directory: str) -> str:
+    """Return the newest release of a family that took over after `tag`; empty if none did.
+
+    The Kubernetes Dashboard went from `v2.7.0` to `kubernetes-dashboard-7.0.0`. A successor starts
+    after the old family's last release, and with a higher number. Raises UpstreamError.
+    """
+    refs, last = upstream.refs(), parse_version(tag)
+    if last is None or last.is_date or tag not in refs.tags:
+        return ""
+    own = [v for v in package_versions(refs, directory, tag) if not v.is_prerelease]
+    usual = package_versions(refs, directory, "")
+    # In a catalog, each directory has its own family, and none continues another.
+    is_in_catalog = bool(last.family and usual and usual[0].family == last.family)
+    if own[-1:] != [last] or is_in_catalog:
+        return ""
+    others = (v for v in (*_prefixed_versions(refs), *usual) if v.family != last.family)
+    first_tags = {version.family: version.tag for version in others if not version.is_date}
+    for _, other_tag in sorted(first_tags.items()):
+        releases = [v for v in package_versions(refs, directory, other_tag) if not v.is_prerelease]
+        if releases and compare_versions(releases[0], last) > 0:
+            old, new = refs.tags[tag], refs.tags[releases[0].tag]
+            if old != new and upstream.newest_commit([old, new]) == new:
+                return releases[-1].tag
+    return ""
+
+
+def _known_families(repo: str, directory: str) -> set[str]:
+    """Return the families of the well-known add-ons that a path of a repository may be."""
+    rows = [row for row in profiles.rows("upstreams", "upstream") if same_repo(row["source"], repo)]
+    if len(rows) > 1:  # as in kubernetes/autoscaler, where each has its own top folder
+        top = directory.strip("/").partition("/")[0]
+        rows = [row for row in rows if any(p.split("/")[0] == top for p in row.get("paths", ()))]
+    return {row.get("tags", "v").removesuffix("v") for row in rows}
 
 
 def _only_family_in_history(upstream: _Repository, commit: str, versions: Iterable[Version]) -> str:

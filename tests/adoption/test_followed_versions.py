@@ -111,6 +111,40 @@ def test_latest_moves_a_package_from_its_branch_to_prefixed_releases(fork, optio
     assert annotations()["version"] == "server-v1.1.0"
 
 
+def test_copy_older_than_all_tags_follows_the_family_of_its_known_add_on(fork, monkeypatch):
+    fork.release({"a.yaml": app("0.26.1")})
+    fork.release({"a.yaml": app("v1.0.0", mode="b")}, "controller-v1.0.0", "ingress-nginx-2.0.0")
+    fork.release({"a.yaml": app("nightly", mode="c")})
+    fork.edit({"a.yaml": app("0.26.1")})
+    repo = "https://github.com/kubernetes/ingress-nginx.git"
+    monkeypatch.setenv("GIT_CONFIG_COUNT", "1")
+    monkeypatch.setenv("GIT_CONFIG_KEY_0", f"url.file://{fork.upstream}.insteadOf")
+    monkeypatch.setenv("GIT_CONFIG_VALUE_0", repo)
+    assert "follows the branch" not in fork.ok("adopt", "p", f"{repo}/p/a.yaml")
+    assert "→ controller-v1.0.0" in fork.ok("outdated", "p")
+
+
+@pytest.mark.parametrize(
+    ("tags", "locked", "successor"),
+    [
+        ("v2.7.0 web-7.0.0 web-7.1.0 web-8.0.0-rc.1", "v2.7.0", "web-7.1.0"),
+        ("nginx-0.30.0 controller-v0.34.0", "nginx-0.30.0", "controller-v0.34.0"),
+        ("web-7.0.0 v2.7.0 web-7.1.0", "v2.7.0", ""),
+        ("v2.7.0 cli-0.1.0", "v2.7.0", ""),
+        ("v2.7.0 helm-chart-4.0.0", "v2.7.0", ""),
+        ("p-v1.0.0 db-v5.0.0", "p-v1.0.0", ""),
+    ],
+)
+def test_abandoned_tag_family_is_reported(fork, tags, locked, successor):
+    for number, tag in enumerate(tags.split()):
+        fork.release({"a.yaml": app("stable", mode=f"m{number}")}, tag)
+    fork.edit({"a.yaml": app("stable", mode=f"m{tags.split().index(locked)}")})
+    fork.ok("adopt", "p", fork.address, "--original", locked)
+    fork.edit({})
+    output = " ".join(fork.ok("outdated", "p").split())
+    assert (f"such as {successor};" if successor else "Everything is up to date") in output
+
+
 def test_tags_of_another_folder_are_not_followed(fork):
     fork.release({"web/a.yaml": app("stable"), "db/a.yaml": resource("db")}, "db-v1.0.0")
     fork.release({"web/a.yaml": app("stable", mode="b")}, "db-v1.1.0")

@@ -99,8 +99,10 @@ def test_long_errors_wrap_without_splitting_commands(
     assert shown.splitlines() == [
         "error[kptfile-missing]: . is not a package: it has",
         "    no Kptfile",
-        "  hint: track copied manifests with:",
-        "      pkgupdate adopt . REPO.git/PATH",
+        "  hint: find copied manifests with:",
+        "      pkgupdate adopt --scan .",
+        "        track them with:",
+        "            pkgupdate adopt . REPO.git/PATH",
         "        or fetch a package with:",
         "            pkgupdate get REPO.git/DIRECTORY@REF",
         "  more: pkgupdate explain kptfile-missing",

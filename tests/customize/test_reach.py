@@ -244,5 +244,6 @@ def test_a_file_that_is_adopted_later_follows_the_rules(copy):
         copy.local.commit({})
         copy.update("v1")
     assert "speaker.yaml now follows" in done.out
+    assert done.out.partition("git add")[2].partition("&&")[0].count("speaker.yaml") == 1
     assert stops(copy.update("v2")) == []
     assert f"{MIRROR}/docker.io/lb/speaker:v2" in copy.read("speaker.yaml")

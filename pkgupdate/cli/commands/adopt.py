@@ -188,7 +188,8 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
     git, places = git_prefix_and_paths([found.root])
     if git:
         paths = [*(change.path for change in found.changes), *found.files] if found.files else [""]
-        names = printable(shlex.join(str(Path(places[found.root], path)) for path in paths))
+        unique = dict.fromkeys(str(Path(places[found.root], path)) for path in paths)
+        names = printable(shlex.join(unique))
         yield f"next: {git} add -- {names} && {git} commit --message 'Track upstream'"
     option = " --remember" if found.rules and not remember else ""
     yield f"next: {printable(found.update_command)}{option}"

@@ -105,6 +105,22 @@ def ref_to_record(wanted: str, resolved: ResolvedRef, present: str = "") -> str:
     return next((n for n in names if f"/{resolved.ref}".endswith(f"/{n}")), resolved.ref)
 
 
+def abandoned_family_note(upstream: Upstream, directory: str, current: ResolvedRef) -> str:
+    """Say that releases went on under another tag prefix, which `latest` never selects."""
+    from pkgupdate.upstream.tag_families import successor_tag
+
+    try:
+        successor = successor_tag(upstream, current.ref, directory) if current.kind == "tag" else ""
+    except UpstreamError:  # offline, the order of the releases may be unknown
+        return ""
+    if not successor:
+        return ""
+    return printable(
+        f"{current.ref} is the last tag of its form, and later releases have tags such as "
+        f"{successor}; to follow them, update to that tag"
+    )
+
+
 def newer_ref(
     upstream: Upstream,
     wanted: str,
