@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import partial
+from functools import cached_property, partial
 from shlex import join
 from typing import TYPE_CHECKING, TypeAlias
 
@@ -33,10 +33,12 @@ from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.functions.kpt_render import RenderSettings
+    from pkgupdate.kptfile.kptfile import Kptfile
     from pkgupdate.merge.policy import Policy
     from pkgupdate.merge.rules.setters import Setters
     from pkgupdate.package.changes import PackageMerge
     from pkgupdate.planning.customizing.customized import CustomizedSides
+    from pkgupdate.planning.final_render import FinalRender
 
 
 Narrow: TypeAlias = Callable[[str, Sides[Tree]], Sides[Tree]]
@@ -54,6 +56,21 @@ class PackageMerger:
         self._narrow = narrow
         self._notes = notes
         self.customizer = Customizer(workspace, options, notes)
+
+    def has_local_work(self, plan: PackagePlan, kptfile: Kptfile) -> bool:
+        """Return whether rules or functions may change a package although upstream did not."""
+        if self.customizer.has_rules_to_settle(plan.directory, kptfile):
+            return True
+        # Only the original shows whether an overwritten value is a hand edit.
+        checks_render = self._options.render and plan.strategy == DEFAULT_STRATEGY
+        return bool(checks_render) and self._final_render.overwrites_values(plan.directory)
+
+    @cached_property
+    def _final_render(self) -> FinalRender:
+        from pkgupdate.planning.final_render import FinalRender
+
+        assert self._options.render
+        return FinalRender(self._workspace, self._options.render)
 
     def merge_into_workspace(
         self, plan: PackagePlan, sides: Sides[Tree], left_out: Callable[[Sides[Tree]], list[str]]
@@ -163,6 +180,9 @@ class PackageMerger:
         rendered = render_sides(sides, render, merge, settings)
         merged = merge(rendered.sides, settings)
         differences = list(compare_with_fresh_render(rendered, merged, render, settings.policy))
+        reported = {(warning.file, warning.resource, warning.path) for warning in differences}
+        by_parents = self._final_render.hand_edits_reset_by_parents(plan.directory, sides)
+        differences += (w for w in by_parents if (w.file, w.resource, w.path) not in reported)
         if self._options.after_merge and not plan.directory:
             merged = self._options.after_merge(rendered.sides, merged, settings, plan.strategy)
         plan.warnings += apply_warning_rules(differences, settings.policy)

@@ -153,8 +153,7 @@ class Planner:
             plan.newer = newer_ref(
                 upstream, wanted, request.path, lock, resolved, prereleases=prereleases
             )
-            has_rules_to_settle = self._merger.customizer.has_rules_to_settle(directory, kptfile)
-            if plan.strategy not in RESETTING and not has_rules_to_settle:
+            if plan.strategy not in RESETTING and not self._merger.has_local_work(plan, kptfile):
                 self._note_moved_tag(plan, kptfile, request, has_same_content=True)
                 is_lock_stale = self._has_explicit_original(directory) or locks_a_name(kptfile)
                 if following != follows or is_lock_stale:
@@ -286,11 +285,7 @@ class Planner:
         self.notes += snapshot.notes
         plan.warnings += snapshot.warnings
         self.workspace.rewrite_file(KPTFILE, set_tracking(kptfile, snapshot.tracking))
-        if (
-            new != old
-            or strategy in RESETTING
-            or self._merger.customizer.has_rules_to_settle("", kptfile)
-        ):
+        if new != old or strategy in RESETTING or self._merger.has_local_work(plan, kptfile):
             self._merger.merge_into_workspace(
                 plan, Sides(snapshot.original, snapshot.upstream, local), left_out
             )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Final, TypeAlias
 
 from pkgupdate.document.encoding import decode
@@ -13,6 +13,7 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Subject
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.model.local_config import says_local_config
 from pkgupdate.package.tree import MemoryTree, Tree
@@ -20,7 +21,15 @@ from pkgupdate.planning.trees import changed_paths
 
 Loss: TypeAlias = tuple[tuple[str, str, Path], str]
 """The file, resource and field, and what happens there."""
+CHECK: Final = "render-differs"
 _DATA: Final = (Subject.VALUE, Subject.RESOURCE, Subject.FILE)
+
+
+def overwrite_warning(loss: Loss) -> MergeWarning:
+    """Return the warning about a value that a function overwrites."""
+    place, message = loss
+    hint = "To keep the value, set it in the function's config, or exclude the resource from it."
+    return MergeWarning(CHECK, *place, message, hint)
 
 
 def overwritten_edits(merged: Tree, rendered: Tree, edited: Collection[str]) -> Iterator[Loss]:
@@ -30,26 +39,36 @@ def overwritten_edits(merged: Tree, rendered: Tree, edited: Collection[str]) -> 
             yield _place(difference), "the updated pipeline overwrites this local value"
 
 
+def overwritten_values(local: Tree, rendered: Tree) -> list[Difference]:
+    """Return the values that rendering changes or removes."""
+    differences = _changed_values(local, rendered, changed_paths(local, rendered))
+    return [difference for difference in differences if difference.change_type != "added"]
+
+
 def reset_hand_edits(
-    unrendered: Sides[Tree], rendered: Sides[Tree], result: Tree, as_shipped: Callable[[], Tree]
+    unrendered: Sides[Tree],
+    rendered: Sides[Tree],
+    result: Tree,
+    with_other_settings: Iterable[Tree],
 ) -> Iterator[Loss]:
     """Report the hand edits that the local pipeline overwrites before the merge can see them.
 
     A value is no hand edit if upstream shipped it, or if a function wrote it.
-    as_shipped: renders the original with its own settings instead of the local ones.
+    with_other_settings: the original as earlier settings may have rendered it; read only if needed.
     """
     local = unrendered.local
-    overwritten = _changed_values(local, rendered.local, changed_paths(local, rendered.local))
-    edits = [difference for difference in overwritten if difference.change_type != "added"]
+    overwritten = edits = overwritten_values(local, rendered.local)
     for version in (unrendered.original, rendered.original, result):
         edits = _with_other_value_in(version, local, edits)
-    if not edits:
-        return
-    shipped = as_shipped()
-    earlier_settings = _earlier_settings(edits, rendered.original, shipped)
-    for edit in _with_other_value_in(shipped, local, edits):
-        if (_text(edit.before), _text(edit.after)) not in earlier_settings:
-            yield _place(edit), "the pipeline overwrites this local value"
+    for version in with_other_settings if edits else ():
+        earlier_settings = _earlier_settings(overwritten, rendered.original, version)
+        edits = [
+            edit
+            for edit in _with_other_value_in(version, local, edits)
+            if (_text(edit.before), _text(edit.after)) not in earlier_settings
+        ]
+    for edit in edits:
+        yield _place(edit), "the pipeline overwrites this local value"
 
 
 def _with_other_value_in(version: Tree, local: Tree, values: list[Difference]) -> list[Difference]:

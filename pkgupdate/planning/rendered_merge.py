@@ -15,8 +15,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from functools import partial
-from typing import Final
 
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
@@ -32,7 +30,9 @@ from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.tree import Tree, read_file_state
 from pkgupdate.planning.render_losses import (
+    CHECK,
     lost_settings,
+    overwrite_warning,
     overwritten_edits,
     overwritten_protections,
     reset_hand_edits,
@@ -41,11 +41,6 @@ from pkgupdate.planning.rendered import renamed_identities
 from pkgupdate.planning.resource_merge import MergeSettings
 from pkgupdate.planning.strategies import Strategy
 from pkgupdate.planning.trees import changed_tree
-
-_CHECK: Final = "render-differs"
-_KEEP_VALUE: Final = (
-    "To keep the value, set it in the function's config, or exclude the resource from that step."
-)
 
 
 @dataclass(slots=True)
@@ -117,7 +112,7 @@ def compare_with_fresh_render(
 ) -> Iterator[MergeWarning]:
     """Warn where rendering gives something else than a fresh render, or than the report says."""
     for doubt in rendered.doubts:
-        yield MergeWarning(_CHECK, KPTFILE, "", (), doubt)
+        yield MergeWarning(CHECK, KPTFILE, "", (), doubt)
     original, upstream, local = rendered.sides
     as_merged = changed_tree(local, merged.changes)
     last_run = run_pipelines(as_merged, render)
@@ -131,26 +126,26 @@ def compare_with_fresh_render(
     for path in sorted({*result.entries, *rendered.fresh.entries} - decided):
         if not is_as_fresh(path) and is_unedited(path):
             message = "differs from the new version rendered once with the same settings"
-            yield MergeWarning(_CHECK, path, "", (), message)
+            yield MergeWarning(CHECK, path, "", (), message)
     has_no_hand_edits = _SameData(original, local)
     edited = [change.path for change in last_run.changes if not has_no_hand_edits(change.path)]
-    as_shipped = partial(_rendered_as_shipped, rendered.unrendered.original, render)
+    as_shipped = (rendered_if_possible(tree, render) for tree in [rendered.unrendered.original])
     overwritten = [
         *reset_hand_edits(rendered.unrendered, rendered.sides, result, as_shipped),
         *overwritten_edits(as_merged, result, edited),
         *overwritten_protections(rendered.unrendered.local, local, policy.protected),
     ]
-    for place, message in dict(overwritten).items():
-        yield MergeWarning(_CHECK, *place, message, _KEEP_VALUE)
+    yield from map(overwrite_warning, dict(overwritten).items())
     for place, message in lost_settings(rendered.unrendered, rendered.sides, result, decided):
-        yield MergeWarning(_CHECK, *place, message)
+        yield MergeWarning(CHECK, *place, message)
 
 
-def _rendered_as_shipped(original: Tree, render: RenderSettings) -> Tree:
+def rendered_if_possible(tree: Tree, render: RenderSettings, pipelines: Tree | None = None) -> Tree:
+    """Return a tree rendered, or as it is: a blueprint may need settings before it renders."""
     try:
-        return changed_tree(original, run_pipelines(original, render).changes)
-    except PackageError:  # a blueprint may need settings before it renders
-        return original
+        return changed_tree(tree, run_pipelines(tree, render, pipelines).changes)
+    except PackageError:
+        return tree
 
 
 class _SameData:

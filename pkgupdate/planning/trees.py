@@ -176,6 +176,11 @@ class Workspace:
         path = path_in(directory, KPTFILE)
         return read_kptfile(self.read(path), path)
 
+    @property
+    def on_disk(self) -> Tree:
+        """The package before any planned change."""
+        return self._base
+
     def read_from_disk(self, path: str) -> bytes | None:
         """Return a file's content before any planned change; None if it did not exist."""
         return self._read_base(path) if path in self._base.entries else None

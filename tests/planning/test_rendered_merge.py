@@ -1,5 +1,6 @@
 """Without hand edits, `update --render` gives the new version, configured and rendered afresh."""
 
+import json
 import random
 import shutil
 from copy import deepcopy
@@ -20,6 +21,7 @@ from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.trees import changed_tree
 from tests.builds.conftest import Site
 from tests.support.command_fixtures import isolated_home, run
+from tests.support.forks import Fork
 
 __all__ = ["isolated_home", "run"]
 
@@ -338,3 +340,40 @@ def test_a_moved_file_that_was_never_rendered_has_no_hand_edit():
     local = {"Kptfile": original["Kptfile"], "mine.yaml": original["a.yaml"]}
     upstream = with_desk("front", "unset", town="new")
     assert update(tree(original), tree(upstream), tree(local))[1] == []
+
+
+@pytest.fixture
+def fork(tmp_path, run, monkeypatch):
+    made = Fork(tmp_path, run)
+    monkeypatch.chdir(made.local)
+    return made
+
+
+def warned_files(fork, target):
+    report = json.loads(fork.ok("update", target, "--render", "--dry-run", "--format=json"))
+    return [warning["file"] for warning in report.get("warnings", ())]
+
+
+def test_a_hand_edit_of_a_package_that_is_up_to_date_warns(fork):
+    fork.release(texts(with_desk("front", "unset")), "v1.0.0")
+    fork.get("v1.0.0")
+    assert warned_files(fork, "p") == []
+    fork.edit({"a.yaml": fork.read("a.yaml").replace("unset", "gold")})
+    assert warned_files(fork, "p") == ["a.yaml"]
+
+
+@pytest.mark.parametrize("new_setting", ["front", "back"])
+def test_a_hand_edit_that_a_parents_pipeline_overwrites_warns(fork, new_setting):
+    inner = {"db/a.yaml": with_desk("front", "unset")["a.yaml"]}
+    fork.release(texts(inner), "db-1")
+    fork.release(texts(with_desk("front")) | {"db/a.yaml": None}, "v1.0.0")
+    fork.get("v1.0.0")
+    fork.ok("get", f"{fork.address}/db@db-1", "p/db")
+    fork.edit({})
+    fork.release(texts(with_desk(new_setting) | {"new.yaml": config_map("new")}), "v1.0.1")
+    assert warned_files(fork, "p@v1.0.1") == []
+    fork.ok("render", "p")
+    fork.edit({})
+    assert warned_files(fork, "p@v1.0.1") == []
+    fork.edit({"db/a.yaml": fork.read("db/a.yaml").replace("front", "gold")})
+    assert warned_files(fork, "p@v1.0.1") == ["db/a.yaml"]
