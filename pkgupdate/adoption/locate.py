@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from itertools import islice
 from pathlib import PurePosixPath
 from typing import Final, NamedTuple
 
@@ -75,6 +76,17 @@ class PathSearch:
         with suppress(UpstreamError):
             commits += filter(None, [default_branch_commit_at_time(self._upstream, until)])
         return list(dict.fromkeys(commits))
+
+    def commits_with_former_paths(
+        self, patterns: Iterable[str], sample: Sequence[str]
+    ) -> list[str]:
+        """Return the last commit of each known path that is older than the whole sample."""
+        upstream, commits = self._upstream, []
+        for path in (f"/{pattern}" for pattern in patterns if "*" not in pattern):
+            if not any(upstream.content_id(commit, path) for commit in sample):
+                changes = reversed(upstream.commit_times_for_path(path))
+                commits += islice((each for each in changes if upstream.content_id(each, path)), 1)
+        return commits
 
     def best_matching_paths(self, commits: Iterable[str], *, is_file: bool) -> list[PathMatch]:
         """Rank the paths of the commit that fits best. is_file: the copy is a single file."""

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from shlex import quote
 from typing import Final
 
 from pkgupdate.adoption.base import BaseFinder, Candidate, Coverage, FileBase, FoundBase
 from pkgupdate.adoption.locate import MIN_LEAD, PathMatch, PathSearch
+from pkgupdate.adoption.well_known import Recognition
 from pkgupdate.errors import PackageError, UpstreamError, UsageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
@@ -81,7 +82,48 @@ def adopt_from_git(
     options: UpdateOptions,
     coverage: Coverage,
 ) -> Adoption:
-    """Search the history at the address `text`, and record the base in the copy's workspace."""
+    """Search the history at the address `text`, and record the base in the copy's workspace.
+
+    A well-known add-on that was edited too much for that search gets the release of its image.
+    """
+    try:
+        return _search_and_record(copy, text, repositories, options, coverage)
+    except PackageError as error:
+        address = git_address(copy, text)
+        is_open = address.directory == "/" and options.original is None
+        if error.code != "base-not-found" or not is_open:
+            raise
+        known = recognize_in_repository(copy, address.repo)
+        tag = _release_named_by(known, repositories.open(address.repo))
+        if not tag or not all(each.is_sure for each in known):
+            raise
+        with suppress(PackageError):
+            at_release = options._replace(original=tag)
+            adoption = _search_and_record(copy, text, repositories, at_release, coverage)
+            if adoption.base.explained >= MIN_EXPLAINED_BY_NAME:
+                doubt = (
+                    f"no version fits well, so the base is {tag}, which the copy's image names. "
+                    "Check that the local changes are yours"
+                )
+                adoption.notes.append(doubt)
+                adoption.doubts.append(doubt)
+                return adoption
+        raise
+
+
+def _release_named_by(known: Iterable[Recognition], upstream: Upstream) -> str:
+    """Return the tag of the release that an add-on's images name; empty if there is none."""
+    tags = (each.upstream.tags + each.version for each in known if each.version)
+    return next((tag for tag in tags if tag in upstream.refs().tags), "")
+
+
+def _search_and_record(
+    copy: LocalCopy,
+    text: str | None,
+    repositories: Repositories,
+    options: UpdateOptions,
+    coverage: Coverage,
+) -> Adoption:
     address = git_address(copy, text)
     upstream = repositories.open(address.repo)
     address = move_path_prefix_into_ref(address, [*upstream.refs().branches, *upstream.refs().tags])
@@ -154,12 +196,13 @@ def _locate_upstream_path(
     """
     known = recognize_in_repository(copy, address.repo)
     patterns = [pattern for each in known for pattern in each.path_patterns()]
-    tags = (each.upstream.tags + each.version for each in known)
-    named = next((tag for tag in tags if tag in upstream.refs().tags), "")
+    named = _release_named_by(known, upstream)
     search = PathSearch(upstream, copy.contents, options.progress)
     commits = search.sample_commits(copy.last_commit_time(), address.ref or named)
     if original:
         upstream.cache_history_trees(commits := [original.commit])
+    elif not named:
+        commits += search.commits_with_former_paths(patterns, commits)
     if any(upstream.content_id(commit, f"/{KPTFILE}") for commit in commits):
         return address, []
     variants = search.best_matching_variants(commits, patterns, is_file=copy.is_file)

@@ -206,6 +206,25 @@ def test_adopt_without_an_address_takes_the_best_variant(fork, known, extra, var
     assert (adoption.base.path, adoption.base.tag) == (f"/p/{variant}", "v1.0.0")
 
 
+@pytest.mark.parametrize(("own_lines", "is_adopted"), [(20, True), (60, False)])
+def test_a_heavily_edited_copy_gets_the_release_of_its_image(fork, known, own_lines, is_adopted):
+    edits = "".join(f"  own{number}: true\n" for number in range(own_lines))
+    write(fork, {"shop/all.yaml": shop("v1.1.0").replace("spec:\n", f"spec:\n{edits}", 1)})
+    assert "Adopted" not in fork.ok("adopt", "--scan", "--all")
+    output = " ".join(fork.run("adopt", "shop").out.split())
+    assert ("the base is v1.1.0, which the copy's image names" in output) is is_adopted
+    assert Path("shop/Kptfile").exists() is is_adopted
+
+
+def test_a_copy_of_a_path_that_no_release_has_is_found(fork, known, monkeypatch):
+    old = shop("0.1.0", "x", "y", "z")
+    fork.release({"former.yaml": old})
+    fork.release({"former.yaml": None})
+    monkeypatch.setattr(TABLE, lambda: [known._replace(paths=["p/one.yaml", "p/former.yaml"])])
+    write(fork, {"shop/all.yaml": old})
+    assert pkgupdate.adopt("shop").base.path == "/p/former.yaml"
+
+
 def test_a_path_that_the_table_lacks_wins_if_it_fits_clearly_better(fork, known):
     edge = shop("v1.2.0", "c", "d", "e")
     fork.release({"extra/edge.yaml": edge}, "v1.2.0")
