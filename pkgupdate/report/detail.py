@@ -87,6 +87,8 @@ def expand_to_fields(
             found.append(decision._replace(subject=Subject.RESOURCE, resource=crd, note=note))
         elif (by_resource := compared.get((decision.file, change.path))) is not None:
             key = None if decision.subject is Subject.FILE else decision.resource
+            if key and key not in by_resource:
+                key = _id_before_move(key, *map(resource_texts, change[1:]))
             fields = (d for d in by_resource.get(key, []) if not changes_only_fetch_annotations(d))
             expanded = _drop_duplicates((d._replace(file=decision.file) for d in fields), by_place)
             is_moved = decision.new_path or change.path != decision.file
@@ -99,6 +101,16 @@ def expand_to_fields(
                 note = _describe_changed_lines(files[decision.file, change.path])
             found.append(decision._replace(note=note))
     return list(_label_unnamed_documents(found, by_path))
+
+
+def _id_before_move(resource: str, before: Mapping[str, str], after: Mapping[str, str]) -> str:
+    """Return a resource's id on disk, if a function changed its namespace before the merge."""
+    if resource in before:
+        return resource
+    name = resource.rpartition("/")[2]
+    kind = resource.rsplit("/", 2)[0]
+    left = (old for old in before if old not in after)
+    return next((o for o in left if o.startswith(f"{kind}/") and o.endswith(f"/{name}")), resource)
 
 
 def _decisions_with_file_changes(

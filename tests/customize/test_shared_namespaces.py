@@ -119,13 +119,16 @@ def test_what_belongs_together_stays_together_in_any_order():
         assert by_kind["RoleBinding"]["subjects"][0]["namespace"] == where["Deployment"] == "gauges"
 
 
-def test_resources_that_stay_need_no_review(copy):
+@pytest.mark.parametrize("is_rule_new", [True, False])
+def test_resources_that_stay_need_no_review(copy, is_rule_new):
     files = OWN | {"dns.yaml": DNS, "role.yaml": role(rule(AUTHENTICATION)), "b.yaml": BINDING}
-    copy.publish("v1", OWN)
-    copy.get(RULE)
+    copy.publish("v1", files if is_rule_new else OWN)
+    copy.get(*[RULE] * (not is_rule_new))
+    copy.declare(RULE)
     copy.publish("v1.1", files)
     report = copy.update("v1.1")
-    assert (report["verdict"]["status"], report["notes"]) == ("clean", [])
+    assert report["verdict"]["status"] == "clean"
+    assert not any("exceptions" in note for note in report["notes"])
     assert "namespace: kube-system" in copy.read("dns.yaml")
 
 

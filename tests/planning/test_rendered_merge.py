@@ -377,3 +377,11 @@ def test_a_hand_edit_that_a_parents_pipeline_overwrites_warns(fork, new_setting)
     assert warned_files(fork, "p@v1.0.1") == []
     fork.edit({"db/a.yaml": fork.read("db/a.yaml").replace("front", "gold")})
     assert warned_files(fork, "p@v1.0.1") == ["db/a.yaml"]
+
+
+def test_the_report_shows_the_changes_of_a_resource_that_rendering_moves(fork):
+    files = {"Kptfile": kptfile(NAMESPACE), CONTEXT: context("prod")}
+    fork.release(texts(files | {"a.yaml": config_map("a", soup="leek")}), "v1.0.0")
+    fork.get("v1.0.0")
+    fork.release(texts({"a.yaml": config_map("a", soup="onion")}), "v1.0.1")
+    assert "leek → onion" in fork.ok("update", "p@v1.0.1", "--render")
