@@ -81,7 +81,8 @@ class PathSearch:
         self, patterns: Iterable[str], sample: Sequence[str]
     ) -> list[str]:
         """Return the last commit of each known path that is older than the whole sample."""
-        upstream, commits = self._upstream, []
+        upstream = self._upstream
+        commits: list[str] = []
         for path in (f"/{pattern}" for pattern in patterns if "*" not in pattern):
             if not any(upstream.content_id(commit, path) for commit in sample):
                 changes = reversed(upstream.commit_times_for_path(path))

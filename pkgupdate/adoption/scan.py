@@ -23,6 +23,7 @@ from pkgupdate.adoption.mentions import (
     added_chart_repositories,
     sources_in,
 )
+from pkgupdate.adoption.origins import bare_file_name
 from pkgupdate.adoption.proposals import Evidence, Proposal
 from pkgupdate.adoption.scripts import Command, read_commands
 from pkgupdate.adoption.support import (
@@ -47,6 +48,8 @@ _VENDIR: Final = re.compile(r"vendir\.ya?ml")
 _COPYING: Final = re.compile(
     r"(?i)\b(?:clone|copie|copy|vendor|upstream|based on|taken|adapted|import)"
 )
+_ORIGIN: Final = re.compile(rf"{_COPYING.pattern}|\b(?:from|source|origin)|^\W*https?$")
+"""What precedes the `://` of a file's origin in its header."""
 _RESOURCE: Final = re.compile(r"(?m)^kind: *[\"']?(?!Kustomization|Component|Config\b)\w")
 _CHART_RELEASE: Final = re.compile(r"(?m)^kind: *[\"']?(?:HelmChart|HelmRelease|Application)\b")
 _DOWNLOADING: Final = re.compile(r"\b(?:curl|wget)\b(?!.*kubectl)")
@@ -351,7 +354,10 @@ class Scan:
         text = self._read(path)
         if _CHART_RELEASE.search(text) and not is_manifest(source.address):
             return False  # a HelmRelease is no copy of its chart
-        if names_file(source) and "kubectl" not in command.text:
+        # An address in a sentence such as "see …" may be a reference for the file's settings.
+        has_same_name = bare_file_name(file_name(source)) == bare_file_name(path)
+        is_origin = has_same_name or bool(_ORIGIN.search(command.text.partition("://")[0]))
+        if names_file(source) and is_origin and "kubectl" not in command.text:
             return not is_contradicted(source, text)
         return bool(supporting_files(source, {path: text}))
 

@@ -209,9 +209,19 @@ CASES = {
         {"a.yaml": f"# kubectl apply -f {RELEASE}/v1/shop.yaml\n{WEB}"},
         [],
     ),
+    "header links to a reference": (
+        {},
+        {"a.yaml": f"# See {RAW}/v1/settings.yaml\n{WEB}"},
+        [],
+    ),
+    "header names the origin": (
+        {},
+        {"a.yaml": f"# Source: {RAW}/v1/basket.yaml\n{WEB}"},
+        [f"a.yaml {RAW}/v1/basket.yaml"],
+    ),
     "header links to a chart's values": (
         {},
-        {"a.yaml": f"# {RAW}/v1/chart/values.yaml\n{WEB}"},
+        {"a.yaml": f"# From {RAW}/v1/chart/values.yaml\n{WEB}"},
         [],
     ),
     "two sources for one file": (
