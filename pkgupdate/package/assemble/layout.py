@@ -45,6 +45,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
+from pkgupdate.package.assemble.reordering import is_reordered, moves_comments_between_documents
 from pkgupdate.package.assemble.settled import SettledDocuments
 from pkgupdate.package.combine.resources import Merged
 from pkgupdate.package.load.document_text import has_local_margin_changes
@@ -208,6 +209,8 @@ def _place_comments(
     ]
     by_line = merge_comments_by_line(texts, merged, decisions, policy, undecided)
     is_usable = by_line and not _drops_moved_comments(texts, merged, "".join(by_line))
+    if by_line and is_usable and is_reordered(path, items):
+        is_usable = not moves_comments_between_documents(merged, "".join(by_line))
     documents = settled.restore(by_line, joined.text) if by_line and is_usable else None
     placed = "".join(by_line) if by_line and documents else merged
     reported = line_merge_decisions(Place(path), texts, merged, placed, decisions, policy)

@@ -70,3 +70,20 @@ def test_a_line_that_ends_a_block_scalar_is_no_comment():
 
     result = merge_yaml(version(), version(a=1, inside="new", last="two"), version(b=1))
     assert result.text == version(1, 1, "new", "two")
+
+
+@pytest.mark.parametrize("order", ["acdefb", "bcdefa", "abdefc"])
+def test_a_moved_document_keeps_the_comment_above_it(order):
+    def section(name, value, edited):
+        # Markers that repeat invite a diff to align them instead of the documents.
+        marker = "ROLE" if name in "ace" else "BINDING"
+        text = document(name, a=value, b=int(name == edited), below=f"# END {marker}\n")
+        return f"# BEGIN {marker}\n{text}"
+
+    def version(names, value=0, edited=""):
+        return file(section(name, value, edited) for name in names)
+
+    original, upstream = (f"---\n{text}---\n" for text in (version("abcdef"), version(order, 1)))
+    for edited in order:
+        merged = merge_yaml(original, upstream, version("abcdef", 0, edited)).text
+        assert all(section(name, 1, edited) in merged for name in order), edited

@@ -1,0 +1,42 @@
+"""Keep comments with their documents in a file whose documents one side reordered.
+
+A diff knows no documents. It may rather move a body than the comments around it, if those repeat.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from itertools import pairwise
+
+from pkgupdate.document.stream import Stream
+from pkgupdate.merge.comments.gaps import full_line_comments, is_content_line
+from pkgupdate.package.combine.resources import Merged
+from pkgupdate.util.lines import lines_of
+
+
+def is_reordered(path: str, items: Sequence[Merged]) -> bool:
+    """Return whether upstream or local changed the order of a file's documents."""
+    upstream = [(item.unit.original, item.unit.upstream) for item in items]
+    local = [(item.unit.original, item.unit.local) for item in items]
+    for pairs in (upstream, local):
+        moves = sorted((a.index, b.index) for a, b in pairs if a and b and a.path == b.path == path)
+        if any(one[1] > following[1] for one, following in pairwise(moves)):
+            return True
+    return False
+
+
+def moves_comments_between_documents(merged: str, by_line: str) -> bool:
+    """Return whether a line merge gives a document a comment that another one had in `merged`."""
+    before, after = _comments_by_document(merged), _comments_by_document(by_line)
+    left = {comment for _, comment in before - after}
+    return any(comment in left for _, comment in after - before)
+
+
+def _comments_by_document(text: str) -> Counter[tuple[frozenset[str], str]]:
+    counts: Counter[tuple[frozenset[str], str]] = Counter()
+    for part in Stream(text).parts:
+        lines = (line for line in lines_of(part.text) if is_content_line(line))
+        content = frozenset(line.strip() for line in lines) - {"---"}
+        counts.update((content, comment.strip()) for comment in full_line_comments(part.text))
+    return counts
