@@ -309,3 +309,11 @@ Choices: TypeAlias = Mapping[DecisionKey, Choice]
 def collect_edits(decisions: list[Decision]) -> list[Edit]:
     """Return the edits that the decisions carry, in order."""
     return [edit for decision in decisions for edit in decision.edits]
+
+
+def list_item_resource(path: Path) -> str:
+    """Return the List item that the path leads into, or an empty string."""
+    if len(path) > 1 and path[0] == "items" and isinstance(path[1], Keyed):
+        keys = dict(path[1].pairs)
+        return "/".join(keys.values()) if "kind" in keys else ""
+    return ""

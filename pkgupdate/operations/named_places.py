@@ -43,8 +43,8 @@ class NamedPlaces(PackagePlaces):
         targets: list[Target] = []
         try:
             targets = _parse_targets(words)
-            problems = [self._explain_no_direct_match(t) * (t not in known) for t in targets]
-            if "" in problems:
+            problems = [self.explain_no_match(target) * (target not in known) for target in targets]
+            if "" in problems and not self._is_known_by_its_list(text, known):
                 return targets[problems.index("")], False
             what = problems[-1] if is_path else what
         except UsageError:
@@ -58,20 +58,22 @@ class NamedPlaces(PackagePlaces):
             raise UsageError("unknown-place", what, hint="\n".join(str(each) for each, _ in found))
         if found:
             return found[0]
-        if targets and self._matches_in_list(targets[-1]):
-            return targets[-1], False
         if anyway and targets and self._is_plausible_path(targets[-1]):
             return targets[-1], False
         near = "" if NEAR in what else self._suggest_report_name(text)
         raise UsageError("unknown-place", what + near)
 
+    def _is_known_by_its_list(self, text: str, known: Collection[Target]) -> bool:
+        """A stored target may select an item through its List: `RoleList items[name=a]`."""
+        in_lists = [target for target in known if target.path[:1] == ("items",)]
+        return bool(in_lists) and any(t in in_lists for t, _ in self._find_by_report_name(text))
+
     def replace_indexes_with_keys(self, target: Target) -> Target:
         """Replace list indexes in the target with identifying fields."""
-        for entry in self._entries if positional_segments(target.path) else ():
-            if target.names(entry.policy_name, entry.file):
-                for place in self._list_values(entry):
-                    if place.about.path == target.path:
-                        return target._replace(path=protection_target(place.about).path)
+        for entry in self._selected(target) if positional_segments(target.path) else ():
+            for place in self._list_values(entry):
+                if place.about.path == target.path:
+                    return target._replace(path=protection_target(place.about).path)
         return target
 
     def as_target_text(self, text: str) -> str:

@@ -29,6 +29,7 @@ from pkgupdate.merge.three_way import Outcome, forced_collision
 from pkgupdate.package.changes import FileChange, PackageMerge, Stats
 from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.load.links import report_outside_links, submodule_note
+from pkgupdate.package.load.list_targets import names_with_items
 from pkgupdate.package.load.normalize import is_file_unchanged
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.model.file_types import Route, file_type
@@ -154,7 +155,7 @@ def _files_under_protect_or_scope(
     for path in paths:
         is_resources = path in local.entries and file_type(path) is not Route.PLAIN
         resources = file_documents(source, path) if is_resources else ()
-        names = {"", *(str(resource.identity or "") for resource in resources)}
+        names = {""}.union(*map(names_with_items, resources))
         if any(restriction_at(policy, Place(path, name), ()) is not UNRESTRICTED for name in names):
             yield path
 

@@ -14,7 +14,7 @@ from itertools import chain
 from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
-from pkgupdate.merge.decisions import Decision, Kind, Subject
+from pkgupdate.merge.decisions import Decision, Kind, Subject, list_item_resource
 from pkgupdate.references.importance import importance_rank
 from pkgupdate.report.alerts import changes_prometheus_rules, rule_changes
 from pkgupdate.report.brief import (
@@ -29,7 +29,6 @@ from pkgupdate.report.brief import (
     field_name,
     is_prometheus_rule,
     kind_and_name,
-    list_item_resource,
     resource_location,
     summarize_change,
 )

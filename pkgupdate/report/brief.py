@@ -16,7 +16,7 @@ from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.document.write.render import flow_text
 from pkgupdate.field_paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.merge.decisions import Decision, Kind, Subject
+from pkgupdate.merge.decisions import Decision, Kind, Subject, list_item_resource
 from pkgupdate.references.rbac import format_rbac_rule
 from pkgupdate.report.display import (
     WHOLE,
@@ -105,14 +105,6 @@ def resource_location(decision: Decision) -> tuple[str, str, Path]:
     if len(path) > 2 and (listed := list_item_resource(path)):
         return file, listed, path[2:]
     return file, resource, path
-
-
-def list_item_resource(path: Path) -> str:
-    """Return the List item that the path leads into, or an empty string."""
-    if len(path) > 1 and path[0] == "items" and isinstance(path[1], Keyed):
-        keys = dict(path[1].pairs)
-        return "/".join(keys.values()) if "kind" in keys else ""
-    return ""
 
 
 def short_name(resource: str) -> str:

@@ -69,6 +69,7 @@ class Note(Enum):
     POLICY_HAS_NO_EFFECT = "policy-has-no-effect", ReasonName.NOT_CHECKED
     PROTECTED_FIELD_IS_ABSENT = "protected-field-is-absent", _INFORMATION
     PROTECTION_DISPLACED = "protection-displaced", ReasonName.NOT_CHECKED
+    PROTECTION_NOT_FOLLOWED = "protection-not-followed", ReasonName.NOT_CHECKED
     PROTECTION_ADDED = "protection-added", _INFORMATION
     UPSTREAM_SETTINGS_LEFT_OUT = "upstream-settings-left-out", _INFORMATION
     UPSTREAM_WAIVERS_REMOVED = "upstream-waivers-removed", ReasonName.UPSTREAM_POLICY

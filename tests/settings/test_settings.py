@@ -321,8 +321,8 @@ ENV = "spec.template.spec.containers[name=web].env[name=A]"
             "Kptfile pipeline.mutators[image=e.org/set-labels].image",
         ),
         ('web.yaml ConfigMap/a data["app.cfg"] line 2', 'ConfigMap/a data["app.cfg"]'),
-        ("ConfigMap y data.a", "ConfigMapList items[kind=ConfigMap,name=y].data.a"),
-        ("ConfigMap y", "ConfigMapList items[kind=ConfigMap,name=y]"),
+        ("ConfigMap y data.a", "ConfigMap/y data.a"),
+        ("ConfigMap y", "ConfigMap/y"),
         ("Kptfile kpt.dev/Kptfile/shop info", ""),
     ],
 )

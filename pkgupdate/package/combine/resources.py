@@ -69,6 +69,7 @@ from pkgupdate.package.load.document_text import (
     split_after_metadata,
 )
 from pkgupdate.package.load.headers import local_header_comments
+from pkgupdate.package.load.list_targets import names_with_items
 from pkgupdate.package.load.normalize import (
     find_fetch_metadata,
     has_fetch_metadata,
@@ -127,7 +128,7 @@ class UnitMerger:
     def merge_resource(self, unit: Unit) -> Merged:
         """Merge one unit, then drop its parse trees to save memory. Raises NotMergeable."""
         merger, policy = self, extend_targets(self._policy, unit)
-        if policy is not self._policy:
+        if policy is not self._policy and not self._has_moved_items(unit):
             merger = copy(self)
             merger._policy = policy
         try:
@@ -136,6 +137,17 @@ class UnitMerger:
             for resource in unit:
                 if resource:
                     resource.part.forget_document()
+
+    def _has_moved_items(self, unit: Unit) -> bool:
+        """Return whether upstream deleted a List but has some of its items elsewhere.
+
+        Keeping that List would define them twice. `list_protections.py` reports what changes.
+        """
+        if unit.upstream or not unit.local:
+            return False
+        items = names_with_items(unit.local) - {resource_name(unit.local)}
+        others = (other.upstream for other in self._siblings if other.upstream and items)
+        return any(items & names_with_items(other) for other in others)
 
     def record_followed_match(self, merged: Merged, match: MatchedBy) -> Merged:
         """Write upstream's identity into the merge comment, so that later updates need no guess."""

@@ -26,9 +26,12 @@ _ITEMS = regex(
 _COMMENT = regex(r"(?<!\S)#(?! kpt-merge:).*\n")
 
 
-def align_lists(sources: PackageVersions, paths: Iterable[str]) -> dict[str, Part]:
+def align_lists(
+    sources: PackageVersions, paths: Iterable[str], *, has_targets: bool
+) -> dict[str, Part]:
     """Give the resources of these files one form in all versions, preferably the local one.
 
+    has_targets: a protection or scope may keep a part of an unedited file.
     Returns upstream's new Lists that were split, for `wrap_in_list` after the merge.
     """
     original, upstream, local = sources
@@ -42,7 +45,8 @@ def align_lists(sources: PackageVersions, paths: Iterable[str]) -> dict[str, Par
                 for item in _list_items(part)
             )
             files = _files_with_changed_identities(sources, {*map(parse_identity, items)} - {None})
-            if not files or all(original.entry(p) == local.entry(p) for p in (path, *files)):
+            is_unedited = all(original.entry(p) == local.entry(p) for p in (path, *files))
+            if not files or (is_unedited and not has_targets):
                 continue
             if all(original.entry(p) == upstream.entry(p) for p in (path, *files)):
                 continue

@@ -163,7 +163,8 @@ def load_package(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> L
     ]:
         from pkgupdate.package.load.resource_lists import align_lists
 
-        loaded.new_lists = align_lists(sources, converted)
+        has_targets = bool(policy.protected or policy.scope)
+        loaded.new_lists = align_lists(sources, converted, has_targets=has_targets)
     align_headers(
         sources, (p for p in loaded.changed if sources.local.file_type(p) is Route.RESOURCES)
     )

@@ -24,6 +24,7 @@ from pkgupdate.merge.judge import (
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide_three_way, forced_collision
+from pkgupdate.package.load.list_targets import names_with_items
 from pkgupdate.package.load.normalize import is_file_unchanged, note_on_deleted_comments
 from pkgupdate.package.load.pipeline_edits import Edits, revert_pipeline_edits
 from pkgupdate.package.load.resource_index import file_documents
@@ -269,7 +270,7 @@ def _first_protection_in_package(
     if not (policy.protected or policy.scope):
         return None
     for path in sorted(files):
-        names = {str(resource.identity or "") for resource in file_documents(source, path)}
+        names = set[str]().union(*map(names_with_items, file_documents(source, path)))
         for name in sorted(names or {""}):
             found = restriction_at(policy, Place(path, name), ())
             if found is not UNRESTRICTED:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from difflib import get_close_matches
+from functools import cached_property
 from itertools import chain
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -35,16 +36,18 @@ from pkgupdate.merge.policy import short_name as in_short
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.crds import PackageSchemas
-from pkgupdate.package.load.list_targets import targets_in_list
+from pkgupdate.package.load.list_targets import selects_item
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.load.templates import LocalVersion
 from pkgupdate.package.model.file_types import Route
 from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.schema import Schema
 from pkgupdate.schema.entries import SchemaEntry
+from pkgupdate.schema.lists import is_list
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import read_policy_file
 
@@ -104,30 +107,53 @@ class PackagePlaces:
                         if not resource.part.is_empty
                     )
 
+    @cached_property
+    def _list_items(self) -> list[NamedEntry]:
+        """The resources inside Lists, which a target selects as it does documents."""
+        documents = (entry.resource for entry in self._entries if entry.resource)
+        lists = (d for d in documents if d.identity and is_list(d.identity.kind, d.identity.name))
+        items = (
+            Resource(document.path, document.index, manifest.part)
+            for document in lists
+            for manifest in split_manifests(document.path, document.part.text)
+            if manifest.is_list_item
+        )
+        return [NamedEntry(item.path, str(item.identity), item) for item in items if item.identity]
+
+    def _selected(self, target: Target) -> list[NamedEntry]:
+        documents = [e for e in self._entries if target.names(e.policy_name, e.file)]
+        return documents + self._selected_items(target)
+
+    def _selected_items(self, target: Target) -> list[NamedEntry]:
+        return [item for item in self._list_items if selects_item(target, item.name, item.file)]
+
+    def listed_names(self, target: Target) -> set[str]:
+        """Return the resources inside Lists that a target selects."""
+        return {item.name for item in self._selected_items(target)}
+
+    def values_of(self, target: Target, name: str) -> list[list[Value]]:
+        """Return the values that a target selects in each definition of one resource."""
+        return [
+            [place.value for place in self._list_values(entry) if _is_selected(place, target)]
+            for entry in self._selected(target)
+            if entry.name == name
+        ]
+
     def explain_no_match(self, target: Target) -> str:
         """Explain why the target matches nothing; return an empty string if it matches."""
-        why = self._explain_no_direct_match(target)
-        return "" if why and self._matches_in_list(target) else why
-
-    def _matches_in_list(self, target: Target) -> bool:
-        documents = (entry.resource for entry in self._entries if entry.resource)
-        in_lists = (found for each in documents for found in targets_in_list([target], each))
-        return not all(map(self._explain_no_direct_match, in_lists))
-
-    def _explain_no_direct_match(self, target: Target) -> str:
-        found = [entry for entry in self._entries if target.names(entry.policy_name, entry.file)]
+        found = self._selected(target)
         if not found:
             names = {
-                n for t in self._entries for n in (t.file, t.policy_name, in_short(t.policy_name))
+                n
+                for t in self._entries + self._list_items
+                for n in (t.file, t.policy_name, in_short(t.policy_name))
             }
             hint = _suggest_near_match(target.resource, names)
             return f"nothing in the package matches {printable(target.resource)}{hint}"
         if not target.path:
             return ""
         places = [place for entry in found for place in self._list_values(entry)]
-        if any(
-            matches_path(target.path, path) for p in places for path in (p.about.path, p.fields)
-        ):
+        if any(_is_selected(place, target) for place in places):
             return ""
         paths = {place.about.path for place in places}
         name = format_path(target.path)
@@ -139,16 +165,18 @@ class PackagePlaces:
 
         Reports abbreviate paths, so users write `containers[0].image`. It matches nowhere.
         """
-        selected = [entry for entry in self._entries if target.names(entry.policy_name, entry.file)]
+        selected = self._selected(target)
         return bool(selected and target.path) and not self._is_plausible_path(target)
 
     def is_near_miss(self, target: Target) -> bool:
         """Return whether a target that matches nothing here seems to be meant for these files."""
         if has_wildcards(target):  # it often selects resources that lack the field
             return self.has_impossible_path(target)
-        if any(target.names(entry.policy_name, entry.file) for entry in self._entries):
+        if self._selected(target):
             return True
-        names = [in_short(entry.policy_name) or entry.file for entry in self._entries]
+        names = [
+            in_short(entry.policy_name) or entry.file for entry in self._entries + self._list_items
+        ]
         return bool(get_close_matches(in_short(target.resource), names, cutoff=_TYPO_SIMILARITY))
 
     def may_keep_field_absent(self, target: Target) -> bool:
@@ -160,7 +188,7 @@ class PackagePlaces:
         if not target.path or self.has_impossible_path(target):
             return False
         parent, key = target.path[:-1], str(target.path[-1])
-        selected = [entry for entry in self._entries if target.names(entry.policy_name, entry.file)]
+        selected = self._selected(target)
         siblings = []
         for place in chain.from_iterable(map(self._list_values, selected)):
             path = place.about.path
@@ -172,7 +200,7 @@ class PackagePlaces:
         """Return whether the target is a plausible path, unlike a report's shorthand `image`."""
         if not target.path:
             return not any(map(str.isspace, target.resource))
-        named = [t for t in self._entries if target.names(t.policy_name, t.file)]
+        named = self._selected(target)
         tops = {
             place.about.path[0]
             for entry in named or self._entries
@@ -200,6 +228,10 @@ class PackagePlaces:
             yield from _descendants(
                 root, self._schemas.for_resource(*state).for_resource(*state), functions
             )
+
+
+def _is_selected(place: _Place, target: Target) -> bool:
+    return any(matches_path(target.path, path) for path in (place.about.path, place.fields))
 
 
 def has_wildcards(target: Target) -> bool:

@@ -45,9 +45,12 @@ def ineffective_policy_notes(
     yield from (NamedNote(Note.POLICY_HAS_NO_EFFECT, text) for text in misnamed)
     if not options.policy.protected:
         return
+    from pkgupdate.planning.policy.list_protections import broken_protection_notes
     from pkgupdate.planning.policy.unused_protections import unused_protection_notes
     from pkgupdate.planning.trees import changed_tree
 
+    if not options.policy.choices:  # an answer overrides a protection
+        yield from broken_protection_notes(options.policy.protected, changes)
     yield from unused_protection_notes(
         options.policy.protected,
         options.policy_files,

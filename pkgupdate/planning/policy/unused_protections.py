@@ -7,7 +7,7 @@ from pathlib import Path
 
 from pkgupdate.field_paths import covers_path
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.merge.decisions import Decision, Rule
+from pkgupdate.merge.decisions import Decision, Rule, list_item_resource
 from pkgupdate.merge.policy import Target
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.packages import find_updatable_packages
@@ -104,10 +104,13 @@ def unmatched_protection_notes(policy: SettingsFile) -> Iterator[str]:
 
 
 def _has_withheld_addition(target: Target, withheld: Iterable[Decision]) -> bool:
-    return any(
-        target.names(decision.resource, decision.file) and covers_path(target.path, decision.path)
-        for decision in withheld
-    )
+    for decision in withheld:
+        places = [(decision.resource, decision.path)]
+        if item := list_item_resource(decision.path):
+            places.append((item, decision.path[2:]))
+        if any(target.names(r, decision.file) and covers_path(target.path, p) for r, p in places):
+            return True
+    return False
 
 
 def _note(policy: Path | str, why: str) -> str:
