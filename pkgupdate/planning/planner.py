@@ -31,6 +31,7 @@ from pkgupdate.planning.tracking.selected_files import has_per_file_merge_bases,
 from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.versions.locks import (
+    abandoned_family_note,
     downgrade_note,
     guessed_base_warning,
     has_only_branch,
@@ -153,6 +154,10 @@ class Planner:
             plan.newer = newer_ref(
                 upstream, wanted, request.path, lock, resolved, prereleases=prereleases
             )
+            if not kptfile.stores_base and (
+                note := abandoned_family_note(upstream, request.path, resolved)
+            ):
+                self.note(Note.TAG_FAMILY_ABANDONED, note)
             if plan.strategy not in RESETTING and not self._merger.has_local_work(plan, kptfile):
                 self._note_moved_tag(plan, kptfile, request, has_same_content=True)
                 is_lock_stale = self._has_explicit_original(directory) or locks_a_name(kptfile)

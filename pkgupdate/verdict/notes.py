@@ -24,6 +24,7 @@ class Note(Enum):
     FLOATING_TAG_MOVED = "floating-tag-moved", _INFORMATION
     TAG_MOVED_TO_SAME_CONTENT = "tag-moved-to-same-content", _INFORMATION
     HIGHEST_VERSION_IS_OLDER = "highest-version-is-older", _INFORMATION
+    TAG_FAMILY_ABANDONED = "tag-family-abandoned", _INFORMATION
 
     # Which of upstream's files the package follows
     MOVE_GUESSED = "move-guessed", ReasonName.GUESSED

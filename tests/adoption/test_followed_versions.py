@@ -143,6 +143,7 @@ def test_abandoned_tag_family_is_reported(fork, tags, locked, successor):
     fork.edit({})
     output = " ".join(fork.ok("outdated", "p").split())
     assert (f"such as {successor};" if successor else "Everything is up to date") in output
+    assert ("last tag of its form" in fork.ok("update", "p@latest")) is bool(successor)
 
 
 def test_tags_of_another_folder_are_not_followed(fork):

@@ -107,10 +107,12 @@ def ref_to_record(wanted: str, resolved: ResolvedRef, present: str = "") -> str:
 
 def abandoned_family_note(upstream: Upstream, directory: str, current: ResolvedRef) -> str:
     """Say that releases went on under another tag prefix, which `latest` never selects."""
+    if current.kind != "tag":
+        return ""
     from pkgupdate.upstream.tag_families import successor_tag
 
     try:
-        successor = successor_tag(upstream, current.ref, directory) if current.kind == "tag" else ""
+        successor = successor_tag(upstream, current.ref, directory)
     except UpstreamError:  # offline, the order of the releases may be unknown
         return ""
     if not successor:
