@@ -122,6 +122,14 @@ def test_merge_does_not_import_git_code() -> None:
         assert "upstream" not in imported_parts(file)
 
 
+def test_the_engine_uses_only_the_text_parsers_of_upstream() -> None:
+    parsers = {f"pkgupdate.upstream.{name}" for name in ("address", "refs", "remote", "versions")}
+    for name, file in MODULES.items():
+        if name in parsers or name.startswith(("pkgupdate.kptfile", "pkgupdate.package")):
+            imported = imported_modules(file, MODULES)
+            assert {m for m in imported if m.startswith("pkgupdate.upstream")} <= parsers, name
+
+
 def test_document_reader_does_not_import_the_writer() -> None:
     known = modules()
     for file in (PROGRAM / "document").glob("*.py"):

@@ -18,7 +18,7 @@ from pkgupdate.planning.customizing.package_rules import (
     has_rule_steps,
     record_rules,
 )
-from pkgupdate.planning.customizing.steps import Customizer
+from pkgupdate.planning.customizing.steps import CustomizingSteps
 from pkgupdate.planning.package_plan import PackagePlan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.policy.upstream_settings import settings_from_upstream
@@ -55,7 +55,7 @@ class PackageMerger:
         self._options = options
         self._narrow = narrow
         self._notes = notes
-        self.customizer = Customizer(workspace, options, notes)
+        self.customizer = CustomizingSteps(workspace, options, notes)
 
     def has_local_work(self, plan: PackagePlan, kptfile: Kptfile) -> bool:
         """Return whether rules or functions may change a package although upstream did not."""

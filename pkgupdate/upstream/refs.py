@@ -30,6 +30,8 @@ from pkgupdate.util.regex import regex
 BRANCHES: Final = "refs/heads/"
 TAGS: Final = "refs/tags/"
 HEAD: Final = "HEAD"
+SHORT_ID_LENGTH: Final = 7
+"""The digits to which Git abbreviates a commit id by default."""
 _REMOTE_PREFIX = regex(r"(?:(?:refs/)?remotes/)?origin/")
 _MAX_SUGGESTIONS = 5
 _ID = regex(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")

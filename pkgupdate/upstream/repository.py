@@ -4,25 +4,21 @@ from __future__ import annotations
 
 import contextlib
 import stat
-from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence, Set
-from types import MappingProxyType
+from collections.abc import Callable, Hashable, Iterable, Mapping, Set
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream import commits
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.cache import CacheDamaged
-from pkgupdate.upstream.cached_repository import CachedRepository
-from pkgupdate.upstream.failures import is_hash_mismatch, refuses_fetch_by_id
-from pkgupdate.upstream.fetch import HISTORY, commit_gone_error
-from pkgupdate.upstream.gateway import GitFailure
+from pkgupdate.upstream.commit_graph import CommitGraph
+from pkgupdate.upstream.fetch import HISTORY
 from pkgupdate.upstream.objects import TreeEntry
 from pkgupdate.upstream.refs import (
     HEAD,
     NO_REFS,
     TAGS,
     Fetched,
-    Refs,
     ResolvedRef,
     candidate_ref_names,
     fetched_tag,
@@ -32,8 +28,6 @@ from pkgupdate.upstream.refs import (
     is_short_id,
     is_valid_ref_name,
     package_versions,
-    parse_all_refs,
-    parse_head,
     parse_refs,
     resolve_constraint,
     resolve_name,
@@ -43,36 +37,18 @@ from pkgupdate.upstream.versioned_paths import path_for_release
 from pkgupdate.upstream.versions import LATEST, is_constraint, parse_version
 
 _SAMPLED_REFS = 12
-_RECENT = 1_000
-"""The history depth used to compare two branches."""
 
 
-class Upstream(CachedRepository):
+class Upstream(CommitGraph):
     """An upstream repository. See `CachedRepository` for arguments and errors."""
 
-    _refs: Refs | None = None
-    _named = NO_REFS
-    _has_all_history = False
     _asked: frozenset[str] = frozenset()
-    _expanded: Mapping[str, str] = MappingProxyType({})
     identify_resources: Callable[[bytes], Set[Hashable]] = staticmethod(lambda _: frozenset())
     """Returns the kinds and names in a YAML file. Callers set it: this layer reads no YAML."""
 
     def resources_in_blob(self, oid: str) -> Set[Hashable]:
         """Return the resources that a cached file defines."""
         return self.identify_resources(self.read_one(oid))
-
-    def refs(self) -> Refs:
-        """Return the branches and tags, asking the server once. Offline, use the cached list."""
-        if self._refs is None:
-            listing = self._run_with_recovery(self._cache.load_ref_list) if self._offline else None
-            if listing is not None:
-                listing += self._cache.load_fetched_refs()
-            else:
-                listing = self._run_online(self._fetcher.list_branches_and_tags)
-                self._cache.save_ref_list(listing)
-            self._refs = parse_refs(listing)
-        return self._refs
 
     def resolve(
         self,
@@ -218,104 +194,6 @@ class Upstream(CachedRepository):
         tag = found.ref.removeprefix("refs/tags/")
         return found.kind == "tag" and not is_floating_tag(tag, self.refs())
 
-    def newest_commit(self, among: Iterable[str]) -> str:
-        """Return the newest commit by ancestry, or by date among unrelated commits.
-
-        Ignores commits that upstream no longer has. Fetches history if possible.
-        """
-        among = list(among)
-        with contextlib.suppress(UpstreamError):
-            self.cache_history(among)
-        dates = {commit: date for commit, date in self._commit_dates(among).items() if date}
-        ids = {self._full_id(commit): commit for commit in reversed(dates)}
-        last = self._run_with_recovery(lambda: commits.independent_commits(self.git, list(ids)))
-        return max((ids[commit] for commit in last), key=dates.__getitem__, default="")
-
-    def is_downgrade(self, commit: str, other: str, directory: str, *, is_next: bool) -> bool:
-        """Guess whether moving a directory from `other` to `commit` is a downgrade.
-
-        It is if more commits are lost than gained, even across branches. Without history, only
-        dates are compared.
-        is_next: a branch moved from `other` to `commit`. A later date is then trusted, to avoid
-            fetching history on every branch update.
-        """
-        dates = self._commit_dates((commit, other))
-        if not all(dates.values()) or (is_next and dates[commit] > dates[other]):
-            return False
-        try:
-            ahead, behind = self._ahead_behind(commit, other, directory)
-        except UpstreamError:
-            return dates[commit] < dates[other]
-        return behind > 0 and (behind, dates[other]) > (ahead, dates[commit])
-
-    def lacks_changes(self, commit: str, other: str, directory: str) -> bool:
-        """Return whether `commit` lacks changes in `other`; True if history is unavailable."""
-        try:
-            return self._ahead_behind(commit, other, directory)[1] > 0
-        except UpstreamError:
-            return True
-
-    def only_loses_changes(self, commit: str, other: str, directory: str) -> bool:
-        """Return whether `commit` lacks changes in `other` and has none of its own.
-
-        An ancestor is older than its descendant, so most steps need no history. Among commits
-        of the same second, only the parent is recognised.
-        """
-        dates = self._commit_dates((commit, other))
-        if not all(dates.values()) or dates[commit] > dates[other]:
-            return False
-        if dates[commit] == dates[other] and f"\nparent {commit}".encode() not in self._header(
-            other
-        ):
-            return False
-        try:
-            ahead, behind = self._ahead_behind(commit, other, directory)
-        except UpstreamError:
-            return False
-        return behind > 0 and ahead == 0
-
-    def _ahead_behind(self, commit: str, other: str, directory: str) -> tuple[int, int]:
-        """Count the commits to a directory by which `commit` is ahead of and behind `other`."""
-        new, old = self._full_id(commit), self._full_id(other)
-        if self._cache.has_marker(HISTORY):
-            self.cache_history([new, old])
-        else:
-            self._run_online(lambda: self._fetch_recent_commits([new, old]))
-        ahead, behind = (len(self._read_log(*span, directory)) for span in ((old, new), (new, old)))
-        return ahead, behind
-
-    def release_time(self, version: ResolvedRef) -> int:
-        """Return the later of a commit's date and its annotated tag's. Upstream chooses both."""
-        committed = self._commit_dates([version.commit])[version.commit]
-        tag = version.ref.removeprefix("refs/tags/")
-        tag_object = self.refs().tag_objects.get(tag) if version.kind == "tag" else None
-        if tag_object is None:
-            return committed
-        self._run_online(lambda: self._fetch_tag(tag))
-        listed = "--format=%(taggerdate:unix)", f"refs/pkgupdate/tags/{tag}"
-        return max(committed, int(self.run_query("for-each-ref", *listed).strip() or 0))
-
-    def _commit_dates(self, commits: Iterable[str]) -> dict[str, int]:
-        """Return each commit's Unix timestamp; 0 if upstream no longer has the commit."""
-        found = {}
-        for commit in commits:
-            try:
-                full = self._full_id(commit)
-                if not self._is_cached(full):
-                    self.cache_history([full])
-            except UpstreamError as error:
-                if error.code not in ("commit-gone", "ref-unknown"):
-                    raise
-                found[commit] = 0
-            else:
-                committer = self._header(full).partition(b"\ncommitter ")[2].partition(b"\n")[0]
-                found[commit] = int(committer.split()[-2])
-        return found
-
-    def _header(self, commit: str) -> bytes:
-        """Return a cached commit object without its message."""
-        return self._reader.read_one(self._peel(self._full_id(commit))).data.partition(b"\n\n")[0]
-
     def cache_commits(self, commits: Iterable[str], directory: str) -> None:
         """Cache the commits, their trees and all blobs below `directory`.
 
@@ -419,29 +297,6 @@ class Upstream(CachedRepository):
         )
         return next((ref for ref, commit in sample.items() if self.content_id(commit, path)), "")
 
-    def cache_all_history(self) -> None:
-        """Cache the commits and trees of all branches and tags, asking the server once."""
-
-        def fetch() -> None:
-            with self._lock_cache():
-                self._fetcher.fetch_all_trees()
-
-        if not (self._has_all_history or (self._offline and self._cache.has_marker(HISTORY))):
-            self._run_online(fetch)
-        self._has_all_history = True
-
-    def commit_times_for_path(self, path: str) -> dict[str, int]:
-        """Return the time of each commit to a path on any branch or tag, oldest first."""
-        self.cache_all_history()
-        options = ("--all", "--timestamp", "--date-order", "--reverse")
-        fields = self.run_query("rev-list", *options, "--", path[1:] or ".").split()
-        return {commit: int(time) for time, commit in zip(fields[::2], fields[1::2], strict=True)}
-
-    def run_query(self, *args: str) -> str:
-        """Run a Git command that reads only cached objects. Paths are literal."""
-        output = self._run_with_recovery(lambda: self.git.run("--literal-pathspecs", *args))
-        return output.stdout.decode("utf-8", "surrogateescape")
-
     def path_at_commit(
         self, commit: str, path: str, known: str, chosen: Mapping[str, str] | None = None
     ) -> str:
@@ -477,12 +332,6 @@ class Upstream(CachedRepository):
                 return path_history(self, path, other, one)
         return [path]
 
-    def nearest_tag(self, commit: str) -> str:
-        """Return the closest tag among a commit's ancestors, whose history must be cached."""
-        tags = {target: tag for tag, target in self.refs().tags.items()}
-        ancestors = self.run_query("rev-list", commit)
-        return next((tags[each] for each in ancestors.split() if each in tags), "")
-
     def history(
         self, old: str, new: str, directory: str, *, first_parents: bool = False
     ) -> list[commits.Commit]:
@@ -494,58 +343,6 @@ class Upstream(CachedRepository):
         self.cache_history([first, last])
         names = self._path_names_between(first, last, directory)
         return self._read_log(first, last, *names, first_parents=first_parents)
-
-    def _read_log(
-        self, old: str, new: str, *paths: str, first_parents: bool = False
-    ) -> list[commits.Commit]:
-        places = [normalize_directory(path) for path in paths]
-        return self._run_with_recovery(
-            lambda: commits.log(self.git, old, new, *places, first_parents=first_parents)
-        )
-
-    def file_versions(self, commit: str, path: str) -> dict[str, str]:
-        """Map each past blob id of a file to the commit that introduced it, newest first.
-
-        Fetches the history.
-        """
-        last = self._full_id(commit)
-        self.cache_history([last])
-        return self._run_with_recovery(lambda: commits.file_versions(self.git, last, path))
-
-    def commits_by_id(self, ids: Sequence[str]) -> list[commits.Commit]:
-        """Return cached commits by full id, in the given order."""
-        return self._run_with_recovery(lambda: commits.commits_by_id(self.git, ids))
-
-    def parents(self, ids: Sequence[str]) -> dict[str, list[str]]:
-        """Return the parents of each non-root commit. The history must be cached."""
-        return self._run_with_recovery(lambda: commits.parents(self.git, ids))
-
-    def merge_base(self, one: str, other: str) -> str:
-        """Return the best common ancestor of two commits; empty if there is none.
-
-        Fetches the history of both.
-        """
-        first, second = self._full_id(one), self._full_id(other)
-        self.cache_history([first, second])
-        return self._run_with_recovery(lambda: commits.merge_base(self.git, first, second))
-
-    def cache_history_trees(self, commits: Iterable[str]) -> None:
-        """Like `cache_history`, but without file contents even from this machine."""
-        if not self._offline:
-            with self._lock_cache():
-                self._fetcher.omit_blobs()
-        self.cache_history(commits)
-
-    def cache_history(self, commits: Iterable[str]) -> None:
-        """Cache the history of the commits with a single fetch.
-
-        Raises UpstreamError `commit-gone`.
-        """
-        wanted = list(dict.fromkeys(self._full_id(commit) for commit in commits))
-        if self._has_all_history and all(map(self._is_cached, wanted)):
-            return
-        if not all(self._cache.has_marker(f"{commit}.log") for commit in wanted):
-            self._run_online(lambda: self._deepen_history(wanted))
 
     def verify_signature(self, commit: str, ref: str) -> None:
         """Have git verify the annotated tag `ref`, else the commit itself.
@@ -562,144 +359,3 @@ class Upstream(CachedRepository):
         self._run_with_recovery(
             lambda: commits.verify_signature(self.git, self._reader, full, tag, tag_object)
         )
-
-    def _remote_commit(self, ref: str) -> str:
-        """Ask the server for the commit of a full ref; empty if it has no such ref."""
-        peeled = f"{ref}^{{}}"
-        _, found = parse_all_refs(self._run_online(lambda: self._fetcher.list_refs([ref, peeled])))
-        return found.get(peeled) or found.get(ref, "")
-
-    def _default_branch(self) -> ResolvedRef:
-        listing = self._run_online(self._fetcher.list_head)
-        head = parse_head(listing)
-        if head is None:
-            raise UpstreamError(
-                "repo-empty",
-                f"{self.repo} has no default branch",
-                hint="give a branch, tag or commit as @REF",
-            )
-        branch, commit = head
-        return ResolvedRef(commit, branch or commit, "branch" if branch else "commit")
-
-    def locked_commit(self, locked: str) -> str:
-        """Return the commit that a lock's `commit` field means, for comparison with other commits.
-
-        An abbreviated id stays as it is. Raises UpstreamError `ref-unknown`.
-        """
-        is_abbreviated = is_short_id(locked) and not is_commit_id(locked)
-        return locked if is_abbreviated else self._full_id(locked)
-
-    def _peel(self, oid: str) -> str:
-        """Return the commit of an annotated tag's object, if the tag is listed or cached."""
-        if oid in self._expanded:
-            return self._expanded[oid]
-        commit = (self._refs or self._named).peel(oid)
-        if commit == oid:
-            if not self._cache.is_fetched(oid):
-                return oid
-            with contextlib.suppress(CacheDamaged):  # reading the commit rebuilds the cache
-                commit = self._reader.resolve_object_id(f"{oid}^{{commit}}") or oid
-        self._expanded = {**self._expanded, oid: commit}
-        return commit
-
-    def _full_id(self, commit: str) -> str:
-        """Return the full commit id for anything that kpt writes into a lock.
-
-        That is a full or abbreviated id, the id of a tag object, or a name such as `origin/main`.
-        """
-        if is_commit_id(commit):
-            return self._peel(commit)
-        if commit not in self._expanded and not is_short_id(commit):
-            self._expanded = {**self._expanded, commit: self._commit_of_locked_name(commit)}
-        if commit not in self._expanded:
-            found = self._run_with_recovery(lambda: self._expand_short_id(commit))
-            if not found and not self._offline:
-                found = self._run_online(lambda: self._fetch_all_and_expand_id(commit))
-            if not found:
-                raise self.refs().unknown_ref_error(commit, self.repo)
-            self._expanded = {**self._expanded, commit: found}
-        return self._expanded[commit]
-
-    def _commit_of_locked_name(self, name: str) -> str:
-        """Resolve a name that kpt locked because it was neither a branch nor a tag."""
-        branch = without_remote_name(name)
-        if branch == HEAD:
-            return self._default_branch().commit
-        if branch != name and branch in self.refs().branches:
-            return self.refs().branches[branch]
-        raise UpstreamError(
-            "ref-unknown",
-            f"'{printable(name)}' is not a commit id",
-            why="" if branch == name else f"{self.repo} has no branch '{printable(branch)}'",
-            hint="name the version that was fetched: pkgupdate update PACKAGE --original REF",
-        )
-
-    def _expand_short_id(self, short: str) -> str:
-        try:
-            output = self.git.run("rev-parse", "--verify", f"{short}^{{commit}}")
-        except GitFailure as failure:
-            if "is ambiguous" in failure.stderr:
-                raise UpstreamError(
-                    "ref-ambiguous",
-                    f"several commits of {self.repo} begin with {short}",
-                    hint="give more digits of the commit id",
-                ) from failure
-            if "Needed a single revision" in failure.stderr:
-                return ""
-            raise
-        return output.stdout.decode().strip()
-
-    def _fetch_all_and_expand_id(self, short: str) -> str:
-        with self._lock_cache():
-            self._fetcher.fetch_everything()
-        return self._expand_short_id(short)
-
-    def _fetch_tag(self, tag: str) -> None:
-        with self._lock_cache():
-            self._fetcher.fetch_tag(tag)
-
-    def _fetch_named_refs(self, names: Iterable[str], base: str) -> Refs:
-        """Fetch `base` and those of the named refs that exist."""
-        with self._lock_cache():
-            commits = [base] if is_commit_id(base) and not self._cache.is_fetched(base) else []
-            try:
-                output = self._fetcher.fetch_refs(names, commits)
-            except GitFailure as failure:
-                # Git fails silently when there is nothing to fetch.
-                if (
-                    failure.stderr
-                    and not refuses_fetch_by_id(failure)
-                    and not is_hash_mismatch(failure)
-                ):
-                    raise
-                return NO_REFS
-            lines = []
-            for name in names:
-                kept = name.replace("refs/", "refs/pkgupdate/", 1)
-                oid, commit = map(self._reader.resolve_object_id, (kept, f"{kept}^{{commit}}"))
-                if commit:  # a tag can also point to a blob
-                    self._cache.pin_commit(commit)
-                    commits.append(commit)
-                    lines += [f"{oid}\t{name}\n", f"{commit}\t{name}^{{}}\n"][: 1 + (oid != commit)]
-            self._fetcher.mark_fetched(commits, output)
-            listing = "".join(lines).encode("utf-8", "surrogateescape")
-            self._cache.save_fetched_refs(listing)
-        return parse_refs(listing)
-
-    def _fetch_recent_commits(self, commits: list[str]) -> None:
-        with self._lock_cache():
-            self._fetcher.fetch_commits(commits, self._is_cached, self.repo, depth=_RECENT)
-
-    def _deepen_history(self, commits: list[str]) -> None:
-        with self._lock_cache():
-            try:
-                self._fetcher.deepen_history(commits)
-            except GitFailure as failure:
-                if not refuses_fetch_by_id(failure):
-                    raise
-                self._fetcher.fetch_everything()
-                for commit in commits:
-                    if not self._is_cached(commit):
-                        raise commit_gone_error(commit, self.repo) from failure
-            for commit in commits:
-                self._cache.write_marker(f"{commit}.log")

@@ -15,7 +15,6 @@ from pkgupdate.upstream.versions import Version, parse_version
 from pkgupdate.util.regex import regex
 
 _NUMBER: Final = regex(r"\d\.\d")
-_FULL_VERSION: Final = 3
 
 
 def path_for_release(refs: Callable[[], Refs], path: str, known: str, target: str) -> str:
@@ -42,7 +41,7 @@ def path_for_release(refs: Callable[[], Refs], path: str, known: str, target: st
 def _with_number_of(
     release: Version, path: str, family: list[Version], at_known: list[Version]
 ) -> str:
-    full = [version.number for version in family if len(version.numbers) == _FULL_VERSION]
+    full = [version.number for version in family if version.has_patch_number]
     new_numbers = dict.fromkeys(sorted(full, key=len, reverse=True), release.number)
     # `deploy/1.23` may be for a version of Kubernetes, so it must name the package's own release.
     for version in at_known:

@@ -92,6 +92,11 @@ class Version(NamedTuple):
         return "-" in self.text.partition("+")[0]
 
     @property
+    def has_patch_number(self) -> bool:
+        """Whether the tag has three numbers, unlike a moving tag such as `v1.4`."""
+        return len(self.numbers) == 3
+
+    @property
     def is_date(self) -> bool:
         """Whether the first number looks like a year."""
         return self.numbers[0] >= _FIRST_YEAR

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
-from pkgupdate.upstream.refs import TAGS, is_commit_id, is_short_id
+from pkgupdate.upstream.refs import SHORT_ID_LENGTH, TAGS, is_commit_id, is_short_id
 from pkgupdate.upstream.versions import Version, parse_version
 
-_SHORTEST_COMMIT: Final = 7
-_FULL_VERSION: Final = 3
 """The numbers in `v1.2.3`. By convention, `v1` and `v1.2` move with the releases."""
 
 
@@ -26,7 +24,7 @@ class VersionStep(NamedTuple):
 def version_of(ref: str) -> Version | None:
     """Parse a ref as a version. An abbreviated commit may consist of digits alone."""
     version = None if is_commit_id(ref) else parse_version(ref.removeprefix(TAGS))
-    if version and is_short_id(ref) and len(ref) >= _SHORTEST_COMMIT and not _is_day(ref):
+    if version and is_short_id(ref) and len(ref) >= SHORT_ID_LENGTH and not _is_day(ref):
         return None
     return version
 
@@ -40,7 +38,7 @@ def is_exact_version(ref: str) -> bool:
     version = version_of(ref)
     if version is None:
         return False
-    return len(version.numbers) == _FULL_VERSION or version.is_prerelease or version.is_date
+    return version.has_patch_number or version.is_prerelease or version.is_date
 
 
 def describe_major_step(step: VersionStep) -> str:
@@ -83,4 +81,4 @@ def _are_comparable(old: Version, new: Version) -> bool:
 
 
 def _short(ref: str) -> str:
-    return ref[:_SHORTEST_COMMIT] if is_commit_id(ref) else ref
+    return ref[:SHORT_ID_LENGTH] if is_commit_id(ref) else ref

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from pkgupdate.planning.customizing.customized import CustomizedSides
 
 
-class Customizer:
+class CustomizingSteps:
     """Finds and applies the rules of the packages in a workspace, and adds to `notes`."""
 
     def __init__(

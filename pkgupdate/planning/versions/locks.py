@@ -15,6 +15,7 @@ from pkgupdate.kptfile.kptfile import (
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import (
+    SHORT_ID_LENGTH,
     TAGS,
     Refs,
     candidate_ref_names,
@@ -31,8 +32,6 @@ from pkgupdate.verdict.versions import is_exact_version, version_of
 if TYPE_CHECKING:
     from pkgupdate.upstream.refs import ResolvedRef
     from pkgupdate.upstream.repository import Upstream
-
-_SHORTEST_COMMIT = 7
 
 
 def locks_a_name(kptfile: Kptfile) -> bool:
@@ -90,7 +89,7 @@ def is_target_already_locked(
 ) -> bool:
     """Return whether the target is the locked commit, which kpt may have abbreviated."""
     return (
-        len(lock.commit) >= _SHORTEST_COMMIT
+        len(lock.commit) >= SHORT_ID_LENGTH
         and resolved.commit.startswith(lock.commit)
         and normalized_source(follows) == normalized_source(lock)
     )
