@@ -44,8 +44,9 @@ def known_copies(
         recognitions = [copy for add_on in add_ons for copy in _separate_copies(add_on, read)]
         has_others_below = any(folder in ancestors(other) for other in by_folder)
         for recognition in recognitions:
-            is_shared = len(recognitions) > 1
-            names_file = is_shared or has_others_below or not folder or folder in packages
+            others = [other for other in recognitions if other is not recognition]
+            is_shared = any(_folders(other) & _folders(recognition) for other in others)
+            names_file = bool(others) or has_others_below or not folder or folder in packages
             names_file = names_file or _is_one_file_among_others(recognition, folder, layout)
             path = posixpath.commonpath(list(recognition.files)) if names_file else folder
             if proposal := _proposal(path, recognition, read):
@@ -53,6 +54,10 @@ def known_copies(
                     doubt = "the folder holds several copies; first give each its own folder"
                     proposal = proposal._replace(doubts=(*proposal.doubts, doubt))
                 yield proposal
+
+
+def _folders(recognition: Recognition) -> set[str]:
+    return set(map(posixpath.dirname, recognition.files))
 
 
 def _separate_copies(recognition: Recognition, read: Callable[[str], str]) -> list[Recognition]:

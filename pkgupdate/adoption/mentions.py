@@ -20,6 +20,8 @@ _URL: Final = re.compile(
 _MANIFEST: Final = re.compile(r"\.ya?ml(?:\.\w+)?(?:$|[?#])")
 _UNSET_VARIABLE: Final = re.compile(r"v?\$+(?:\(\w+\)|\{\w+\}|\w+)|\bv?X\.Y\.Z\b")
 _REPOSITORY: Final = re.compile(r"https://(?:github|gitlab)\.com/[\w.-]+/[\w.-]+/?")
+_DEFAULT_BRANCH_ROOT: Final = re.compile(r"(https://[^?#]+?)(?:/-)?/tree/(?:main|master|HEAD)/?")
+"""A repository's front page, which says no more than the repository's address."""
 _HELM_VERBS: Final = ("template", "install", "upgrade", "pull", "fetch")
 _HELM_OPTIONS: Final = {
     "-f": "--values",
@@ -87,6 +89,8 @@ def _classify_url(url: str) -> Source | None:
         url = _UNSET_VARIABLE.sub("HEAD", url, count=1)  # `adopt` finds the version by itself
         is_folder = "/tree/" in url
         is_usable = "$" not in url and parse_address(url).directory.count("HEAD") == 0
+        if is_usable and (home := _DEFAULT_BRANCH_ROOT.fullmatch(url)):
+            return Source("repository", f"{home[1]}.git")
         return Source("git", url) if is_usable and (is_folder or _MANIFEST.search(url)) else None
     if _REPOSITORY.fullmatch(url):
         return Source("repository", url.rstrip("/").removesuffix(".git") + ".git")

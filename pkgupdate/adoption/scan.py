@@ -198,11 +198,12 @@ class Scan:
         folder, commands = posixpath.dirname(path), self._commands[path]
         yield from self._from_clones(path)
         namesakes: dict[str, list[Proposal]] = defaultdict(list)
+        rendered = []
         for index, source, evidence in self._sources_in_text(path):
-            files = self._files_written(folder, source, commands[index:])
-            files = files or self._files_rendered_from(folder, source)
-            if files:
+            if files := self._files_written(folder, source, commands[index:]):
                 yield Proposal(_common_path(files), source, (evidence,), files)
+            elif files := self._files_rendered_from(folder, source):
+                rendered.append(Proposal(_common_path(files), source, (evidence,), files))
             elif file := self._namesake(folder, source):
                 proposal = Proposal(file, source, (evidence,), frozenset([file]))
                 namesakes[posixpath.dirname(source.address)].append(proposal)
@@ -210,6 +211,8 @@ class Scan:
             # One file that is shown to be a copy vouches for the `rbac.yaml` from the same folder.
             if any(is_supported_namesake(p.source, p.path, self._read(p.path)) for p in proposals):
                 yield from proposals
+        # Projects publish Helm's output with its comments, so a link to the file itself says more.
+        yield from rendered
 
     def _sources_in_text(self, path: str) -> Iterator[tuple[int, Source, Evidence]]:
         """Yield each source with the index of its command."""

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from pkgupdate.package.model.file_types import is_kustomization
+
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import cache, partial
+from functools import cache, cached_property, partial
 from itertools import chain
 from math import log2
 from typing import Final, NamedTuple
@@ -91,10 +93,26 @@ class Scorer:
     def distance_to_version(self, version: Documents, *, by_name: bool) -> tuple[float, ...]:
         """Return the distance with versions masked, then unmasked, then in comments.
 
-        The logarithm keeps one heavily edited document from outweighing many exact ones.
+        Manifests come before kustomizations. A team's own list of the copied files would otherwise
+        select the later version in which upstream added one too.
         """
         if not by_name:
             return _feature_distance(self._pooled, _combined_features(version), OMISSION_COST)
+        distance = self._distance_by_document(version)
+        if not self._of_manifests:
+            return distance
+        manifests = _without_kustomizations(version)
+        return self._of_manifests._distance_by_document(manifests)[0], *distance
+
+    @cached_property
+    def _of_manifests(self) -> Scorer | None:
+        """A scorer for the copy without its kustomizations; None if it has only one sort."""
+        manifests = _without_kustomizations(self._local)
+        is_mixed = any(manifests.values()) and len(manifests) < len(self._local)
+        return Scorer(manifests) if is_mixed else None
+
+    def _distance_by_document(self, version: Documents) -> tuple[float, ...]:
+        """The logarithm keeps one heavily edited document from outweighing many exact ones."""
         costs, used = [], set()
         for _, document, matches in self._matching_document_features(version):
             best = min(matches, key=partial(self._difference, document), default=_NOTHING)
@@ -181,6 +199,10 @@ def copied_files(local: Documents, versions: Iterable[Documents]) -> list[str]:
 
 
 _NOTHING: Final = Features(("", ""), Counter(), Counter(), set())
+
+
+def _without_kustomizations(files: Documents) -> Documents:
+    return {path: documents for path, documents in files.items() if not is_kustomization(path)}
 
 
 def _resource_keys(files: Documents) -> set[Key]:

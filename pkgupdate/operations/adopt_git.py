@@ -2,6 +2,12 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
+from pkgupdate.adoption.features import is_manifest
+from pkgupdate.adoption.revisions import read_revision
+from pkgupdate.document.encoding import decode
+from pkgupdate.package.model.manifests import split_manifests
+
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from shlex import quote
@@ -152,7 +158,8 @@ def _search_and_record(
                 f"pinned to {ref}, although the URL shows the branch {address.ref}; "
                 f"to follow the branch, update to @{address.ref}"
             )
-        if ref in upstream.refs().branches and (is_pasted or ref != address.ref):
+        is_branch = ref in upstream.refs().branches and ref != base.tag
+        if is_branch and (is_pasted or ref != address.ref):
             notes.append(
                 f"follows the branch {ref}, since no release is newer than the base; to follow "
                 f"releases once there is one, run: pkgupdate update {quote(str(copy.path))}@latest"
@@ -292,6 +299,7 @@ def _write_upstream_and_lock(
             if part.base.commit != base.commit
         )
     elif copy.is_file and not files:
+        _require_joinable(copy, upstream, base)
         files = list(copy.contents)
         tracking = copy.tracking_annotations(files) | {"type": GIT_JOINED}
         notes.append(f"{files[0]} follows all manifests of the folder, including new ones")
@@ -307,6 +315,25 @@ def _write_upstream_and_lock(
     lock = LockSection(address.public_repo, base.path, address.ref, base.commit)
     copy.workspace.rewrite_file(KPTFILE, record_git_upstream(copy.kptfile, follows, lock, tracking))
     return files
+
+
+def _require_joinable(copy: LocalCopy, upstream: Upstream, base: Candidate) -> None:
+    """Refuse a folder with kustomize patches or variants, which one file would deploy together."""
+    upstream.cache_commits([base.commit], base.path)
+    blobs = read_revision(upstream, base.commit, base.path).blobs
+    files_by_resource = defaultdict(list)
+    for name in filter(is_manifest, sorted(blobs)):
+        for manifest in split_manifests(name, decode(upstream.read_one(blobs[name])) or ""):
+            if manifest.name:
+                files_by_resource[manifest.id].append(name)
+    for resource, names in files_by_resource.items():
+        if len(set(names)) > 1:
+            raise PackageError(
+                "base-not-found",
+                f"{copy.path} cannot follow all of {printable(base.path)}",
+                why=printable(f"{resource} is defined in both {names[0]} and {names[-1]}"),
+                hint="give the address of the subfolder, file or release asset that you copied",
+            )
 
 
 def _add_files(

@@ -45,6 +45,16 @@ def test_an_own_resource_does_not_favour_an_untagged_commit(fork):
     assert pkgupdate.adopt("p", fork.address).base.tag == "v1"
 
 
+def test_an_own_kustomization_does_not_select_a_later_base(fork):
+    kustomization = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources:\n"
+    kustomization += "- a.yaml\n- b.yaml\n"
+    copied = {"a.yaml": resource("a"), "b.yaml": resource("b")}
+    fork.release(copied, "v1")
+    fork.release({"a.yaml": resource("a", grant="patch"), "kustomization.yaml": kustomization}, "v2")
+    fork.edit(copied | {"kustomization.yaml": kustomization})
+    assert pkgupdate.adopt("p", fork.address).base.tag == "v1"
+
+
 def test_a_variant_of_the_copied_file_is_refused(fork):
     fork.release({"a.yaml": resource("a"), "large.yaml": resource("a", **OWN)}, "v1")
     fork.edit({"a.yaml": resource("a", **OWN)})

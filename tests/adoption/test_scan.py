@@ -248,6 +248,19 @@ CASES = {
             "v/c/c.yaml 'https://h.test/{version}/c.yaml@v1.0'",
         ],
     ),
+    "a link to the file beside a helm install": (
+        {
+            "shop/README.md": f"helm install shop --repo {CHARTS} shop\n\n"
+            f"kubectl apply -f {RELEASE}/v2.1.0/shop.yaml\n"
+        },
+        {"shop/shop.yaml": RENDERED},
+        [f"shop/shop.yaml {RELEASE}/v2.1.0/shop.yaml"],
+    ),
+    "a header that links to a repository's front page": (
+        {},
+        {"shop/all.yaml": f"# See https://github.com/acme/shop/tree/main\n{OPERATOR}"},
+        [],
+    ),
     "links that name no source": (
         {
             "shop/README.md": "Runs https://github.com/acme/shop, see\n"

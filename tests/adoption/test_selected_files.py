@@ -141,6 +141,14 @@ def test_a_joined_file_gets_no_other_yaml_and_no_silent_variant(fork):
     assert "replicas" not in fork.read("all.yaml")
 
 
+def test_one_file_cannot_join_a_folder_with_patches(fork):
+    fork.release(examples("one", "ab") | {"ha/a.yaml": resource("a", step="ha")}, "v1")
+    fork.edit({"all.yaml": "---\n".join(examples("one", "ab").values())})
+    done = fork.run("adopt", "p/all.yaml", fork.address, "--whole-folder")
+    assert "is defined in both a.yaml and ha/a.yaml" in done.err
+    assert not Path("p/Kptfile").exists()
+
+
 def run_fleet(fork, command):
     fork.edit({})
     if not Path("fleet.yaml").exists():
