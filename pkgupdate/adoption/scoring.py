@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from pkgupdate.package.model.file_types import is_kustomization
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property, partial
@@ -12,6 +10,7 @@ from math import log2
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import Features, Key
+from pkgupdate.package.model.file_types import is_kustomization
 
 Documents = Mapping[str, Sequence[Features]]
 """The documents of each file."""

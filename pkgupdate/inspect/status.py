@@ -54,7 +54,7 @@ from pkgupdate.secrets.printable import printable, redact, sanitize_lines
 from pkgupdate.settings.config import load_config
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.gateway import run_concurrently
-from pkgupdate.upstream.refs import is_unversioned_tag
+from pkgupdate.upstream.refs import is_unversioned_tag, package_versions
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.upstream.versions import parse_version
 
@@ -224,8 +224,8 @@ class _StatusCollector:
         follows, _ = _upstream_and_lock(self._statuses[0])
         upstream = self._repositories.open(follows.repo)
         upstream.refs()
-        if len(self._statuses) > 1 and not self._statuses[0].stores_base:
-            self._prefetch_locks(upstream)
+        if not self._statuses[0].stores_base:
+            self._prefetch_likely_versions(upstream)
         for status in self._statuses:
             try:
                 follows, lock = _upstream_and_lock(status)
@@ -242,13 +242,21 @@ class _StatusCollector:
             except UpstreamError as e:
                 status.error = e
 
-    def _prefetch_locks(self, upstream: Upstream) -> None:
-        """Choosing a version compares it with the lock's ancestors. Fetch those all at once."""
+    def _prefetch_likely_versions(self, upstream: Upstream) -> None:
+        """Choosing a version compares it with the lock's ancestors.
+
+        The highest release usually wins, so one fetch serves that choice and the count of commits.
+        """
+        refs = upstream.refs()
         locks = (_upstream_and_lock(status)[1] for status in self._statuses)
-        pinned = [lock for lock in locks if parse_version(lock.ref)]
+        commits = []
         with suppress(UpstreamError):  # each package reports its own failure later
-            own = (lock for lock in pinned if self._repositories.open(lock.repo) is upstream)
-            upstream.cache_history(lock.commit for lock in own)
+            for lock in locks:
+                if parse_version(lock.ref) and self._repositories.open(lock.repo) is upstream:
+                    versions = package_versions(refs, lock.directory, lock.ref)
+                    releases = [refs.tags[v.tag] for v in versions if not v.is_prerelease]
+                    commits += [lock.commit, *releases[-1:]]
+            upstream.cache_history(commits)
 
     def _prefetch_commits(self) -> None:
         """Fetch for all packages at once. Missing commits are retried per package later."""

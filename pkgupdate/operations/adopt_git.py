@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from pkgupdate.adoption.features import is_manifest
-from pkgupdate.adoption.revisions import read_revision
-from pkgupdate.document.encoding import decode
-from pkgupdate.package.model.manifests import split_manifests
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from shlex import quote
 from typing import Final
 
 from pkgupdate.adoption.base import BaseFinder, Candidate, Coverage, FileBase, FoundBase
+from pkgupdate.adoption.features import is_manifest
 from pkgupdate.adoption.locate import MIN_LEAD, PathMatch, PathSearch
+from pkgupdate.adoption.revisions import read_revision
 from pkgupdate.adoption.well_known import Recognition
+from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PackageError, UpstreamError, UsageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
@@ -29,6 +27,7 @@ from pkgupdate.kptfile.kptfile import (
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.operations.adopt_copy import MIN_EXPLAINED, Adoption, LocalCopy, require_good_match
 from pkgupdate.operations.adopt_known import recognize_in_repository
+from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
 from pkgupdate.planning.tracking.selected_files import (

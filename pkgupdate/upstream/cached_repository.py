@@ -6,7 +6,7 @@ A damaged cache is rebuilt once, with a note. If the operation fails again, the 
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Self, TypeVar
 
@@ -169,7 +169,7 @@ class CachedRepository:
 
     def _fetch_blobs(
         self,
-        places: Iterable[tuple[str, str | None]],
+        places: Collection[tuple[str, str | None]],
         known: Iterable[tuple[str, str | None]] = (),
     ) -> None:
         """Fetch the files of directories. known: directories that are already cached."""
@@ -191,7 +191,9 @@ class CachedRepository:
                 continue  # reported when the tree is requested
             directories.add(directory)
             blobs += [entry.oid for entry in entries.values() if entry.kind != "submodule"]
-        commits = [commit for commit, directory in known if directory in directories]
+        # The server omits all files of a commit that we claim to have, such as its changelog.
+        wanted = {commit for commit, directory in places if directory is not None}
+        commits = [c for c, directory in known if directory in directories and c not in wanted]
         self._fetcher.fetch_blobs(blobs, trees, commits)
 
     def _is_cached(self, commit: str) -> bool:

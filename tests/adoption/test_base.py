@@ -50,7 +50,9 @@ def test_an_own_kustomization_does_not_select_a_later_base(fork):
     kustomization += "- a.yaml\n- b.yaml\n"
     copied = {"a.yaml": resource("a"), "b.yaml": resource("b")}
     fork.release(copied, "v1")
-    fork.release({"a.yaml": resource("a", grant="patch"), "kustomization.yaml": kustomization}, "v2")
+    fork.release(
+        {"a.yaml": resource("a", grant="patch"), "kustomization.yaml": kustomization}, "v2"
+    )
     fork.edit(copied | {"kustomization.yaml": kustomization})
     assert pkgupdate.adopt("p", fork.address).base.tag == "v1"
 

@@ -52,12 +52,8 @@ def test_a_stored_plan_keeps_the_notes(fork):
     assert "Empty every kettle" in fork.ok("plan", "show", "../plan.json", "--format=markdown")
 
 
-@pytest.mark.parametrize("packages", [["p"], ["p", "q"]])
-def test_notes_cost_no_fetch_of_their_own(fork, tmp_path, monkeypatch, packages):
-    fork.ok("get", f"{fork.address}@v2.3.0", "q")
-    fork.edit({})
-    fork.release({"a.yaml": config_map(a=2)}, "v2.3.1")
-    fork.release({"a.yaml": config_map(a=3), GUIDE: BREAKING}, "v2.4.0")
+def count_fetches(fork, monkeypatch):
+    """Return a list whose last number counts the fetches."""
     git(fork.upstream, "config", "uploadpack.allowFilter", "true")
     fetches, fetch = [], Fetcher._run_git_fetch
 
@@ -67,9 +63,35 @@ def test_notes_cost_no_fetch_of_their_own(fork, tmp_path, monkeypatch, packages)
         return fetch(self, *words, **options)
 
     monkeypatch.setattr(Fetcher, "_run_git_fetch", counted)
+    return fetches
+
+
+@pytest.mark.parametrize("packages", [["p"], ["p", "q"]])
+def test_notes_cost_no_fetch_of_their_own(fork, tmp_path, monkeypatch, packages):
+    fork.ok("get", f"{fork.address}@v2.3.0", "q")
+    fork.edit({})
+    fork.release({"a.yaml": config_map(a=2)}, "v2.3.1")
+    fork.release({"a.yaml": config_map(a=3), GUIDE: BREAKING}, "v2.4.0")
+    fetches = count_fetches(fork, monkeypatch)
     for version in ("v2.3.1", "v2.4.0"):
         fetches.append(0)
         monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / version))
         output = fork.ok("update", *(f"{name}@{version}" for name in packages), "--dry-run")
     assert "docs/upgrade.md" in output
     assert fetches == [2, 2]
+
+
+def test_notes_cost_no_fetch_after_a_get_and_outdated_needs_one(fork, tmp_path, monkeypatch):
+    fork.release({"../CHANGELOG.md": "## v2.3.1\n\nOld.\n"}, "v2.3.1")
+    fork.release({"a.yaml": config_map(a=3), "../CHANGELOG.md": BREAKING}, "v2.4.0")
+    fetches = count_fetches(fork, monkeypatch)
+    fetches.append(0)
+    monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "warm"))
+    fork.ok("get", f"{fork.address}@v2.3.1", "q")
+    fork.edit({})
+    fetches.append(0)
+    assert "CHANGELOG.md" in fork.ok("update", "q@v2.4.0", "--dry-run")
+    fetches.append(0)
+    monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "empty"))
+    assert "v2.4.0" in fork.ok("outdated", "q")
+    assert fetches[1:] == [2, 1]
