@@ -31,7 +31,7 @@ from pkgupdate.history.function_replay import StepReplay, prepare_replay
 from pkgupdate.history.upstream_steps import UpstreamRoute, UpstreamStep
 from pkgupdate.journal.journal import begin_walk, undo, undo_changes
 from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk, save_walk_progress
-from pkgupdate.kptfile import is_kptfile
+from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile, read_package_kptfile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
@@ -174,7 +174,9 @@ class Walk:
         """
         if self.options.original:
             return ""
-        lock = read_package_kptfile(self.root).require_lock()
+        tree = self.tree
+        kptfile = read_kptfile(tree.read(KPTFILE)) if tree else read_package_kptfile(self.root)
+        lock = kptfile.require_lock()
         upstream = self.repositories.open(lock.repo)
         version = version_of_locked_commit(upstream, lock, self.route.target)
         if version or version_of(lock.ref):

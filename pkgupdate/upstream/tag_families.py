@@ -18,6 +18,7 @@ from pkgupdate.upstream.versions import Version, compare_versions, parse_version
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.regex import regex
 
+_WORD: Final = regex(r"[a-z0-9]+")
 _IMAGE_TAG: Final = regex(
     rb"(?:image:[^@\n]*:|(?:newTag|\btag): *\W?)v?(\d+(?:\.\d+)+)(-[\w.]+)?(?![\w.]*/)"
 )
@@ -97,13 +98,24 @@ def successor_tag(upstream: _Repository, tag: str, directory: str) -> str:
         return ""
     others = (v for v in (*_prefixed_versions(refs), *usual) if v.family != last.family)
     first_tags = {version.family: version.tag for version in others if not version.is_date}
-    for _, other_tag in sorted(first_tags.items()):
+    for family, other_tag in sorted(first_tags.items()):
+        if not _may_release(family, upstream.repo, directory):
+            continue
         releases = [v for v in package_versions(refs, directory, other_tag) if not v.is_prerelease]
         if releases and compare_versions(releases[0], last) > 0:
             old, new = refs.tags[tag], refs.tags[releases[0].tag]
             if old != new and upstream.newest_commit([old, new]) == new:
                 return releases[-1].tag
     return ""
+
+
+def _may_release(family: str, repo: str, directory: str) -> bool:
+    """Return whether a family may release a package, and not another part of its repository."""
+    if not family or family in _known_families(repo, directory):
+        return True
+    project = repo.removesuffix(".git").rstrip("/").rpartition("/")[2]
+    own_words = _WORD.findall(f"{project} {directory}".lower())
+    return not set(own_words).isdisjoint(_WORD.findall(family.lower()))
 
 
 def _known_families(repo: str, directory: str) -> set[str]:

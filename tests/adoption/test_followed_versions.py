@@ -127,10 +127,12 @@ def test_copy_older_than_all_tags_follows_the_family_of_its_known_add_on(fork, m
 @pytest.mark.parametrize(
     ("tags", "locked", "successor"),
     [
-        ("v2.7.0 web-7.0.0 web-7.1.0 web-8.0.0-rc.1", "v2.7.0", "web-7.1.0"),
-        ("nginx-0.30.0 controller-v0.34.0", "nginx-0.30.0", "controller-v0.34.0"),
-        ("web-7.0.0 v2.7.0 web-7.1.0", "v2.7.0", ""),
-        ("v2.7.0 cli-0.1.0", "v2.7.0", ""),
+        # The repository is called `up`.
+        ("v2.7.0 up-7.0.0 up-7.1.0 up-8.0.0-rc.1", "v2.7.0", "up-7.1.0"),
+        ("nginx-0.30.0 v0.34.0", "nginx-0.30.0", "v0.34.0"),
+        ("up-7.0.0 v2.7.0 up-7.1.0", "v2.7.0", ""),
+        ("v2.7.0 up-cli-0.1.0", "v2.7.0", ""),
+        ("v2.7.0 other-7.0.0", "v2.7.0", ""),
         ("v2.7.0 helm-chart-4.0.0", "v2.7.0", ""),
         ("p-v1.0.0 db-v5.0.0", "p-v1.0.0", ""),
     ],
