@@ -25,7 +25,7 @@ import yaml
 from pkgupdate.adoption.releases import Releases, releases_referenced_by_copy
 from pkgupdate.adoption.revisions import list_path_revisions
 from pkgupdate.adoption.search import BaseSearch
-from pkgupdate.operations.adopt_copy import MIN_EXPLAINED
+from pkgupdate.operations.adopt.copy import MIN_EXPLAINED
 from pkgupdate.upstream.address import parse_address
 from pkgupdate.upstream.repository import Upstream
 

@@ -21,7 +21,7 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, MemoryTree, Tree, read_file_state
 
 if TYPE_CHECKING:
-    from pkgupdate.operations.adopt_copy import Adoption
+    from pkgupdate.operations.adopt.copy import Adoption
     from pkgupdate.planning.plan import Plan
     from pkgupdate.schema.entries import SchemaEntry
 
@@ -171,7 +171,7 @@ def adopt(
     original: use this ref instead of searching. chart, whole_folder, options: as for
     `pkgupdate adopt`. Raises PkgUpdateError, such as `base-not-found`.
     """
-    from pkgupdate.operations.adopt import adopt_package
+    from pkgupdate.operations.adopt.package import adopt_package
     from pkgupdate.operations.keyword_frontend import KeywordFrontend
     from pkgupdate.operations.source_input import source_address
 

@@ -24,7 +24,7 @@ LAYERS = (
     ("merge",),
     ("verdict",),
     ("kptfile", "settings"),
-    ("package",),
+    ("package", "releases"),
     ("journal", "patch", "sources"),
     ("functions",),
     ("builds", "customize", "provenance", "adoption"),

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from typing import Any, Final
 
 from pkgupdate.cli import console
-from pkgupdate.operations.adopt_copy import Adoption
-from pkgupdate.operations.adopt_scan import ScanReport, Suggestion
+from pkgupdate.operations.adopt.copy import Adoption
+from pkgupdate.operations.adopt.scan import ScanReport, Suggestion
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names

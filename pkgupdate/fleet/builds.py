@@ -12,7 +12,11 @@ from pkgupdate.builds.usage import (
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileKind
-from pkgupdate.planning.deployment import PlannedFiles, RepositoryFiles, check_in_repository
+from pkgupdate.planning.findings.deployment import (
+    PlannedFiles,
+    RepositoryFiles,
+    check_in_repository,
+)
 from pkgupdate.util.file_names import YAML_SUFFIXES
 
 if TYPE_CHECKING:

@@ -27,9 +27,9 @@ from pkgupdate.onboarding.packages import (
 )
 from pkgupdate.onboarding.renovate import RenovateAdvice, renovate_advice
 from pkgupdate.onboarding.requirement import choose_requirement, is_pinned
-from pkgupdate.operations.adopt_all import PlanAdoption, adopt_sure_copies
-from pkgupdate.operations.adopt_copy import Adoption
-from pkgupdate.operations.adopt_scan import ScanReport, Suggestion, scan_for_copies
+from pkgupdate.operations.adopt.all_copies import PlanAdoption, adopt_sure_copies
+from pkgupdate.operations.adopt.copy import Adoption
+from pkgupdate.operations.adopt.scan import ScanReport, Suggestion, scan_for_copies
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.sources import is_below

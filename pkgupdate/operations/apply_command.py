@@ -8,7 +8,7 @@ from shlex import join
 from typing import Final
 
 from pkgupdate.package.model.resource_changes import is_deployed
-from pkgupdate.planning.package_manifests import PackageManifests, find_deletions
+from pkgupdate.planning.findings.package_manifests import PackageManifests, find_deletions
 from pkgupdate.references.index import Manifest
 from pkgupdate.report.deletions import delete_command, deletion_steps
 from pkgupdate.sources.helm_hooks import hook_events, runs_to_completion

@@ -98,7 +98,7 @@ def _deploy_steps(root: Path, changes: Sequence[FileChange]) -> list[str]:
     if not any(change.path == BASE_FILE and change.before for change in changes):
         return []
     from pkgupdate.operations.apply_command import steps_after_update
-    from pkgupdate.planning.package_manifests import PackageManifests
+    from pkgupdate.planning.findings.package_manifests import PackageManifests
 
     tree = DiskTree(root)
     after = {path: state for path in tree.entries if (state := read_file_state(tree, path))}
@@ -139,7 +139,7 @@ def next_steps_after_get(plan: Plan) -> Iterator[str]:
         yield f"git {add} -- {folder} && git commit --message {message}{why}"
     if is_non_git_source(plan.packages[0].repo):
         from pkgupdate.operations.apply_command import steps_after_get
-        from pkgupdate.planning.package_manifests import PackageManifests
+        from pkgupdate.planning.findings.package_manifests import PackageManifests
 
         files = {change.path: change.after for change in plan.changes if change.after}
         yield from steps_after_get(shlex.split(folder)[0], PackageManifests(files))

@@ -33,11 +33,11 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree
 from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.plan import Plan, plan_tree
+from pkgupdate.planning.previous_files import find_last_update
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_with_settings
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
-from pkgupdate.planning.update_record import find_last_update
 from pkgupdate.planning.versions.next_version import followed_renames
 from pkgupdate.provenance.lookup import trace_package
 from pkgupdate.provenance.marks import origins_at_path

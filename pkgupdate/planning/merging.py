@@ -39,7 +39,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.rules.setters import Setters
     from pkgupdate.package.changes import PackageMerge
     from pkgupdate.planning.customizing.customized import CustomizedSides
-    from pkgupdate.planning.final_render import FinalRender
+    from pkgupdate.planning.rendering.final_render import FinalRender
 
 
 Narrow: TypeAlias = Callable[[str, Sides[Tree]], Sides[Tree]]
@@ -73,7 +73,7 @@ class PackageMerger:
 
     @cached_property
     def _final_render(self) -> FinalRender:
-        from pkgupdate.planning.final_render import FinalRender
+        from pkgupdate.planning.rendering.final_render import FinalRender
 
         assert self._settings.render
         return FinalRender(self._workspace, self._settings.render, self._request.root)
@@ -169,7 +169,10 @@ class PackageMerger:
             return self._merge_rendered(plan, sides, settings, self._settings.render)
         if settings.policy.kpt_compat or not has_rule_steps(sides.local):
             return merge(sides, settings)
-        from pkgupdate.planning.rendered import sides_with_pipeline_rules, use_upstream_identities
+        from pkgupdate.planning.rendering.rendered import (
+            sides_with_pipeline_rules,
+            use_upstream_identities,
+        )
 
         rendered, identities = sides_with_pipeline_rules(sides)
         if rendered is not sides:
@@ -181,8 +184,11 @@ class PackageMerger:
     def _merge_rendered(
         self, plan: PackagePlan, sides: Sides[Tree], settings: MergeSettings, render: RenderSettings
     ) -> PackageMerge:
-        from pkgupdate.planning.rendered import use_upstream_identities
-        from pkgupdate.planning.rendered_merge import compare_with_fresh_render, render_sides
+        from pkgupdate.planning.rendering.rendered import use_upstream_identities
+        from pkgupdate.planning.rendering.rendered_merge import (
+            compare_with_fresh_render,
+            render_sides,
+        )
 
         merge = find_strategy(plan.strategy)
         rendered = render_sides(sides, render, merge, settings)

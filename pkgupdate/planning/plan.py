@@ -51,7 +51,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.policy import OriginOf
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
-    from pkgupdate.planning.deployment import PlannedFiles
+    from pkgupdate.planning.findings.deployment import PlannedFiles
     from pkgupdate.planning.merging import Narrow
     from pkgupdate.planning.package_plan import PackagePlan
     from pkgupdate.planning.repositories import Repositories
@@ -320,14 +320,14 @@ def _check_changes(
     plan: Plan, workspace: Workspace, local: Tree, settings: PackageSettings, request: UpdateRequest
 ) -> None:
     """Add the notes, warnings and findings that concern the update as a whole."""
+    from pkgupdate.planning.findings.review_reasons import findings_of_changes, subpackage_steps
     from pkgupdate.planning.policy.policy_notes import ineffective_policy_notes
-    from pkgupdate.planning.review_reasons import findings_of_changes, subpackage_steps
 
     plan.notes += lfs_notes(plan.changes)
     plan.notes += ineffective_policy_notes(local, plan.changes, plan.decisions, settings, request)
     if _changes_content(plan):
-        from pkgupdate.planning.deployment import render_warnings
-        from pkgupdate.planning.object_changes import object_changes
+        from pkgupdate.planning.findings.deployment import render_warnings
+        from pkgupdate.planning.findings.object_changes import object_changes
 
         plan.found = replace(plan.found, objects=object_changes(local, plan.changes))
         plan.packages[0].warnings += render_warnings(workspace, local, plan.warnings, settings)
@@ -356,7 +356,7 @@ def _add_effect(
     """Find out what the update changes in what runs, if its version would ask for a review."""
     describe = describe_minor_step if settings.is_strict else describe_major_step
     if any(map(describe, steps)):
-        from pkgupdate.planning.effect import effect_of_changes
+        from pkgupdate.planning.findings.effect import effect_of_changes
 
         effect = effect_of_changes(plan.changes, workspace.tree(""), steps)
         plan.found = replace(plan.found, effect=effect.value)
@@ -373,7 +373,7 @@ def plan_in_checkout(
     """Plan a tree as `plan_tree` does, and check the builds that use it at `request.root`."""
 
     def check_builds(planned: PlannedFiles) -> BuildReport | None:
-        from pkgupdate.planning.deployment import check_deployment
+        from pkgupdate.planning.findings.deployment import check_deployment
 
         if request.root is None:
             return None
@@ -404,8 +404,8 @@ def plan_and_build(
     plan = plan_tree(tree, settings, request, repositories, narrow_and_record_trees)
     if settings.build is None or partial or not _changes_content(plan):
         return plan
-    from pkgupdate.planning.deployment import PlannedFiles
-    from pkgupdate.planning.object_changes import as_kustomized
+    from pkgupdate.planning.findings.deployment import PlannedFiles
+    from pkgupdate.planning.findings.object_changes import as_kustomized
 
     planned = PlannedFiles(tree, plan.changes, originals, plan.warnings)
     if report := check_builds(planned):

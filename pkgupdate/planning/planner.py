@@ -30,12 +30,11 @@ from pkgupdate.planning.merging import Narrow, PackageMerger
 from pkgupdate.planning.package_plan import PackagePlan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.record import PackageRecord
-from pkgupdate.planning.release_notes import notes_finder, places_of_notes
+from pkgupdate.planning.releases.update_notes import UpdateNotes
 from pkgupdate.planning.repositories import Repositories, public_repo
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, find_strategy
 from pkgupdate.planning.tracking.selected_files import has_per_file_merge_bases, locked_tree
 from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
-from pkgupdate.planning.update_notes import UpdateNotes
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.planning.versions.choice import (
     Followed,
@@ -63,10 +62,11 @@ from pkgupdate.planning.versions.next_version import (
     next_version,
 )
 from pkgupdate.references.image_fields import container_images
+from pkgupdate.releases.finder import notes_finder, places_of_notes
+from pkgupdate.releases.project import ProjectStep
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import VersionSettings
 from pkgupdate.upstream.address import check_ref, normalize_directory
-from pkgupdate.upstream.project import ProjectStep
 from pkgupdate.upstream.remote import parse_remote, same_repo
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.preload import preload

@@ -27,9 +27,9 @@ from pkgupdate.planning.facts import (
     union_with_unwritten,
     written,
 )
+from pkgupdate.releases.excerpts import ReleaseNote
+from pkgupdate.releases.project import BreakingItem, ProjectStep, UnreadNotes
 from pkgupdate.settings.policy_file import POLICY_FILE
-from pkgupdate.upstream.project import BreakingItem, ProjectStep, UnreadNotes
-from pkgupdate.upstream.release_notes import ReleaseNote
 from pkgupdate.upstream.web_pages import comparison_url
 from pkgupdate.verdict.notes import NamedNote
 from pkgupdate.verdict.versions import Effect, VersionStep, largest_effect, version_of

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, TypeVar
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection, read_package_kptfile
-from pkgupdate.planning.release_lookup import ReleaseLookup
-from pkgupdate.planning.release_notes import places_of_notes
+from pkgupdate.planning.releases.release_lookup import ReleaseLookup
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.versions.locks import is_target_already_locked
+from pkgupdate.releases.finder import places_of_notes
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.remote import is_non_git_source, parse_remote, same_repo
 

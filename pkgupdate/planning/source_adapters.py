@@ -15,17 +15,17 @@ from pkgupdate.planning.update_options import (
     SourceInput,
     UpdateRequest,
 )
+from pkgupdate.releases.project import Release
 from pkgupdate.sources.addresses import SourceAddress
 from pkgupdate.sources.source import Download, Source
 from pkgupdate.sources.versions import VersionList
-from pkgupdate.upstream.project import Release
 from pkgupdate.upstream.remote import redacted
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.util.limits import read_limited
 from pkgupdate.util.repository import find_repository
 
 if TYPE_CHECKING:
-    from pkgupdate.planning.release_lookup import ReleaseLookup
+    from pkgupdate.planning.releases.release_lookup import ReleaseLookup
     from pkgupdate.sources.helm import HelmSource
     from pkgupdate.sources.helm_repositories import ChartRepositories
 

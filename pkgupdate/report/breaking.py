@@ -7,8 +7,8 @@ from itertools import accumulate
 from typing import Final
 
 from pkgupdate.planning.record import PackageRecord
+from pkgupdate.releases.project import BreakingItem
 from pkgupdate.report.quoted_notes import without_links
-from pkgupdate.upstream.project import BreakingItem
 from pkgupdate.util.regex import regex
 
 _SHOWN_ITEMS: Final = 3

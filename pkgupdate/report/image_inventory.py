@@ -17,11 +17,11 @@ from pkgupdate.references.image_fields import (
 )
 from pkgupdate.references.image_ref import ImageRef
 from pkgupdate.references.index import Manifest
+from pkgupdate.releases.notes_step import NUMBERS
 from pkgupdate.report.brief import DEFINITION
 from pkgupdate.report.image_steps import image_step, short_image_name
 from pkgupdate.report.report import Report
 from pkgupdate.secrets.documents import hide_secrets, secret_locations
-from pkgupdate.upstream.notes_step import NUMBERS
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 from textwrap import dedent
 
+from pkgupdate.releases.notes_sections import is_fence, marked_lines
 from pkgupdate.report.markup import escape, escape_prose
 from pkgupdate.secrets.printable import printable
-from pkgupdate.upstream.notes_sections import is_fence, marked_lines
 from pkgupdate.util.regex import regex
 
 _LINK = regex(r"!?\[([^\[\]]*)\]\([^()]*\)")

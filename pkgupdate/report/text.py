@@ -9,6 +9,7 @@ from typing import Final
 from pkgupdate.document.values import MISSING
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.planning.record import PackageRecord
+from pkgupdate.releases.project import BreakingItem
 from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
 from pkgupdate.report.brief import (
     ADDED,
@@ -61,7 +62,6 @@ from pkgupdate.report.styled import Text, cell_len
 from pkgupdate.report.verdict import decide_verdict, review_lines, shows_verdict, summary_line
 from pkgupdate.report.warnings import files_by_text, group_warnings
 from pkgupdate.secrets.printable import printable
-from pkgupdate.upstream.project import BreakingItem
 from pkgupdate.util.lines import plain_lines
 
 _STYLES: Final = {

@@ -11,8 +11,8 @@ from typing import Any, Final
 from urllib.parse import urlsplit
 
 from pkgupdate import profiles
-from pkgupdate.upstream.project import Release
-from pkgupdate.upstream.project_tags import holds_charts
+from pkgupdate.releases.project import Release
+from pkgupdate.releases.project_tags import holds_charts
 from pkgupdate.upstream.web_pages import PUBLIC_HOSTS
 from pkgupdate.util.regex import regex
 

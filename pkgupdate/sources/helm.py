@@ -18,6 +18,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
+from pkgupdate.releases.project import Release
 from pkgupdate.secrets.credentials import password_name_pattern
 from pkgupdate.secrets.documents import hide_secrets
 from pkgupdate.secrets.printable import printable
@@ -45,7 +46,6 @@ from pkgupdate.sources.source import (
     is_loopback,
     oci_digest,
 )
-from pkgupdate.upstream.project import Release
 from pkgupdate.upstream.remote import raise_bad_address
 from pkgupdate.upstream.versions import compare_versions, parse_version
 from pkgupdate.util.file_names import INSTALL_SUFFIX, YAML_SUFFIXES

@@ -12,8 +12,8 @@ import yaml
 
 from pkgupdate import profiles
 from pkgupdate.document.encoding import decode
+from pkgupdate.releases.notes_files import is_notes_name
 from pkgupdate.sources.content import read_archive
-from pkgupdate.upstream.notes_files import is_notes_name
 
 Keys = tuple[str, ...]
 _PATH: Final = r"\$?\.Values((?:\.\w+)+)"

@@ -8,11 +8,11 @@ from typing import Any, Final
 from pkgupdate.errors import UsageError
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
+from pkgupdate.releases.project import Release
 from pkgupdate.sources.addresses import parse_oci, split_folder
 from pkgupdate.sources.content import read_archive, select_folder
 from pkgupdate.sources.programs import run_program
 from pkgupdate.sources.source import Download, Files, bad_content_error, is_loopback, oci_digest
-from pkgupdate.upstream.project import Release
 from pkgupdate.util.limits import check_size_limit
 
 _FLUX: Final = "application/vnd.cncf.flux.content.v1.tar+gzip"

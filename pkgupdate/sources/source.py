@@ -10,8 +10,8 @@ from urllib.parse import urlsplit
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.package.tree import FileState
+from pkgupdate.releases.project import Release
 from pkgupdate.secrets.printable import printable
-from pkgupdate.upstream.project import Release
 from pkgupdate.upstream.remote import raise_bad_address
 from pkgupdate.verdict.notes import NamedNote
 

@@ -22,6 +22,7 @@ from urllib.parse import quote, unquote, urljoin, urlsplit
 from urllib.request import HTTPRedirectHandler, HTTPSHandler, OpenerDirector, Request, build_opener
 
 from pkgupdate.errors import UpstreamError
+from pkgupdate.releases.project import Release
 from pkgupdate.secrets.printable import printable, redact, sanitize_lines
 from pkgupdate.sources.addresses import VERSION, SourceAddress, release_repository, split_folder
 from pkgupdate.sources.content import unpack_download
@@ -31,7 +32,6 @@ from pkgupdate.sources.source import (
     oci_digest,
     require_secure_url,
 )
-from pkgupdate.upstream.project import Release
 from pkgupdate.util.limits import LIMITS, check_size_limit
 
 MAX_REDIRECTS: Final = 10

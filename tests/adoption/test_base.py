@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 import pkgupdate
-from pkgupdate.operations.adopt import adopt_package
+from pkgupdate.operations.adopt.package import adopt_package
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.upstream.address import parse_address
 from tests.support.adoption import annotations, resource

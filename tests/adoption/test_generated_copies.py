@@ -269,7 +269,7 @@ def test_a_search_for_a_charts_version_that_ends_early_leaves_a_doubt(
     for version in ("1.1.0", "1.2.0"):
         charts.publish(version, resource("a", size="s"), "")
     if doubt == "were not tried":
-        monkeypatch.setattr("pkgupdate.operations.adopt_snapshot._MAX_CHART_VERSIONS", 2)
+        monkeypatch.setattr("pkgupdate.operations.adopt.from_snapshot._MAX_CHART_VERSIONS", 2)
     header = f"# helm template web app --repo {charts.url}\n---\n# Source: app/templates/a.yaml\n"
     write(fork, {"web/all.yaml": header + resource("a", size="s")})
     output = " ".join(fork.ok("adopt", "--scan", "--all").split())

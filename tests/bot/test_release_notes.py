@@ -3,7 +3,7 @@
 import pytest
 
 from pkgupdate.bot import job
-from pkgupdate.planning.release_lookup import ReleaseLookup
+from pkgupdate.planning.releases.release_lookup import ReleaseLookup
 from pkgupdate.sources.release_pages import PagesUnavailable, ReleasePage, ReleasePages
 from tests.support.memory_host import MemoryHost
 

@@ -211,7 +211,7 @@ WRITERS = {
     "git/driver.py": "what a merge of a package gives, which asks check_write",
     "git/commit.py": "Git's index, put back",
     "git/hooks.py": "hooks",
-    "git/setup.py": "attributes and ignored files of Git",
+    "git/enable.py": "attributes and ignored files of Git",
     "planning/checkout.py": "where Git looks for objects, in a temporary folder",
     "package/tree.py": "copies in a temporary folder, for other programs to look at",
     "package/workers.py": "pipes between processes",

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.git import setup
+from pkgupdate.git import enable
 from pkgupdate.git.hook_run import run_hook
 from tests.git.git_repository import Repository, use_driver
 from tests.support.terminal import at_a_terminal
@@ -167,7 +167,7 @@ def duplicate_on_both_sides(repository: Repository) -> None:
 
 def test_the_installed_hook_stops_a_clean_merge(repository: Repository) -> None:
     duplicate_on_both_sides(repository)
-    setup.enable("local", repository.path)
+    enable.enable("local", repository.path)
     head = repository.git("rev-parse", "HEAD")
     done = repository.run("git", "merge", "--no-edit", "theirs")
     assert done.returncode != 0
@@ -182,7 +182,7 @@ def test_the_installed_hook_stops_a_clean_merge(repository: Repository) -> None:
 
 
 def test_the_hook_runs_after_conflicts_and_picks(merging: Repository) -> None:
-    setup.enable("local", merging.path)
+    enable.enable("local", merging.path)
     merging.git("config", "--unset", "include.path")
     merging.git("add", ".gitattributes")
     merging.git("commit", "-q", "-m", "attributes")
@@ -250,14 +250,14 @@ def test_fix_leaves_collisions_unresolved(merging: Repository) -> None:
 
 def test_driver_and_hook_work_together(merging: Repository) -> None:
     merging.commit("ours", {"shop/Kptfile": HEAD + lock() + functions("a", "b", "ours")})
-    setup.enable("local", merging.path)
+    enable.enable("local", merging.path)
     use_driver(merging)
     merging.git("merge", "-q", "--no-edit", "theirs")
     assert merging.read("shop/Kptfile") == HEAD + lock() + functions("a", "b", "ours", "theirs")
 
 
 def test_hooks_run_in_a_linked_worktree(merging: Repository, tmp_path: Path) -> None:
-    setup.enable("local", merging.path, with_hooks=True)
+    enable.enable("local", merging.path, with_hooks=True)
     merging.commit("attributes")
     other = tmp_path / "linked"
     merging.git("worktree", "add", "-q", str(other), "theirs")
@@ -317,7 +317,7 @@ def test_update_during_a_merge_is_enabled_per_branch(merging: Repository, tmp_pa
     assert run_hook(directory=merging.path).updated == ["shop"]
     assert "k: new" in merging.git("show", ":shop/cm.yaml")
     merging.git("merge", "--abort")
-    setup.enable("local", merging.path)
+    enable.enable("local", merging.path)
     stopped = merging.run("git", "merge", "--no-edit", "theirs")
     assert stopped.returncode and "`git commit` completes the merge" in stopped.stderr
     merging.git("commit", "-q", "--no-edit")

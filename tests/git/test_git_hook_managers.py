@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git import setup
+from pkgupdate.git import enable
 from tests.git.git_repository import Repository
 from tests.git.hook_managers import Unavailable, programs_of
 
@@ -102,7 +102,7 @@ def test_enable_works_after_a_hook_manager_is_installed(
     install(shop, manager[0])
     before = hook_files(shop)
     for _ in range(2):
-        status = setup.enable("local", shop.path)
+        status = enable.enable("local", shop.path)
     assert all(hook.installed for hook in status.hooks)
     changed = {
         p: text for p, (_, text) in hook_files(shop).items() if before.get(p, (0, b""))[1] != text
@@ -110,18 +110,18 @@ def test_enable_works_after_a_hook_manager_is_installed(
     assert len(changed) == len(status.hooks)
     assert not any(str(Path.home()).encode() in text for text in changed.values())
     both_run(shop)
-    setup.disable("local", shop.path)
+    enable.disable("local", shop.path)
     assert hook_files(shop) == before
 
 
 def test_enable_works_before_a_hook_manager_is_installed(
     shop: Repository, manager: tuple[str, str]
 ) -> None:
-    setup.enable("local", shop.path)
+    enable.enable("local", shop.path)
     install(shop, manager[0])
-    setup.enable("local", shop.path)
+    enable.enable("local", shop.path)
     both_run(shop)
-    setup.disable("local", shop.path)
+    enable.disable("local", shop.path)
     after = hook_files(shop)
     for path in (shop.path / ".git" / "hooks").iterdir():
         path.unlink()

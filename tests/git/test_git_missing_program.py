@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.git import setup
+from pkgupdate.git import enable
 from tests.git.git_repository import Repository
 
 BASE = "a: 1\nb: 1\nc: 1\nd: 1\ne: 1\n"
@@ -35,7 +35,7 @@ def program(processes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 def fill(repository: Repository, paths: list[str] = FILES) -> None:
     """Create `theirs`, with edits next to main's, and `far`, with edits of distant lines."""
     repository.commit("base", dict.fromkeys(paths, BASE))
-    setup.enable("local", repository.path, with_hooks=False)
+    enable.enable("local", repository.path, with_hooks=False)
     repository.commit("attributes")
     for branch, text in (("theirs", THEIRS), ("far", FAR)):
         repository.git("checkout", "-q", "-b", branch, "main")
@@ -89,7 +89,7 @@ def test_binary_file_stays_ours_when_the_driver_is_missing(
     repository: Repository, program: Path
 ) -> None:
     repository.commit("base", {"x.yaml": b"\0base"})
-    setup.enable("local", repository.path, with_hooks=False)
+    enable.enable("local", repository.path, with_hooks=False)
     repository.commit("attributes")
     repository.git("checkout", "-q", "-b", "theirs")
     repository.commit("theirs", {"x.yaml": b"\0theirs"})
@@ -123,7 +123,7 @@ def test_missing_driver_fallback_works_in_a_submodule(
     url = str(repository.path)
     outer.git("-c", "protocol.file.allow=always", "submodule", "--quiet", "add", url, "the module")
     module = outer.path / "the module"
-    setup.enable("local", module, with_hooks=False)
+    enable.enable("local", module, with_hooks=False)
     outer.git("-C", str(module), "merge", "-q", "--no-edit", "origin/theirs", **BARE)
     assert (module / FILES[1]).read_text() == BOTH
     program.unlink()

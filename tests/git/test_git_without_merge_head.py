@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.git import setup
+from pkgupdate.git import enable
 from pkgupdate.git.hook_run import run_hook
 from tests.git.git_repository import Repository
 
@@ -37,7 +37,7 @@ def shop(repository: Repository) -> Repository:
         repository.git("revert", "--no-edit", "HEAD")
     repository.git("checkout", "-q", "main")
     repository.commit("ours", {"shop/cm.yaml": CM.replace("a: 1", "a: 2"), "shop/two.yaml": NEW})
-    setup.enable("local", repository.path)
+    enable.enable("local", repository.path)
     repository.commit("attributes")
     return repository
 

@@ -6,7 +6,7 @@ import pytest
 
 from pkgupdate.operations.apply_command import steps_after_update
 from pkgupdate.package.tree import FileKind, FileState
-from pkgupdate.planning.package_manifests import PackageManifests
+from pkgupdate.planning.findings.package_manifests import PackageManifests
 
 APPLY = "kubectl apply -n shop -R -f p"
 DELETE = "kubectl delete --ignore-not-found"

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from pkgupdate.package.tree import FileKind, FileState
-from pkgupdate.planning.package_manifests import PackageManifests, find_deletions
+from pkgupdate.planning.findings.package_manifests import PackageManifests, find_deletions
 from tests.support.command_fixtures import isolated_home, run  # noqa: F401
 from tests.support.forks import Fork, config_map
 

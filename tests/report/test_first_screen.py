@@ -11,12 +11,12 @@ from pkgupdate.bot.records import declining_request, with_revert_noted
 from pkgupdate.git.commit import commit_title
 from pkgupdate.merge.warnings import HINTS, MergeWarning
 from pkgupdate.planning.record import PackageRecord
+from pkgupdate.releases.excerpts import ReleaseNote
+from pkgupdate.releases.project import BreakingItem, UnreadNotes
 from pkgupdate.report.markup import count_words
 from pkgupdate.report.reason_words import PLAIN_WORDS
 from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
-from pkgupdate.upstream.project import BreakingItem, UnreadNotes
-from pkgupdate.upstream.release_notes import ReleaseNote
 from pkgupdate.verdict.reasons import ReasonName
 from tests.package.support import merge
 from tests.support.forks import config_map

@@ -2,8 +2,8 @@
 
 import pytest
 
+from pkgupdate.releases.project_tags import find_tag
 from pkgupdate.sources.chart_projects import chart_releases
-from pkgupdate.upstream.project_tags import find_tag
 
 GITHUB = "https://github.com"
 

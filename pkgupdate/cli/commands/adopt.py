@@ -23,8 +23,8 @@ from pkgupdate.inspect.differences import (
     format_difference_counts,
 )
 from pkgupdate.journal.journal import apply_changes
-from pkgupdate.operations.adopt import adopt_package
-from pkgupdate.operations.adopt_copy import Adoption
+from pkgupdate.operations.adopt.copy import Adoption
+from pkgupdate.operations.adopt.package import adopt_package
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.source_input import source_address
 from pkgupdate.planning.update_options import UpdateRequest
@@ -134,8 +134,8 @@ def _print_scan(
     remember: bool,
 ) -> None:
     from pkgupdate.cli.adopt_scan import adopted_lines, scan_json, scan_lines
-    from pkgupdate.operations.adopt_all import adopt_sure_copies, plan_suggestion
-    from pkgupdate.operations.adopt_scan import Suggestion, scan_for_copies
+    from pkgupdate.operations.adopt.all_copies import adopt_sure_copies, plan_suggestion
+    from pkgupdate.operations.adopt.scan import Suggestion, scan_for_copies
 
     def plan_adoption(suggestion: Suggestion) -> Adoption:
         settings = package_settings(context, Path(suggestion.path))

@@ -11,7 +11,7 @@ import typer
 from pkgupdate.cli import console
 
 if TYPE_CHECKING:
-    from pkgupdate.git.setup import Scope, Status
+    from pkgupdate.git.enable import Scope, Status
 
 _Local = Annotated[bool, typer.Option("--local", help="For this repository (the default).")]
 _Global = Annotated[bool, typer.Option("--global", help="For all repositories of this user.")]
@@ -32,16 +32,16 @@ def enable(
     ] = True,
 ) -> None:
     """Register the merge driver, write the attributes and install the hooks."""
-    from pkgupdate.git import setup
+    from pkgupdate.git.enable import enable as enable_in_git
 
-    _print_status(setup.enable(_config_scope(local, globally), with_hooks=hooks), SetupFormat.TEXT)
+    _print_status(enable_in_git(_config_scope(local, globally), with_hooks=hooks), SetupFormat.TEXT)
 
 
 def disable(local: _Local = False, globally: _Global = False) -> None:
     """Remove the merge driver, its attributes and the hooks."""
-    from pkgupdate.git import setup
+    from pkgupdate.git.enable import disable as disable_in_git
 
-    _print_status(setup.disable(_config_scope(local, globally)), SetupFormat.TEXT)
+    _print_status(disable_in_git(_config_scope(local, globally)), SetupFormat.TEXT)
 
 
 def status(
@@ -52,9 +52,9 @@ def status(
     ] = SetupFormat.TEXT,
 ) -> None:
     """Show whether the driver and hooks are active."""
-    from pkgupdate.git import setup
+    from pkgupdate.git.enable import status as read_status
 
-    _print_status(setup.status(_config_scope(local, globally)), form)
+    _print_status(read_status(_config_scope(local, globally)), form)
 
 
 def merge_driver(
@@ -76,7 +76,7 @@ def _print_status(status: Status, form: SetupFormat) -> None:
     if form is SetupFormat.JSON:
         console.print_result(json.dumps(_status_json(status), indent=2) + "\n")
         return
-    from pkgupdate.git.setup import program_in_driver_command
+    from pkgupdate.git.enable import program_in_driver_command
 
     driver = "not registered"
     if status.driver:

@@ -48,9 +48,9 @@ def setup(
     """
     from pkgupdate.cli.setup_summary import summary_lines
     from pkgupdate.onboarding.run import SetupOptions, set_up
-    from pkgupdate.operations.adopt_all import plan_suggestion
-    from pkgupdate.operations.adopt_copy import Adoption
-    from pkgupdate.operations.adopt_scan import Suggestion
+    from pkgupdate.operations.adopt.all_copies import plan_suggestion
+    from pkgupdate.operations.adopt.copy import Adoption
+    from pkgupdate.operations.adopt.scan import Suggestion
 
     run = run_options(context)
 

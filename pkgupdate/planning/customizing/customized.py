@@ -29,7 +29,7 @@ from pkgupdate.package.model.identity import Identity, document_identity
 from pkgupdate.package.tree import FileState, Tree
 from pkgupdate.planning.customizing.guessed_images import guessed_image_warnings
 from pkgupdate.planning.customizing.unreached_images import unreached_image_warnings
-from pkgupdate.planning.rendered import use_upstream_identities
+from pkgupdate.planning.rendering.rendered import use_upstream_identities
 from pkgupdate.planning.trees import changed_paths
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.references.index import Manifest

@@ -6,13 +6,13 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from pkgupdate.planning.record import PackageRecord
+from pkgupdate.releases.excerpts import ReleaseNote
+from pkgupdate.releases.notes_files import is_upgrade_guide
+from pkgupdate.releases.project import BreakingItem, UnreadNotes
 from pkgupdate.report.breaking import shortened_items, shortened_notable_items
 from pkgupdate.report.markup import escape, fold, inline_code, join_blocks
 from pkgupdate.report.quoted_notes import plain_prose, quote
 from pkgupdate.report.report import Report
-from pkgupdate.upstream.notes_files import is_upgrade_guide
-from pkgupdate.upstream.project import BreakingItem, UnreadNotes
-from pkgupdate.upstream.release_notes import ReleaseNote
 from pkgupdate.util.regex import regex
 
 _PLAIN_URL = regex(r"https://[\w.:/~%+-]+")

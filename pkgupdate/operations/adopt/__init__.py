@@ -1,0 +1,1 @@
+"""Turn a copy into a package that tracks its upstream."""

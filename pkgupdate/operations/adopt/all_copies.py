@@ -1,0 +1,89 @@
+"""`adopt --scan --all`: adopt the copies about which a scan and upstream leave no doubt."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Any, Final
+
+from pkgupdate.adoption.mentions import UNKNOWN_VERSION
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.operations.adopt.copy import Adoption
+from pkgupdate.operations.adopt.package import adopt_package
+from pkgupdate.operations.adopt.scan import ScanReport, Suggestion
+from pkgupdate.operations.source_input import source_address, source_input_from_options
+from pkgupdate.package.changes import FileChange
+from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
+from pkgupdate.sources.addresses import SourceAddress
+from pkgupdate.util.lines import plain_lines
+
+PlanAdoption = Callable[[Suggestion], Adoption]
+"""Plans an adoption without writing, as `plan_suggestion` does."""
+_REPEATABLE: Final = ("values", "api_versions")
+_REFUSALS: Final = (
+    "base-not-found",
+    "already-tracked",
+    "bad-address",
+    "directory-missing",
+    "usage",
+)
+"""Unlike after a failed download, the same command would fail again."""
+
+
+def adopt_sure_copies(
+    report: ScanReport,
+    plan_adoption: PlanAdoption,
+    apply: Callable[[Path, Sequence[FileChange]], None],
+) -> tuple[list[tuple[Suggestion, Adoption]], ScanReport]:
+    """Return the adoptions, and a report of the rest with the reason for each.
+
+    apply: writes an adoption's changes, so that the next one in its folder can add to them.
+    """
+    adopted, left = [], []
+    # Inner folders come first, so that an outer package leaves them out.
+    for suggestion in sorted(report.suggestions, key=lambda each: -each.path.count("/")):
+        outcome = _try_adoption(suggestion, plan_adoption)
+        if isinstance(outcome, Adoption):
+            apply(outcome.root, outcome.changes)
+            adopted.append((suggestion, outcome))
+        else:
+            left.append(outcome)
+    adopted.sort(key=lambda pair: pair[0].path)
+    return adopted, report._replace(suggestions=sorted(left, key=lambda each: each.path))
+
+
+def plan_suggestion(
+    suggestion: Suggestion, run: RunOptions, settings: PackageSettings, *, remember: bool
+) -> Adoption:
+    """Plan what a suggestion's command would do."""
+    options: dict[str, Any] = {}
+    for flag, value in suggestion.options:
+        name = flag.removeprefix("--").replace("-", "_")
+        options[name] = [*options.get(name, ()), value] if name in _REPEATABLE else value
+    given = source_input_from_options(options)
+    address: str | SourceAddress | None = None
+    if suggestion.is_chart:
+        address = source_address(None, suggestion.address, given)
+    elif not suggestion.has_variants:
+        address = suggestion.address
+    request = UpdateRequest(source=given, remember=remember)
+    return adopt_package(Path(suggestion.path), address, run, settings, request, dry_run=True)
+
+
+def _try_adoption(suggestion: Suggestion, plan_adoption: PlanAdoption) -> Adoption | Suggestion:
+    """Plan an adoption, or return the suggestion with the reason why a person has to decide."""
+    if suggestion.is_refused or UNKNOWN_VERSION in suggestion.address:
+        return suggestion
+    try:  # also if the scan has a doubt, so that no command is offered that would be refused
+        adoption = plan_adoption(suggestion)
+    except PkgUpdateError as error:
+        notes = [*suggestion.notes, f"error[{error.code}]: {error.what}"]
+        if error.code not in _REFUSALS:
+            return suggestion._replace(notes=notes)
+        return suggestion._replace(notes=[*notes, *plain_lines(error.hint)], is_refused=True)
+    if suggestion.notes:
+        return suggestion
+    if adoption.is_in_doubt:
+        share = f"the base explains only {adoption.base.explained:.0%}"
+        return suggestion._replace(notes=adoption.doubts or [share])
+    return adoption

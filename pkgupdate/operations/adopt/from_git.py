@@ -1,0 +1,476 @@
+"""Adopt from a Git repository: complete the address, judge the base and write the Kptfile."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from functools import partial
+from shlex import quote
+from typing import Final
+
+from pkgupdate.adoption.base import BaseFinder, Candidate, Coverage, FileBase, FoundBase
+from pkgupdate.adoption.features import FeatureReader
+from pkgupdate.adoption.locate import MIN_LEAD, PathMatch, PathSearch
+from pkgupdate.adoption.scoring import Scorer
+from pkgupdate.adoption.well_known import Recognition
+from pkgupdate.errors import PackageError, PkgUpdateError, UpstreamError, UsageError
+from pkgupdate.inspect.status import require_path_or_successor
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import (
+    GIT_FILE,
+    GIT_FILES,
+    GIT_JOINED,
+    Kptfile,
+    LockSection,
+    UpstreamSection,
+    read_kptfile,
+)
+from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.operations.adopt.copy import MIN_EXPLAINED, Adoption, LocalCopy, require_good_match
+from pkgupdate.operations.adopt.joined import joining_files
+from pkgupdate.operations.adopt.known import recognize_in_repository
+from pkgupdate.package.comparison import Difference, diff_trees
+from pkgupdate.planning.packages import fetched_files
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.strategies import DEFAULT_STRATEGY
+from pkgupdate.planning.tracking.selected_files import (
+    SelectedFile,
+    format_paths,
+    locked_tree,
+    selected_files,
+    tracked_upstream_files,
+)
+from pkgupdate.planning.tracking.views import local_view, record_git_upstream
+from pkgupdate.planning.trees import CommitTree
+from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.address import (
+    Address,
+    check_ref,
+    from_web_url,
+    move_path_prefix_into_ref,
+    normalize_directory,
+    parse_address,
+)
+from pkgupdate.upstream.refs import ResolvedRef
+from pkgupdate.upstream.repository import Upstream
+from pkgupdate.upstream.versioned_paths import path_for_release
+
+MIN_EXPLAINED_BY_NAME: Final = 0.4
+"""The same share for a copy whose resources have upstream's kinds and names."""
+MAX_ROOT_FILES: Final = 500
+"""The root of a larger repository is followed only on request, or if most of it was copied."""
+
+
+def git_address(copy: LocalCopy, text: str | None) -> Address:
+    """Parse the given address, or else take it from the Kptfile."""
+    if text:
+        return parse_address(text)
+    if follows := copy.kptfile.upstream:
+        if copy.kptfile.stores_base:
+            raise UsageError(
+                "usage",
+                f"{copy.path} does not follow Git, so there is no history to take a base from",
+                hint="also give the source of that version: its address, --chart or --from",
+            )
+        selected = selected_files(copy.kptfile.tracking) if "paths" in copy.kptfile.tracking else []
+        if len(own := [file.path for file in selected if file.local == copy.path.name]) == 1:
+            return Address(follows.repo, own[0], follows.ref)
+        return Address(follows.repo, normalize_directory(follows.directory), follows.ref)
+    raise UsageError(
+        "usage",
+        "the address of the upstream is missing",
+        hint=f"pkgupdate adopt {quote(str(copy.path))} REPO.git/PATH",
+    )
+
+
+def adopt_from_git(
+    copy: LocalCopy,
+    text: str | None,
+    repositories: Repositories,
+    base_ref: str | None,
+    coverage: Coverage,
+) -> Adoption:
+    """Search the history at the address `text`, and record the base in the copy's workspace.
+
+    base_ref: the base, if the user gave it.
+    A well-known add-on that was edited too much for that search gets the release of its image.
+    """
+    try:
+        return _search_and_record(copy, text, repositories, base_ref, coverage)
+    except PackageError as error:
+        address = git_address(copy, text)
+        is_open = address.directory == "/" and base_ref is None
+        if error.code != "base-not-found" or not is_open:
+            raise
+        known = recognize_in_repository(copy, address.repo)
+        tag = _release_named_by(known, repositories.open(address.repo))
+        if not tag or not all(each.is_sure for each in known):
+            raise
+        with suppress(PackageError):
+            adoption = _search_and_record(copy, text, repositories, tag, coverage)
+            if adoption.base.explained >= MIN_EXPLAINED_BY_NAME:
+                doubt = (
+                    f"no version fits well, so the base is {tag}, which the copy's image names. "
+                    "Check that the local changes are yours"
+                )
+                adoption.notes.append(doubt)
+                adoption.doubts.append(doubt)
+                return adoption
+        raise
+
+
+def _release_named_by(known: Iterable[Recognition], upstream: Upstream) -> str:
+    """Return the tag of the release that an add-on's images name; empty if there is none."""
+    tags = (each.upstream.tags + each.version for each in known if each.version)
+    return next((tag for tag in tags if tag in upstream.refs().tags), "")
+
+
+def _search_and_record(
+    copy: LocalCopy,
+    text: str | None,
+    repositories: Repositories,
+    base_ref: str | None,
+    coverage: Coverage,
+) -> Adoption:
+    address = git_address(copy, text)
+    upstream = repositories.open(address.repo)
+    address = move_path_prefix_into_ref(address, [*upstream.refs().branches, *upstream.refs().tags])
+    original, notes, progress = None, list[str](), repositories.run.progress
+    if base_ref is not None:
+        original = upstream.resolve(check_ref(base_ref or address.ref), address.directory)
+    rivals: list[str] = []
+    if address.directory == "/" and coverage is not Coverage.WHOLE:
+        address, rivals = _locate_upstream_path(copy, upstream, address, original, progress)
+        if address.directory != "/":
+            notes.append(f"found the copy at {address.directory}")
+    finder = BaseFinder(upstream, address, copy.contents, original, progress)
+    found = finder.find_base(copy.last_commit_time(), coverage)
+    base, source = found.candidates[0], address._replace(ref="").redacted()
+    is_extended = _extends_named_release(copy, upstream, found)
+    doubts = (
+        [] if original else list(_reasons_to_review(copy, upstream, source, found, is_extended))
+    )
+    if base.path != address.directory:
+        notes.append(f"in that version the path is {base.path}; updates follow its renames")
+    if copy.is_addition:
+        files = _add_files(copy, upstream, found, notes)
+    else:
+        is_pasted = bool(text and from_web_url(text)) and f"@{address.ref}" not in (text or "")
+        ref = _ref_to_follow(upstream, address, found, is_pasted=is_pasted)
+        if is_pasted and address.ref in upstream.refs().branches and ref != address.ref:
+            notes.append(
+                f"pinned to {ref}, although the URL shows the branch {address.ref}; "
+                f"to follow the branch, update to @{address.ref}"
+            )
+        is_branch = ref in upstream.refs().branches and ref != base.tag
+        if is_branch and (is_pasted or ref != address.ref):
+            notes.append(
+                f"follows the branch {ref}, since no release is newer than the base; to follow "
+                f"releases once there is one, run: pkgupdate update {quote(str(copy.path))}@latest"
+            )
+        joining = joining_files(copy, upstream, found, coverage)
+        address = address._replace(ref=ref)
+        files = _write_upstream_and_lock(copy, upstream, address, found, joining, notes)
+    kptfile = read_kptfile(copy.workspace.read(KPTFILE))
+    lock = kptfile.require_lock()
+    if kptfile.source_type != GIT_FILES:
+        upstream.cache_commits([lock.commit], lock.directory)
+    adoption = copy.compare_with_base(
+        source, found.candidates, files, locked_tree(upstream, lock, kptfile)
+    )
+    may_explain = partial(_may_explain_local_changes, copy, adoption, upstream)
+    is_untagged = not (original or base.tag) and base.explained < 1
+    older = _releases_without(upstream, found.named, base) if is_untagged else []
+    if any(may_explain(upstream.refs().tags[tag], base.path) for tag in older):
+        doubts.append(
+            f"the base is untagged, although the copy names {' and '.join(older[-2:])}. "
+            "If that release is older, upstream's changes since then look like yours"
+        )
+    fits_as_well = partial(_has_as_few_differences, copy, upstream, base)
+    rivals = [path for path in rivals if not _is_absent(upstream, base.commit, path)]
+    if rivals := [path for path in rivals if may_explain(base.commit, path) and fits_as_well(path)]:
+        doubts.append(
+            f"{' or '.join(rivals)} fits about as well as {base.path}; if the local changes "
+            "are not yours, adopt from that path"
+        )
+    command = adoption.update_command
+    if command.endswith("@latest") and _is_deleted_in_newest(upstream, kptfile):
+        notes.append(f"the newest release no longer has {base.path}; update to an earlier one")
+        adoption.update_command = f"{command.removesuffix('@latest')}@VERSION"
+    adoption.notes, adoption.doubts = notes + doubts + adoption.notes, doubts
+    adoption.is_extended = is_extended
+    adoption.upstream_paths = _upstream_paths(found)
+    return adoption
+
+
+def _is_deleted_in_newest(upstream: Upstream, kptfile: Kptfile) -> bool:
+    lock = kptfile.require_lock()
+    try:
+        newest = upstream.newest_ref(lock.ref, lock.directory, fetched=lock)
+        upstream.cache_history_trees([newest.commit])
+        require_path_or_successor(upstream, kptfile, newest)
+    except UpstreamError as error:  # the adoption itself needs no newer release
+        return error.code == "directory-missing"
+    return False
+
+
+def _is_absent(upstream: Upstream, commit: str, path: str) -> bool:
+    """Return whether a commit is known to lack a path. A failure to read it proves nothing."""
+    try:
+        upstream.cache_commits([commit], path)
+        if upstream.link_target(commit, path) is None:  # `tree_id` takes a symlink for missing
+            upstream.tree_id(commit, path)
+    except PkgUpdateError as error:
+        return error.code == "directory-missing"
+    return False
+
+
+def _may_explain_local_changes(
+    copy: LocalCopy, adoption: Adoption, upstream: Upstream, commit: str, path: str
+) -> bool:
+    """Return whether a local change may really be the difference to another version or variant.
+
+    Not so if each one is a change against that too, like the `replicas: 3` that no variant has.
+    """
+    if not adoption.local_changes:
+        return False
+    differences = _differences_from_file(copy, upstream, commit, path)
+    if differences is None:
+        return True
+    against_other = {(difference.key, difference.change_type) for difference in differences}
+    return any((d.key, d.change_type) not in against_other for d in adoption.local_changes)
+
+
+def _has_as_few_differences(
+    copy: LocalCopy, upstream: Upstream, base: Candidate, variant: str
+) -> bool:
+    """Return whether the copy needs no more edits from another variant than from the base."""
+    from_variant = _differences_from_file(copy, upstream, base.commit, variant)
+    from_base = _differences_from_file(copy, upstream, base.commit, base.path)
+    return from_variant is None or from_base is None or len(from_variant) <= len(from_base)
+
+
+def _differences_from_file(
+    copy: LocalCopy, upstream: Upstream, commit: str, path: str
+) -> list[Difference] | None:
+    """Compare a copy of one file with an upstream file; None if they cannot be compared."""
+    kptfile = read_kptfile(copy.workspace.read(KPTFILE))
+    if kptfile.source_type != GIT_FILE:
+        return None
+    try:
+        upstream.cache_commits([commit], path)
+        other = fetched_files(CommitTree(upstream, commit, path), copy.left_out, kptfile)
+        return diff_trees(other, local_view(copy.workspace.tree(""), kptfile, other))
+    except PkgUpdateError:
+        return None
+
+
+def _releases_without(upstream: Upstream, tags: Iterable[str], base: Candidate) -> list[str]:
+    """Leave out the releases that contain the base: a base that is too old hides no change."""
+    commits = upstream.refs().tags
+    return [tag for tag in tags if upstream.merge_base(commits[tag], base.commit) != base.commit]
+
+
+def _upstream_paths(found: FoundBase) -> dict[str, str]:
+    """Map each local file to its path at the base; "." stands for a whole folder."""
+    if found.parts:
+        return {local: part.path for part in reversed(found.parts) for local in part.local}
+    return dict.fromkeys(found.files or ["."], found.candidates[0].path)
+
+
+def _locate_upstream_path(
+    copy: LocalCopy,
+    upstream: Upstream,
+    address: Address,
+    original: ResolvedRef | None,
+    progress: Callable[[str], None] | None,
+) -> tuple[Address, list[str]]:
+    """Complete the address of a whole repository, and list the variants that fit about as well.
+
+    Raises `base-not-found` if paths tie that are no known variants.
+    """
+    known = recognize_in_repository(copy, address.repo)
+    patterns = [pattern for each in known for pattern in each.path_patterns()]
+    named = _release_named_by(known, upstream)
+    search = PathSearch(upstream, copy.contents, progress)
+    commits = search.sample_commits(copy.last_commit_time(), address.ref or named)
+    if original:
+        upstream.cache_history_trees(commits := [original.commit])
+    elif not named:
+        commits += search.commits_with_former_paths(patterns, commits)
+    if any(upstream.content_id(commit, f"/{KPTFILE}") for commit in commits):
+        return address, []
+    variants = search.best_matching_variants(commits, patterns, is_file=copy.is_file)
+    matches = variants or search.best_matching_paths(commits, is_file=copy.is_file)
+    best, *others = matches or [PathMatch("/", 0)]
+    if best.path == "/":
+        size = max((len(upstream.tree(commit, "/")) for commit in commits), default=0)
+        if size <= max(MAX_ROOT_FILES, 2 * len(copy.contents)):
+            return address, []
+        raise PackageError(
+            "base-not-found",
+            f"no single folder of {address._replace(ref='').redacted()} fits {copy.path}",
+            hint="add the path that you copied to the address, or adopt the files one by one\n"
+            "to follow the whole repository, add --whole-folder",
+        )
+    tied = [each for each in others if each.fit > best.fit - MIN_LEAD]
+    if tied and not variants:  # of equal variants, the table has the usual one first
+        paths = (address._replace(directory=each.path, ref="").redacted() for each in (best, *tied))
+        raise PackageError(
+            "base-not-found",
+            f"several paths of {address._replace(ref='').redacted()} fit {copy.path} equally well",
+            why="\n".join(["the candidates are:", *map(printable, dict.fromkeys(paths))]),
+            hint="run the command again with the address that you copied from",
+        )
+    rivals = [each.path for each in others if each.fit >= best.fit - MIN_LEAD]
+    return address._replace(directory=best.path), rivals
+
+
+def _extends_named_release(copy: LocalCopy, upstream: Upstream, found: FoundBase) -> bool:
+    """Heuristic: return whether a copy fits badly only because the team added much to it.
+
+    The best candidate must be the release that the copy names, and be almost entirely in the copy.
+    One team's Kubernetes dashboard has 150 lines of its own in a ClusterRole.
+    """
+    base = found.candidates[0]
+    fits_badly = MIN_EXPLAINED_BY_NAME <= base.explained < MIN_EXPLAINED
+    if not (fits_badly and found.files and base.tag in found.named):
+        return False
+    upstream.cache_commits([base.commit], base.path)
+    tree, reader = CommitTree(upstream, base.commit, base.path), FeatureReader(parses=True)
+    release = {name: reader.read_features(tree.read(name)) for name in tree.entries}
+    local = {name: reader.read_features(copy.contents[name]) for name in found.files}
+    scorer = Scorer(release)
+    return scorer.matches_by_name(local) and scorer.matched_line_share(local) >= MIN_EXPLAINED
+
+
+def _reasons_to_review(
+    copy: LocalCopy, upstream: Upstream, source: str, found: FoundBase, is_extended: bool
+) -> Iterator[str]:
+    """Yield the reasons to review a base. Raises `base-not-found` if it is not credible."""
+    base = found.candidates[0]
+    has_same_resources = found.has_same_names or is_extended
+    if not (has_same_resources and MIN_EXPLAINED_BY_NAME <= base.explained < MIN_EXPLAINED):
+        require_good_match(copy, source, found.candidates)
+    else:
+        own = {name: copy.contents[name] for name in found.files}
+        if own and (
+            sibling := PathSearch(upstream, own).better_matching_sibling(base.commit, base.path)
+        ):
+            require_good_match(copy, source, found.candidates, f"{sibling} fits better")
+        if not is_extended:
+            yield (
+                f"the base explains only {int(100 * base.explained)}% of the copy; it was accepted "
+                "because kinds and names match. Check that the local changes are yours"
+            )
+    release_path = path_for_release(upstream.refs, base.path, base.commit, base.commit)
+    if found.is_first and base.explained < 1 and release_path != base.path:
+        yield (
+            "no release before the base has this path. If the copy is older, "
+            "upstream's earlier changes look like yours and will not be applied"
+        )
+
+
+def _select_copied_files(found: FoundBase) -> tuple[list[SelectedFile], list[str]]:
+    """Return the copied upstream files, and all local files that hold their content."""
+    parts = found.parts or [FileBase(found.files, found.candidates[0].path, found.candidates[0])]
+    parts = sorted(parts, key=lambda part: (part.local[0], part.path))
+    selected = [SelectedFile(part.local[0], part.path, part.base.commit) for part in parts]
+    return selected, list(dict.fromkeys(name for part in parts for name in part.local))
+
+
+def _write_upstream_and_lock(
+    copy: LocalCopy,
+    upstream: Upstream,
+    address: Address,
+    found: FoundBase,
+    joining: list[str],
+    notes: list[str],
+) -> list[str]:
+    """Write the upstream and the lock. Returns the tracked files, unless all are tracked."""
+    base, files = found.candidates[0], found.files
+    if found.parts:
+        selected, files = _select_copied_files(found)
+        paths = format_paths(selected, base.commit)
+        tracking = copy.tracking_annotations(files) | {
+            "type": GIT_FILES,
+            "file": "",
+            "paths": paths,
+        }
+        notes.append(
+            f"the copy has {len(selected)} of the folder's {len(selected) + found.omitted} files, "
+            "and only those are tracked; --whole-folder would also add upstream's new files"
+        )
+        notes += (
+            f"{part.local[0]} has its own base: {part.base}"
+            for part in found.parts
+            if part.base.commit != base.commit
+        )
+    elif joining:
+        files = joining
+        tracking = copy.tracking_annotations(files) | {"type": GIT_JOINED}
+        notes.append(f"{files[0]} follows all manifests of the folder, including new ones")
+    else:
+        tracking = copy.tracking_annotations(files)
+    # kpt needs a folder that exists at the followed ref.
+    is_branch = address.ref in upstream.refs().branches
+    # A former parent still exists in later versions, so no update would notice the move.
+    is_former_parent = address.directory.startswith(f"{base.path.rstrip('/')}/")
+    path = address.directory if (is_branch or is_former_parent) and not files else base.path
+    strategy = "" if copy.kptfile.upstream else DEFAULT_STRATEGY
+    follows = UpstreamSection(address.public_repo, path, address.ref, strategy)
+    lock = LockSection(address.public_repo, base.path, address.ref, base.commit)
+    copy.workspace.rewrite_file(KPTFILE, record_git_upstream(copy.kptfile, follows, lock, tracking))
+    return files
+
+
+def _add_files(
+    copy: LocalCopy, upstream: Upstream, found: FoundBase, notes: list[str]
+) -> list[str]:
+    """Add files to a package that tracks others. Its lock stays, and they keep their own base."""
+    if not (found.parts or found.files):
+        raise PackageError(
+            "base-not-found",
+            f"{copy.path} matches no file in that folder",
+            hint="add the file that you copied to the address",
+        )
+    lock, tracking = copy.kptfile.require_lock(), copy.kptfile.tracking
+    added, files = _select_copied_files(found)
+    present = [f for f in tracked_upstream_files(upstream, copy.kptfile) if f.local not in files]
+    if twice := {f.path for f in present} & {f.path for f in added}:
+        raise PackageError(
+            "already-tracked",
+            f"{copy.root} already follows {printable(min(twice))}",
+            hint="a second copy of one file needs its own folder",
+        )
+    # The new lines always name their commit: another branch may move the lock meanwhile.
+    paths = f"{format_paths(present, lock.commit)}\n{format_paths(added, '')}".strip()
+    listed = "\n".join(dict.fromkeys([*copy.tracked, *files]))
+    changed = {"type": GIT_FILES, "file": "", "files": listed, "paths": paths}
+    if copy.kptfile.source_type == GIT_FILE:
+        changed["path"] = lock.directory.rpartition("/")[0] or "/"
+    copy.workspace.rewrite_file(KPTFILE, set_tracking(copy.kptfile, tracking | changed))
+    notes.append(f"the package now tracks {listed.replace(chr(10), ', ')}; they update together")
+    return files
+
+
+def _ref_to_follow(
+    upstream: Upstream, address: Address, found: FoundBase, *, is_pasted: bool
+) -> str:
+    """Follow a branch if the user named one, or if upstream may make no more releases.
+
+    is_pasted: the address is a browser URL, whose branch is merely the one that was on display.
+    """
+    branch = address.ref if address.ref in upstream.refs().branches else ""
+    if branch and not is_pasted:
+        return branch
+    base = found.candidates[0]
+    if base.tag:
+        return base.tag
+    if found.named:  # the copy runs a release, so it waits for the next one
+        return base.commit
+    pinned = LockSection(address.repo, base.path, base.commit, base.commit)
+    with suppress(UpstreamError):
+        if upstream.newest_ref(base.commit, base.path, fetched=pinned).commit == base.commit:
+            return branch or upstream.resolve("", base.path).ref
+    return base.commit

@@ -1,0 +1,202 @@
+"""Adopt from a source without history: a download, a chart, an artifact or a generator."""
+
+from __future__ import annotations
+
+import json
+from itertools import islice
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from pkgupdate.adoption.base import Candidate
+from pkgupdate.adoption.features import FeatureReader
+from pkgupdate.adoption.rendered_file import output_of_file
+from pkgupdate.adoption.scoring import Scorer, copied_files
+from pkgupdate.adoption.well_known import rendered_chart
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.errors import PackageError, UpstreamError, UsageError
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.operations.adopt.copy import Adoption, LocalCopy, require_good_match
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
+from pkgupdate.secrets.printable import printable
+from pkgupdate.sources.addresses import SourceAddress
+from pkgupdate.upstream.refs import package_versions
+from pkgupdate.upstream.tag_families import image_versions
+from pkgupdate.upstream.versions import LATEST
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.snapshots import Snapshot
+
+_MAX_DOWNLOADS: Final = 5
+_MAX_CHART_VERSIONS: Final = 12
+
+
+class _Fit(NamedTuple):
+    """How well a version fits the copy. images: the image versions that both have.
+
+    is_confirmed: a search for the version found no reason to doubt this one.
+    """
+
+    snapshot: Snapshot
+    files: list[str]
+    explained: float
+    images: set[str]
+    is_confirmed: bool = False
+
+
+def adopt_snapshot(
+    copy: LocalCopy,
+    address: SourceAddress,
+    repositories: Repositories,
+    settings: PackageSettings,
+    request: UpdateRequest,
+) -> Adoption:
+    """Adopt from the given version. For `latest`, take the release that the copy's images name."""
+    from pkgupdate.planning.snapshots import start_tracking, store_new_merge_base
+
+    address = address._replace(version=request.original or address.version)
+    if copy.kptfile.upstream and not copy.kptfile.source_type:
+        raise UsageError(
+            "usage",
+            f"{copy.root} follows a Git folder",
+            hint="remove `upstream` and `upstreamLock` from its Kptfile first",
+        )
+    layout = {}
+    if address.type == "helm" and copy.is_file:
+        (content,) = copy.contents.values()
+        layout["helm"] = json.dumps({"output": output_of_file(decode_lenient(content))})
+    ref = start_tracking(copy.workspace, address, layout)
+    searches_chart = address.type == "helm" and not address.version
+    if ref and not searches_chart and not address.version:
+        raise UsageError(
+            "usage", "this source has no history to search", hint="add the @VERSION that you copied"
+        )
+    notes: list[str] = []
+    if searches_chart:
+        fit = _copied_chart_version(copy, repositories, settings, request, notes)
+    elif address.type == "url" and ref == LATEST and request.original is None:
+        fit = _copied_release(copy, repositories, settings, request, notes)
+    else:
+        fit = _fit_of_version(copy, ref, repositories, settings, request)
+    snapshot, files, new = fit.snapshot, fit.files, fit.snapshot.new
+    if files:
+        new = new._replace(files=dict(zip(files, new.files.values(), strict=False)))
+    candidates = [Candidate(new.content_hash, "", new.version, new.version, fit.explained)]
+    source = address.source or "the generator's output"
+    if request.original is None:
+        require_good_match(copy, source, candidates)
+    tracking = snapshot.tracking | copy.tracking_annotations(files) | {"base": new.content_hash}
+    store_new_merge_base(copy.workspace, snapshot._replace(new=new, tracking=tracking))
+    adoption = copy.compare_with_base(source, candidates, files, snapshot.upstream)
+    adoption.notes = notes
+    adoption.doubts = [] if fit.is_confirmed else list(notes)
+    return adoption
+
+
+def _copied_release(
+    copy: LocalCopy,
+    repositories: Repositories,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    notes: list[str],
+) -> _Fit:
+    """Find the release that `latest` meant when the copy was made. Raises `base-not-found`.
+
+    With today's release as the base, all of upstream's changes since then would look local.
+    """
+    repo = read_kptfile(copy.workspace.read(KPTFILE)).require_upstream().repo
+    numbers = image_versions(copy.contents.values())
+    releases = package_versions(repositories.open(repo).refs(), "/", "")
+    named = [release for release in releases if release.number in numbers]
+    fits, failures = [], []
+    for release in named[-_MAX_DOWNLOADS:]:  # a sidecar's tag may name a release by chance
+        try:
+            fits.append(_fit_of_version(copy, release.tag, repositories, settings, request))
+        except UpstreamError as error:
+            failures.append(error)
+    if fits:
+        best = max(fits, key=lambda fit: (len(fit.images), fit.explained))
+        notes.append(f"the address says latest; the copy's image names {best.snapshot.new.version}")
+        return best._replace(is_confirmed=bool(best.images))
+    if failures:
+        raise failures[-1]
+    newest = _fit_of_version(copy, LATEST, repositories, settings, request)
+    if numbers and not newest.images:
+        raise PackageError(
+            "base-not-found",
+            f"the images of {copy.path} name no release, and differ from those of the newest",
+            why=f"their versions are {printable(', '.join(sorted(numbers)))}",
+            hint="give the release that you copied with --original VERSION",
+        )
+    notes.append(
+        "no image names a release, so the base is the newest. If the copy is older, upstream's "
+        "changes since then look like yours: give its release with --original VERSION"
+    )
+    return newest._replace(is_confirmed=bool(newest.images))
+
+
+def _copied_chart_version(
+    copy: LocalCopy,
+    repositories: Repositories,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    notes: list[str],
+) -> _Fit:
+    """Go back from the time of the copy's last commit, until the versions fit worse again.
+
+    Of equal ones the oldest wins, since a base that is too new would hide upstream's changes.
+    """
+    chart = repositories.open(read_kptfile(copy.workspace.read(KPTFILE)).require_upstream().repo)
+    labelled = rendered_chart(map(decode_lenient, copy.contents.values()), None)
+    if labelled and labelled.version in chart.refs().tags:
+        return _fit_of_version(copy, labelled.version, repositories, settings, request)
+    until = copy.last_commit_time()
+    releases = [v.tag for v in package_versions(chart.refs(), "/", "") if not v.is_prerelease]
+    dated = ((tag, chart.release_time(chart.resolve(tag, "/"))) for tag in reversed(releases))
+    earlier = (tag for tag, time in dated if time <= until)
+    # `helm repo index` gives every version the present date, unless it gets `--merge`.
+    candidates = [*islice(earlier, _MAX_CHART_VERSIONS + 1)] or releases[::-1] or [LATEST]
+    best, untried = None, ""
+    for number, version in enumerate(candidates):
+        if number == _MAX_CHART_VERSIONS:
+            untried = f", but {version} and older versions were not tried"
+            break
+        try:
+            fit = _fit_of_version(copy, version, repositories, settings, request)
+        except UpstreamError:
+            if best is None:
+                raise
+            # An old version may be gone, or may not accept the values.
+            untried = f", but {version} could not be rendered"
+            break
+        if best and fit.explained < best.explained:
+            break
+        best = fit
+    assert best
+    notes.append(
+        f"the copy names no version, and {best.snapshot.new.version} fits best{untried}. "
+        "If the copy is from a different version, give it with --original VERSION"
+    )
+    return best._replace(is_confirmed=best.explained == 1 and not untried)
+
+
+def _fit_of_version(
+    copy: LocalCopy,
+    ref: str | None,
+    repositories: Repositories,
+    settings: PackageSettings,
+    request: UpdateRequest,
+) -> _Fit:
+    from pkgupdate.planning.snapshots import fetch_non_git_versions
+
+    fresh = request._replace(root=copy.root, original=None, accept_upstream=True)
+    kptfile = read_kptfile(copy.workspace.read(KPTFILE))
+    snapshot = fetch_non_git_versions(copy.tree, kptfile, ref, settings, fresh, repositories)
+    contents = {path: snapshot.upstream.read(path) for path in snapshot.upstream.entries}
+    reader = FeatureReader(parses=True)
+    local = {path: reader.read_features(content) for path, content in copy.contents.items()}
+    version = {path: reader.read_features(content) for path, content in contents.items()}
+    files = copied_files(local, [version]) if "file" in snapshot.tracking else []
+    explained = Scorer({path: local[path] for path in files or local}).matched_line_share(version)
+    images = image_versions(contents.values()) & image_versions(copy.contents.values())
+    return _Fit(snapshot, files, explained, images)

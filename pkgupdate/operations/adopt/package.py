@@ -1,0 +1,200 @@
+"""Turn copied manifests into a package by finding and recording their merge base."""
+
+from __future__ import annotations
+
+import os
+from collections import Counter
+from pathlib import Path
+from shlex import quote
+
+from pkgupdate.adoption.base import Coverage
+from pkgupdate.errors import PackageError, UpstreamError
+from pkgupdate.journal.journal import apply_changes
+from pkgupdate.kptfile.kptfile import (
+    GIT_FILES,
+    GIT_JOINED,
+    GIT_TYPES,
+    format_upstream,
+)
+from pkgupdate.operations.adopt.copy import Adoption, LocalCopy
+from pkgupdate.operations.adopt.from_git import adopt_from_git, git_address
+from pkgupdate.operations.adopt.from_snapshot import adopt_snapshot
+from pkgupdate.operations.adopt.known import known_addresses
+from pkgupdate.package.changes import Stats
+from pkgupdate.package.load.resource_index import file_documents
+from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.sources import PackageVersion
+from pkgupdate.planning.packages import convert_read_errors
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
+from pkgupdate.report.brief import kind_and_name
+from pkgupdate.secrets.printable import printable
+from pkgupdate.sources.addresses import SourceAddress, parse_source
+from pkgupdate.upstream.remote import same_repo
+
+
+def adopt_package(
+    path: Path,
+    address: str | SourceAddress | None,
+    run: RunOptions,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    *,
+    dry_run: bool = False,
+    whole_folder: bool = False,
+) -> Adoption:
+    """Find the base of a copy and record it. Without an address, the Kptfile supplies one,
+    or else the table of well-known add-ons.
+
+    whole_folder: follow the upstream folder even if few of its files were copied.
+    Raises PackageError `base-not-found` or `already-tracked`, and UpstreamError.
+    """
+    with convert_read_errors(path), Repositories(run) as repositories:
+        copy = LocalCopy(path, remembers=request.remember)
+        if not address and not copy.kptfile.upstream:
+            adoption = _adopt_known_copy(copy, run, settings, request, whole_folder)
+            if not dry_run:
+                apply_changes(copy.root, adoption.changes)
+            return adoption
+        if isinstance(address, str):
+            address = parse_source(address) or address
+        if copy.kptfile.lock:
+            _adds_to_tracked_package(copy, address, replaces_base=request.original is not None)
+        if isinstance(address, SourceAddress):
+            adoption = adopt_snapshot(copy, address, repositories, settings, request)
+        else:
+            keeps_shape = copy.kptfile.upstream and copy.kptfile.source_type != GIT_FILES
+            coverage = Coverage.WHOLE if whole_folder or keeps_shape else Coverage.DETECT
+            coverage = Coverage.COPIED if copy.is_addition else coverage
+            adoption = adopt_from_git(copy, address, repositories, request.original, coverage)
+        if request.original is None:
+            if not isinstance(address, SourceAddress):
+                _require_same_folder(copy, adoption)
+            _require_same_names(copy, adoption)
+    if not dry_run:
+        apply_changes(copy.root, adoption.changes)
+    return adoption
+
+
+def _adopt_known_copy(
+    copy: LocalCopy,
+    run: RunOptions,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    whole_folder: bool,
+) -> Adoption:
+    """Plan the adoption from each variant of a well-known add-on, and return the best fit."""
+    addresses, note = known_addresses(copy, request.original)
+    # A run caches downloads by their version, which all variants of a release share.
+    request = request._replace(source=None)
+    adoptions, failures = [], []
+    for address in addresses:
+        try:
+            adoptions.append(
+                adopt_package(
+                    copy.path,
+                    address,
+                    run,
+                    settings,
+                    request,
+                    dry_run=True,
+                    whole_folder=whole_folder,
+                )
+            )
+        except (PackageError, UpstreamError) as error:  # not every release has every variant
+            failures.append(error)
+    if not adoptions:
+        raise failures[0]
+    best = max(adoptions, key=lambda each: (each.base.explained, -len(each.local_changes)))
+    best.notes.insert(0, note)
+    return best
+
+
+def _adds_to_tracked_package(
+    copy: LocalCopy, address: str | SourceAddress | None, *, replaces_base: bool
+) -> None:
+    """Decide whether files are added to a tracked package. Raises `already-tracked`."""
+    kptfile, lock = copy.kptfile, copy.kptfile.require_lock()
+    is_selection = kptfile.source_type == GIT_FILES
+    new = {name: text for name, text in copy.contents.items() if name not in copy.tracked}
+    if kptfile.source_type in GIT_TYPES and not isinstance(address, SourceAddress):
+        if is_selection and replaces_base and copy.is_file:
+            new = copy.contents
+        if new and (copy.is_file or not replaces_base) and (address or is_selection):
+            repo, path, _ = git_address(copy, address)
+            is_repeated = path == lock.directory and not copy.is_file
+            copy.is_addition = same_repo(repo, lock.repo) and not is_repeated
+    if copy.is_addition:
+        copy.contents = new
+    elif is_selection or not replaces_base:
+        how = (
+            "adopt FILE --original REF replaces its"
+            if is_selection
+            else "--original REF replaces the"
+        )
+        raise PackageError(
+            "already-tracked",
+            f"{copy.root} already follows {format_upstream(lock)}",
+            hint=f"{how} base; a second upstream needs its own folder",
+        )
+    elif kptfile.source_type == GIT_JOINED:  # a new base must not turn it into a whole folder
+        copy.is_file = True
+        copy.contents = {name: text for name, text in copy.contents.items() if name not in new}
+
+
+def _require_same_folder(copy: LocalCopy, adoption: Adoption) -> None:
+    """Refuse a parent of the copied folder, whose other files every update would add.
+
+    Heuristic: all resources moved out of one subfolder, and files outside it were not copied.
+    """
+    changes = adoption.local_changes
+    moved = [d.place.file for d in changes if d.change_type == "moved" and d.place.resource]
+    if not moved or len(moved) < _count_matched_resources(copy, adoption):
+        return
+    folder = os.path.commonpath([Path(file).parent for file in moved])
+    if not folder or any(name.startswith(f"{folder}/") for name in copy.contents):
+        return
+    if any(
+        d.change_type == "deleted" and not d.place.file.startswith(f"{folder}/") for d in changes
+    ):
+        raise PackageError(
+            "base-not-found",
+            f"{copy.path} is a copy of the subfolder {printable(folder)} of {adoption.source}",
+            hint="add that subfolder, or the file that you copied, to the address\n"
+            f"to follow the whole folder anyway, add {_format_original_flag(adoption)}",
+        )
+
+
+def _require_same_names(copy: LocalCopy, adoption: Adoption) -> None:
+    """Refuse a base whose resources mostly count as deleted and added again under other names.
+
+    Its lines are similar, but updates would withhold upstream's changes to these resources.
+    """
+    added, deleted = (_count_changed_kinds(adoption, change) for change in ("added", "deleted"))
+    if (renamed := (added & deleted).total()) > _count_matched_resources(copy, adoption):
+        raise PackageError(
+            "base-not-found",
+            f"the resources of {copy.path} have other names in {adoption.source}",
+            why=f"{renamed} of them match no upstream resource, so they would never be updated",
+            hint="for a chart, give the --release, --namespace and --values that rendered it\n"
+            "otherwise, mark each with `metadata: # kpt-merge: NAMESPACE/UPSTREAM-NAME`\n"
+            f"to adopt it anyway, add {_format_original_flag(adoption)}",
+        )
+
+
+def _format_original_flag(adoption: Adoption) -> str:
+    return f"--original {printable(quote(adoption.base.tag or adoption.base.commit[:12]))}"
+
+
+def _count_changed_kinds(adoption: Adoption, change: str) -> Counter[str]:
+    """Count the resources that were added or deleted locally, by kind."""
+    places = (d.place for d in adoption.local_changes if d.change_type == change)
+    return Counter(kind_and_name(p.resource)[0] for p in places if p.resource and p.is_whole)
+
+
+def _count_matched_resources(copy: LocalCopy, adoption: Adoption) -> int:
+    """Count the local resources that have a counterpart in the base."""
+    files = PackageVersion(copy.tree, Stats())
+    names = (name for name in adoption.files or copy.contents if file_type(name) is not Route.PLAIN)
+    total = sum(bool(each.identity) for name in names for each in file_documents(files, name))
+    return max(0, total - _count_changed_kinds(adoption, "added").total())

@@ -1,0 +1,1 @@
+"""Collect the facts about a planned update that its verdict needs."""

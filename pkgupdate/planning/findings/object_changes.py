@@ -1,0 +1,62 @@
+"""Find the cluster objects that an update adds and removes, whatever its source."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+
+from pkgupdate.document.encoding import decode
+from pkgupdate.errors import PackageError
+from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.tree import FileState, Tree, read_file_state
+from pkgupdate.planning.record import Caution, ClusterObject, ObjectChanges
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+
+
+def object_changes(before: Tree, changes: Sequence[FileChange]) -> ObjectChanges:
+    """Compare the changed files. The others are read only if an object is missing from these."""
+    old = {found for c in changes for found in _objects_in_file(c.path, c.before)}
+    new = {found for c in changes for found in _objects_in_file(c.path, c.after)}
+    removed = _confirmed_deletions(before, changes) if old - new else ()
+    return ObjectChanges(tuple(sorted(new - old)), removed)
+
+
+def as_kustomized(objects: ObjectChanges) -> ObjectChanges:
+    """Mark the removed objects of a package that a kustomization outside it builds."""
+    removed = (
+        old if old.caution == Caution.IN_USE else old._replace(caution=Caution.KUSTOMIZED.value)
+        for old in objects.removed
+    )
+    return objects._replace(removed=tuple(removed))
+
+
+def _objects_in_file(path: str, state: FileState | None) -> Iterator[ClusterObject]:
+    if state and state.kind.is_file and path.endswith(MANIFEST_SUFFIXES):
+        for manifest in split_manifests(path, decode(state.content) or ""):
+            if manifest.name:
+                yield ClusterObject(
+                    manifest.group, manifest.kind, manifest.namespace, manifest.name
+                )
+
+
+def _confirmed_deletions(before: Tree, changes: Sequence[FileChange]) -> tuple[ClusterObject, ...]:
+    """Read the whole package, since an unchanged file may define or reference an object."""
+    from pkgupdate.planning.findings.package_manifests import PackageManifests, find_deletions
+
+    paths = (
+        path
+        for path, entry in before.entries.items()
+        if entry.kind.is_file
+        if is_kptfile(path) or path.endswith(MANIFEST_SUFFIXES) or is_kustomization(path)
+    )
+    old = {path: state for path in paths if (state := read_file_state(before, path))}
+    updated = old | {change.path: change.after for change in changes}
+    new = {path: state for path, state in updated.items() if state}
+    if KPTFILE in old and KPTFILE in new:
+        with suppress(PackageError):  # the Kptfile has conflict markers, so nothing is deployed
+            deletions = find_deletions(PackageManifests(old), PackageManifests(new))
+            return tuple(sorted(set(deletions)))
+    return ()

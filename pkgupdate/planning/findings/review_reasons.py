@@ -1,0 +1,158 @@
+"""Collect what the verdict needs beyond collisions, warnings and notes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from pkgupdate.document.encoding import decode
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.checks.privileges import privileges_of_changes
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.secrets.printable import redact
+from pkgupdate.upstream.remote import same_repo
+from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
+from pkgupdate.verdict.reasons import ReasonName, review_finding
+from pkgupdate.verdict.versions import VersionStep
+
+if TYPE_CHECKING:
+    from pkgupdate.package.changes import FileChange
+    from pkgupdate.package.tree import FileState, Tree
+    from pkgupdate.planning.package_plan import PackagePlan
+    from pkgupdate.references.index import Manifest
+
+
+def findings_of_changes(
+    changes: Sequence[FileChange],
+    result: Callable[[], Tree],
+    *,
+    is_strict: bool,
+    steps: Sequence[VersionStep] = (),
+) -> list[MergeWarning]:
+    """Return what file changes do to the resources, whichever strategy or function made them."""
+    findings = privileges_of_changes(changes, result)
+    findings += _new_exec_functions(changes)
+    findings += _undeployed_by_changes(changes, result)
+    if is_strict:
+        from pkgupdate.package.checks.structure import structural_changes
+        from pkgupdate.planning.findings.lagging_images import images_that_catch_up
+
+        manifests = _manifests_before_and_after(changes)
+        findings += structural_changes(*manifests)
+        findings += images_that_catch_up(*manifests, steps)
+        # Flux and Argo CD deploy all files of a folder, unless it has a kustomization.
+        for path, before, after in changes:
+            if is_kustomization(path) and not (before and after):
+                message = f"the update {'adds' if after else 'removes'} this kustomization"
+                findings.append(review_finding(ReasonName.STRUCTURAL_CHANGE, message, path))
+    return findings
+
+
+def subpackage_steps(
+    changes: Iterable[FileChange], planned: Iterable[PackagePlan]
+) -> Iterator[VersionStep]:
+    """Yield the step of each subpackage whose lock changes."""
+    by_directory = {package.directory: package for package in planned}
+    for path, before, after in changes:
+        directory = path.rpartition("/")[0]
+        if not (directory and is_kptfile(path) and before and after):
+            continue
+        try:
+            old, new = (read_kptfile(state.content, path).lock for state in (before, after))
+        except PkgUpdateError:  # a parent's merge treats a broken Kptfile as any other file
+            continue
+        if old and new and old.commit != new.commit:
+            plan = by_directory.get(directory)
+            version = plan.from_version if plan and plan.from_commit == old.commit else ""
+            if not same_repo(old.repo, new.repo):
+                version = "a different repository"  # whose versions say nothing about these
+            yield VersionStep(directory, version or old.ref, new.ref)
+
+
+def _new_exec_functions(changes: Sequence[FileChange]) -> Iterator[MergeWarning]:
+    """Report pipeline steps that run a command, without a container, wherever someone renders."""
+    for path, before, after in changes:
+        if is_kptfile(path) and (commands := _exec_commands(path, after)):
+            for command in sorted(commands - _exec_commands(path, before)):
+                message = redact(f"a pipeline step that runs a command (exec: {command})")
+                yield review_finding(ReasonName.NEW_PRIVILEGES, message, path)
+
+
+def _exec_commands(path: str, kptfile: FileState | None) -> set[str]:
+    text = (decode(kptfile.content) or "") if kptfile else ""
+    if "exec" not in text:
+        return set()
+    from pkgupdate.package.model.manifests import split_manifests
+    from pkgupdate.references.fields import field_values
+
+    documents = [document.data for document in split_manifests(path, text)]
+    return set(map(str, field_values(documents, "*.pipeline.*.*.exec")))
+
+
+def _undeployed_by_changes(
+    changes: Sequence[FileChange], result: Callable[[], Tree]
+) -> Iterator[MergeWarning]:
+    """Report an emptied package, and hooks that move to files which kubectl skips."""
+    manifests = [change for change in changes if change.path.endswith(MANIFEST_SUFFIXES)]
+    if not any(change.before for change in manifests):
+        return
+    install_files = {
+        change.path.removesuffix(".install"): change.after.content
+        for change in changes
+        if change.after and change.path.endswith(INSTALL_SUFFIX)
+    }
+    # The smallest file is the quickest proof that a resource remains.
+    written = sorted(
+        (c for c in manifests if c.after), key=lambda c: len(c.after.content if c.after else b"")
+    )
+    tree = result()
+    is_emptied = not any(_has_resources(path, tree.read) for path in _readable_first(tree, written))
+    if install_files or is_emptied:
+        from pkgupdate.package.model.resource_changes import resource_changes
+
+        removed = resource_changes(*_manifests_before_and_after(manifests)).removed
+        if removed and is_emptied:
+            yield review_finding(
+                ReasonName.UNDEPLOYED, "the update removes every resource of the package"
+            )
+        hooks = {
+            hook.cluster_key for hook in _read_manifests(install_files, install_files.__getitem__)
+        }
+        for old in removed:
+            if old.cluster_key in hooks:
+                message = f"it moves to a {INSTALL_SUFFIX} file, which is not deployed"
+                yield review_finding(ReasonName.UNDEPLOYED, message, old.file, old.id)
+
+
+def _readable_first(tree: Tree, written: Sequence[FileChange]) -> Iterator[str]:
+    """Yield the manifest files, starting with those that are in memory."""
+    yield from (change.path for change in written if change.path in tree.entries)
+    yield from (
+        p
+        for p, entry in tree.entries.items()
+        if entry.kind.is_file and p.endswith(MANIFEST_SUFFIXES)
+    )
+
+
+def _has_resources(path: str, read: Callable[[str], bytes]) -> bool:
+    from pkgupdate.package.model.resource_changes import is_deployed
+
+    documents = _read_manifests([path], read)
+    return any(is_deployed(m) and m.group != "pkgupdate.dev" for m in documents)
+
+
+def _manifests_before_and_after(
+    changes: Sequence[FileChange],
+) -> tuple[Sequence[Manifest], Sequence[Manifest]]:
+    before = {change.path: change.before.content for change in changes if change.before}
+    after = {change.path: change.after.content for change in changes if change.after}
+    return _read_manifests(before, before.__getitem__), _read_manifests(after, after.__getitem__)
+
+
+def _read_manifests(paths: Iterable[str], read: Callable[[str], bytes]) -> Sequence[Manifest]:
+    from pkgupdate.package.model.manifests import abridged_manifests
+
+    return abridged_manifests(paths, lambda path: decode(read(path)) or "")

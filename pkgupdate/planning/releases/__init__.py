@@ -1,0 +1,1 @@
+"""Look up the releases of an update, and attach their notes to its record."""

@@ -1,0 +1,213 @@
+"""Put the notes, breaking items and links of an update into its record, whatever its source."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
+from typing import TYPE_CHECKING, Final
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.planning.record import PackageRecord
+from pkgupdate.planning.releases.release_lookup import (
+    ReleaseLookup,
+    TaggedRelease,
+    unread_repository,
+)
+from pkgupdate.releases.excerpts import (
+    MAX_TEXT,
+    FoundNotes,
+    NotesDocument,
+    find_excerpts,
+    quote_excerpts,
+)
+from pkgupdate.releases.finder import NotesFinder, finder_of_tags
+from pkgupdate.releases.notes_step import NotesStep, notes_step
+from pkgupdate.releases.project import ProjectStep, Release, UnreadNotes
+from pkgupdate.releases.project_tags import find_tag, tags_of_step
+from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.web_pages import release_url
+
+if TYPE_CHECKING:
+    from pkgupdate.sources.source import Download
+    from pkgupdate.upstream.repository import Upstream
+
+LocalFiles = Iterable[tuple[str, bytes]]
+
+_MAX_PAGES: Final = 20
+
+
+class UpdateNotes:
+    """Collects the notes of one package's update.
+
+    lookup: None if no request may be made for them.
+    """
+
+    def __init__(self, lookup: ReleaseLookup | None) -> None:
+        self._lookup = lookup
+        self._projects: list[ProjectStep] = []
+        self._found: list[FoundNotes] = []
+        self._unread: list[UnreadNotes] = []
+        self._home_page = ""
+
+    def add_git_step(
+        self, project: ProjectStep, upstream: Upstream, finder: NotesFinder | None
+    ) -> None:
+        """Add the step of a package from Git. finder: None unless it leads up to a version."""
+        self._projects.append(project)
+        if finder is None:
+            return
+        try:
+            files = finder.read(upstream)
+        except PkgUpdateError as error:
+            self._unread.append(unread_repository(project.repo, error))
+            files = []
+        pages = self._read_pages(project, project.old)
+        self._found.append(FoundNotes(finder.excerpts(files, pages)))
+
+    def add_source_step(
+        self,
+        old_version: str,
+        new_version: str,
+        download: Download,
+        old_releases: Callable[[], Sequence[Release]],
+    ) -> None:
+        """Add the step of a release asset or a chart.
+
+        old_releases: may download the old version, and raise PkgUpdateError.
+        """
+        if not download.releases:
+            return
+        step, documents = notes_step(old_version, new_version), download.documents
+        included = [NotesDocument(path, None, text) for path, text in (documents or {}).items()]
+        own, *programs = download.releases
+        self._home_page = own.home_page
+        old_tag = own.tag and own.tag.removesuffix(own.version) + old_version
+        old = own._replace(version=old_version, tag=old_tag)
+        if not (step and self._lookup and self._add_tagged(old, own, step, included)):
+            self._projects += [ProjectStep(repo, old_tag, own.tag) for repo in own.repos[:1]]
+            if step and (documents is not None or self._lookup):
+                self._found.append(FoundNotes(find_excerpts(included, step)))
+        for program in programs if step and self._lookup else ():
+            if not self._is_covered(program):
+                self._add_program(program, old_releases)
+
+    def _is_covered(self, program: Release) -> bool:
+        """Return whether the chart's tag is also the program's, as for cert-manager."""
+        steps = (step for step in self._projects if step.repo in program.repos)
+        return any(find_tag(program, step.repo, [step.new]) for step in steps)
+
+    def _add_program(self, new: Release, old_releases: Callable[[], Sequence[Release]]) -> None:
+        try:
+            old = next((release for release in old_releases() if release.is_program), None)
+        except PkgUpdateError:
+            why = "the old chart, which has its earlier version, cannot be downloaded"
+            self._unread.append(UnreadNotes("the program's notes", why, release_url(new.repos[0])))
+            return
+        if old and (step := notes_step(old.version, new.version)):
+            self._add_tagged(new._replace(version=old.version), new, step, [])
+
+    def _add_tagged(
+        self, old: Release, new: Release, step: NotesStep, included: Sequence[NotesDocument]
+    ) -> bool:
+        """Add the notes in a release's repository and on its pages; False if it has no tag."""
+        assert self._lookup
+        tagged = self._lookup.find(new, self._unread)
+        if tagged is None:
+            return False
+        project, files = self._read_files(tagged, old, new, step, included)
+        pages = self._read_pages(project, old.version)
+        # chart-releaser fills a page with the chart's description.
+        pages = [page for page in pages if page.new.strip() != new.description]
+        self._projects.append(project)
+        program = tagged.repo.rpartition("/")[2] if new.is_program else ""
+        self._found.append(FoundNotes(find_excerpts([*files, *pages], step), program))
+        return True
+
+    def _read_files(
+        self,
+        tagged: TaggedRelease,
+        old: Release,
+        new: Release,
+        step: NotesStep,
+        included: Sequence[NotesDocument],
+    ) -> tuple[ProjectStep, Sequence[NotesDocument]]:
+        """Prefer a changelog in the download, then the repository's files, then `Chart.yaml`."""
+        assert self._lookup
+        project = ProjectStep(tagged.repo, "", tagged.tag, new.is_program)
+        changelogs = [document for document in included if document.path != "Chart.yaml"]
+        try:
+            with self._lookup.repository(tagged.repo) as upstream:
+                project = project._replace(old=find_tag(old, tagged.repo, upstream.refs().tags))
+                if find_excerpts(changelogs, step):
+                    return project, included
+                finder = finder_of_tags(upstream, project, new, step)
+                files = finder.read(upstream) if finder else []
+        except PkgUpdateError as error:
+            self._unread.append(unread_repository(tagged.repo, error))
+            return project, included
+        return project, files if find_excerpts(files, step) else included
+
+    def _read_pages(self, project: ProjectStep, old_version: str) -> list[NotesDocument]:
+        """Read the page of every release of the step; then those of its release candidates."""
+        if not (self._lookup and self._lookup.may_have_pages(project.repo)):
+            return []
+        from pkgupdate.sources.release_pages import PagesUnavailable
+
+        tags: Iterable[str] = (project.new,)
+        with suppress(PkgUpdateError), self._lookup.repository(project.repo) as upstream:
+            tags = upstream.refs().tags
+        versions = tags_of_step(old_version, project.new, tags)
+        is_extra = {v.tag: v.is_candidate and v.tag != project.new for v in versions}
+        # If there are too many, those of a minor release matter more than those of a patch.
+        versions.sort(key=lambda v: (is_extra[v.tag], v.tag != project.new and any(v.numbers[2:])))
+        pages, failed = [], dict[str, list[str]]()
+        failed[f"at most {_MAX_PAGES} are read"] = [
+            version.tag for version in versions[_MAX_PAGES:] if not is_extra[version.tag]
+        ]
+        for version in versions[:_MAX_PAGES]:
+            try:
+                if page := self._lookup.pages.read(project.repo, version.tag):
+                    name = f"release {version.tag}"
+                    pages.append(NotesDocument(name, None, page.text, page.url, version.tag))
+            except PagesUnavailable as failure:
+                if not is_extra[version.tag]:
+                    failed.setdefault(str(failure), []).append(version.tag)
+        self._unread += (
+            _unread_pages(project.repo, tags, why) for why, tags in failed.items() if tags
+        )
+        return pages
+
+    def added_to(
+        self, record: PackageRecord, before: LocalFiles, after: LocalFiles
+    ) -> PackageRecord:
+        """Return the record with the notes.
+
+        before, after: the copy around the merge; read only if an item names something.
+        """
+        with_notes = [found for found in self._found if found.excerpts]
+        notes = tuple(
+            note._replace(program=found.program)
+            for found in with_notes
+            for note in quote_excerpts(found.excerpts, MAX_TEXT // len(with_notes))
+        )
+        excerpts = [excerpt for found in with_notes for excerpt in found.excerpts]
+        if with_notes:
+            from pkgupdate.releases.ranked_items import ranked_items
+
+            breaking, notable = ranked_items(with_notes, before, after)
+            record = record._replace(breaking_items=breaking, notable_items=notable)
+        return record._replace(
+            release_notes=notes if self._found else None,
+            projects=tuple(self._projects),
+            home_page=self._home_page,
+            has_breaking_section=any(excerpt.has_breaking_section for excerpt in excerpts),
+            unread_notes=tuple(dict.fromkeys(self._unread)),
+        )
+
+
+def _unread_pages(repo: str, tags: Sequence[str], why: str) -> UnreadNotes:
+    if len(tags) == 1:
+        what = f"the release page of {printable(tags[0])}"
+        return UnreadNotes(what, why, release_url(repo, tags[0]))
+    name = repo.removesuffix(".git").rpartition("/")[2]
+    return UnreadNotes(f"{len(tags)} release pages of {printable(name)}", why, release_url(repo))

@@ -1,0 +1,1 @@
+"""Merge a package whose files are the output of its pipeline."""

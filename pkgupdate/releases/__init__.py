@@ -1,0 +1,1 @@
+"""Find, read and rank upstream's release notes."""
