@@ -45,6 +45,10 @@ SPLICE = "tests/document/test_edits.py tests/document/test_properties.py tests/m
 TEMPLATES = "tests/package/test_templates.py"
 CONFINED = "tests/builds/test_confinement.py"
 SERVERS = "tests/upstream/test_upstream_failures.py tests/upstream/test_upstream_settings.py"
+VERDICT = "tests/verdict/test_guards.py"
+VERSIONS = "tests/planning/test_version_guards.py"
+SETUP = "tests/onboarding/test_kept_jobs.py"
+BRANCHES = "tests/bot/test_branch_guards.py"
 
 # (file, tests): (old text, new text), …
 TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
@@ -260,6 +264,19 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ),
         ('"REQUEST_METHOD": "GET",', ""),
         ('**dict.fromkeys(("SSL_CERT_FILE", "SSL_CERT_DIR"), os.devnull),', ""),
+    ),
+    ("planning/versions/choice.py", VERSIONS): (
+        ("(upstream, patches, seconds)", "(upstream, patches, 0)"),
+        ("(upstream, candidates, seconds)", "(upstream, candidates, 0)"),
+    ),
+    ("planning/record.py", VERDICT): (
+        ("return any(written(steps))", "return last(steps)"),
+        ("sorted(union(steps), key", "sorted(last(steps), key"),
+    ),
+    ("onboarding/jobs.py", SETUP): (("elif around is None and path in existing:", "elif False:"),),
+    ("bot/branches.py", BRANCHES): (
+        ('f"--force-with-lease={self._ref}:{self.commit}"', '"--force"'),
+        (" and self._base != self._name", ""),
     ),
 }
 
