@@ -8,8 +8,9 @@ from pathlib import Path
 from typing import Final
 
 from pkgupdate.bot.description import shorten
+from pkgupdate.bot.hosts.connect import CONNECTORS
 from pkgupdate.bot.hosts.host import Host
-from pkgupdate.bot.hosts.table import HOSTS
+from pkgupdate.upstream.hosts import GITHUB, HOSTS
 
 SUMMARY_LIMIT: Final = 1_000_000
 
@@ -17,9 +18,9 @@ SUMMARY_LIMIT: Final = 1_000_000
 def host_of_job() -> Host:
     """Return the host that runs this job. Raises UsageError if a variable is missing."""
     for kind in HOSTS.values():
-        if any(variable in os.environ for variable in kind.job_variables):
-            return kind.for_job()
-    return HOSTS["github"].for_job()
+        if any(variable in os.environ for variable in kind.ci.job_variables):
+            return CONNECTORS[kind.name].for_job()
+    return CONNECTORS[GITHUB.name].for_job()
 
 
 def branch_of_job() -> str:

@@ -9,9 +9,9 @@ from functools import cached_property
 from typing import Final
 
 from pkgupdate.bot.description import describe, shorten
+from pkgupdate.bot.hosts.connect import CONNECTORS, Repository
 from pkgupdate.bot.hosts.host import Description, Host, PullRequest
 from pkgupdate.bot.hosts.rate_limit import RateLimit
-from pkgupdate.bot.hosts.table import HOSTS, Repository
 from pkgupdate.bot.publish import Published, publish
 from pkgupdate.bot.reconcile import Drop, Goal, LeaveToPerson, Pause, Propose, Wanted
 from pkgupdate.bot.records import (
@@ -157,4 +157,4 @@ def _failed(outcome: PackageOutcome, error: PkgUpdateError) -> PackageOutcome:
 def _open_host(batch: Batch, settings: HandIn) -> Host:
     limit = RateLimit(batch.member.key[0], batch.run, settings.interval, settings.max_wait)
     repository = Repository(batch.member.url, settings.api_url, limit)
-    return HOSTS[settings.host].for_repository(repository)
+    return CONNECTORS[settings.host].for_repository(repository)

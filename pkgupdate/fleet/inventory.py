@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.bot.hosts.host import merge_method
 from pkgupdate.bot.hosts.rate_limit import MAX_WAIT
-from pkgupdate.bot.hosts.table import HOSTS
 from pkgupdate.errors import Location, PolicyError
 from pkgupdate.settings.field_reader import FieldReader, settings_text
 from pkgupdate.upstream.address import check_ref, normalize_directory
+from pkgupdate.upstream.hosts import HOSTS
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.util.durations import duration_seconds, release_age_seconds
 from pkgupdate.util.limits import read_limited
@@ -339,7 +339,7 @@ class _InventoryReader(FieldReader):
         max_wait = self._read_duration(found, "maxWait")
         api_url = self._read_string_matching(found, "apiUrl", r"https?://\S+", "an HTTP(S) URL")
         return HandIn(
-            interval=HOSTS[host].interval if interval is None else interval,
+            interval=HOSTS[host].api.interval if interval is None else interval,
             max_wait=MAX_WAIT if max_wait is None else max_wait,
             host=host,
             api_url=api_url.rstrip("/"),

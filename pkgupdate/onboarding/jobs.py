@@ -13,6 +13,7 @@ from typing import Any, Final, NamedTuple
 import yaml
 
 from pkgupdate.onboarding.generated import has_mark, marked, split_around_block
+from pkgupdate.upstream.hosts import GITLAB, GITLAB_FILE, HOSTS
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.regex import regex
 
@@ -31,15 +32,6 @@ PROGRAMS: Final = {
     # kustomize has no action from its makers, and `kubectl kustomize` builds as well.
     "kustomize": Program("azure/setup-kubectl@v4", "kustomize", ("kustomize", "kubectl")),
 }
-GITLAB_FILE: Final = ".gitlab-ci.yml"
-_WORKFLOW_FOLDERS: Final = {
-    "github": (".github/workflows",),
-    "gitea": (".forgejo/workflows", ".gitea/workflows", ".github/workflows"),
-}
-"""A host reads only the first that exists, so a new one would turn the team's workflows off.
-
-The last is the default: unlike the others, Flux does not take it for manifests.
-"""
 _USES_ACTION: Final = regex(r"uses: *\S*/pkgupdate\b")
 _RUNS_BOT: Final = regex(rf"pkgupdate(?:\.pyz)? bot\b|update_packages\.py|{_USES_ACTION.pattern}")
 _RUNS_CHECK: Final = regex(r"pkgupdate(?:\.pyz)? check\b")
@@ -80,7 +72,7 @@ def render_template(name: str, requirement: str, programs: Sequence[str], **more
 
 def existing_jobs(top: Path, host: str) -> dict[str, str]:
     """Read the files in which the host looks for jobs."""
-    if host == "gitlab":
+    if host == GITLAB.name:
         paths = [top / GITLAB_FILE, *sorted(top.glob(".gitlab/**/*.y*ml"))]
     else:
         paths = sorted((top / _workflow_folder(top, host)).glob("*.y*ml"))
@@ -94,7 +86,7 @@ def existing_jobs(top: Path, host: str) -> dict[str, str]:
 def plan_jobs(top: Path, host: str, requirement: str, programs: Sequence[str]) -> JobPlan:
     """Plan the files. Jobs that a person wrote or edited stay as they are."""
     existing, plan = existing_jobs(top, host), JobPlan()
-    if host == "gitlab":
+    if host == GITLAB.name:
         _plan_gitlab(plan, existing, requirement, programs)
     else:
         folder = _workflow_folder(top, host)
@@ -115,7 +107,7 @@ def plan_jobs(top: Path, host: str, requirement: str, programs: Sequence[str]) -
 
 
 def _workflow_folder(top: Path, host: str) -> str:
-    folders = _WORKFLOW_FOLDERS[host]
+    folders = HOSTS[host].ci.workflow_folders
     return next((folder for folder in folders if (top / folder).is_dir()), folders[-1])
 
 

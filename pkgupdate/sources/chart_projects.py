@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 from pkgupdate import profiles
 from pkgupdate.releases.project import Release
 from pkgupdate.releases.project_tags import holds_charts
-from pkgupdate.upstream.web_pages import PUBLIC_HOSTS
+from pkgupdate.upstream.hosts import PUBLIC_SERVERS
 from pkgupdate.util.regex import regex
 
 _MAX_REPOSITORIES: Final = 4
@@ -66,7 +66,7 @@ def _repository_of_link(link: str, source: str, *, is_source: bool) -> str:
     parts = urlsplit(link)
     server = parts.netloc.lower()
     is_own_server = server == urlsplit(source).netloc.lower() and is_source
-    if server not in PUBLIC_HOSTS and not is_own_server:
+    if server not in PUBLIC_SERVERS and not is_own_server:
         return ""
     steps = parts.path.partition("/-/")[0].strip("/").split("/")
     if not server.startswith("gitlab."):  # only GitLab has nested groups

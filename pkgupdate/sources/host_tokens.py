@@ -5,6 +5,8 @@ from __future__ import annotations
 import os
 from urllib.parse import urlsplit
 
+from pkgupdate.upstream.hosts import GITEA, GITHUB
+
 
 def token_for(server: str) -> str:
     """Return the token of a server, given as `HOST[:PORT]`; empty if none is known to be its own.
@@ -16,8 +18,8 @@ def token_for(server: str) -> str:
         return _first_set("PUSH_TOKEN")
     if server == os.environ.get("GH_HOST") and (token := _first_set("GH_ENTERPRISE_TOKEN")):
         return token
-    is_gitea = _first_set("GITEA_ACTIONS", "FORGEJO_ACTIONS")
-    default = "" if is_gitea else os.environ.get("GH_HOST") or "github.com"
+    is_gitea = _first_set(*GITEA.ci.job_variables)
+    default = "" if is_gitea else os.environ.get("GH_HOST") or GITHUB.public_server
     if server == (_server_in("GITHUB_SERVER_URL") or default):
         return _first_set("GH_TOKEN", "GITHUB_TOKEN")
     return ""

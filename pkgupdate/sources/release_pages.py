@@ -19,8 +19,9 @@ from urllib.request import Request
 
 from pkgupdate.sources.host_tokens import token_for
 from pkgupdate.sources.url import opener_without_redirects
+from pkgupdate.upstream.hosts import HOSTS, PUBLIC_SERVERS, HostKind, host_named
 from pkgupdate.upstream.remote import parse_remote
-from pkgupdate.upstream.web_pages import PUBLIC_HOSTS, hosted_repository, release_url
+from pkgupdate.upstream.web_pages import HostedRepository, hosted_repository
 
 MAX_REQUESTS: Final = 30
 """For each repository in one run."""
@@ -42,32 +43,8 @@ class PagesUnavailable(Exception):
     """A page may exist, but cannot be read. The message says why, and has no text of the host."""
 
 
-class _Api(NamedTuple):
-    """Patterns for a kind of host. dates: the latest of these fields counts."""
-
-    releases: str
-    by_tag: str
-    text: str
-    dates: tuple[str, ...]
-    page: str = "releases/tag/{tag}"
-
-
-_APIS: Final = {
-    "gitea": _Api("api/v1/repos/{path}/releases", "tags/{tag}", "body", ("published_at",)),
-    # A maintainer may set `released_at` to any time, but not `created_at`.
-    "gitlab": _Api(
-        "api/v4/projects/{id}/releases",
-        "{tag}",
-        "description",
-        ("released_at", "created_at"),
-        "-/releases/{tag}",
-    ),
-    "github": _Api("api/v3/repos/{path}/releases", "tags/{tag}", "body", ("published_at",)),
-}
-
-
 class _Site(NamedTuple):
-    """server: `HOST[:PORT]`. kind: a key of `_APIS`; empty if it must be found out."""
+    """server: `HOST[:PORT]`. kind: a key of `HOSTS`; empty if it must be found out."""
 
     server: str
     path: str
@@ -87,16 +64,17 @@ class ReleasePages:
     def has_api(self, repo: str) -> bool:
         """Return whether a repository is on GitHub, GitLab or Gitea. This may ask its server."""
         site = _site_of(repo)
-        return bool(site and self._api_of(site))
+        return bool(site and self._host_of(site))
 
     def read(self, repo: str, tag: str) -> ReleasePage | None:
         """Return a tag's page; None if it has none. Raises PagesUnavailable."""
         site = _site_of(repo)
-        api = site and self._api_of(site)
-        if not (site and api):
+        host = site and self._host_of(site)
+        if not (site and host):
             return None
+        api = host.api
         quoted = quote(tag, safe="", errors="surrogateescape")
-        data = self._get(site, f"{_releases_url(site, api)}/{api.by_tag.format(tag=quoted)}")
+        data = self._get(site, f"{_releases_url(site, host)}/{api.by_tag.format(tag=quoted)}")
         if data is None:
             return None
         if not isinstance(data, dict):
@@ -105,19 +83,20 @@ class ReleasePages:
             return None
         text = data.get(api.text)
         published = max(_unix_time(data.get(field)) for field in api.dates)
-        own_url = f"https://{site.server}/{quote(site.path)}/{api.page.format(tag=quoted)}"
-        url = release_url(repo, tag) if site.server in PUBLIC_HOSTS else own_url
-        return ReleasePage(text if isinstance(text, str) else "", published, url)
+        hosted = HostedRepository(host.pages, f"https://{site.server}/{quote(site.path)}")
+        return ReleasePage(
+            text if isinstance(text, str) else "", published, hosted.release_url(tag)
+        )
 
-    def _api_of(self, site: _Site) -> _Api | None:
+    def _host_of(self, site: _Site) -> HostKind | None:
         """A server with any other name may be a plain Git server, so no answer is no failure."""
         if site.kind:
-            return _APIS[site.kind]
-        for api in _APIS.values():
+            return HOSTS[site.kind]
+        for host in reversed(HOSTS.values()):  # Gitea is the likeliest under any name
             with suppress(PagesUnavailable):
-                newest = self._get(site, f"{_releases_url(site, api)}?per_page=1&limit=1")
+                newest = self._get(site, f"{_releases_url(site, host)}?per_page=1&limit=1")
                 if isinstance(newest, list):
-                    return api
+                    return host
         return None
 
     def _get(self, site: _Site, url: str) -> Any:
@@ -163,22 +142,23 @@ class ReleasePages:
 
 def _site_of(repo: str) -> _Site | None:
     """Return where a repository's pages may be; None if it is not on a server with HTTPS."""
-    remote, hosted = parse_remote(repo), hosted_repository(repo)
-    if hosted and hosted.name in PUBLIC_HOSTS:
-        return _Site(hosted.name, hosted.path, hosted.host.api) if hosted.host.api else None
-    scheme, server, path = remote.key
-    if scheme not in ("https", "ssh") or "/" not in path.strip("/"):
+    remote = parse_remote(repo)
+    host = host_named(remote.hostname)
+    if remote.hostname in PUBLIC_SERVERS:
+        if not (host and hosted_repository(repo)):
+            return None
+        return _Site(remote.hostname, remote.web_path, host.name)
+    if remote.scheme not in ("https", "ssh") or "/" not in remote.web_path:
         return None
-    if scheme == "ssh":
-        server = server.partition(":")[0]
-    return _Site(server, path.strip("/"), hosted.host.api if hosted else "")
+    return _Site(remote.web_server, remote.web_path, host.name if host else "")
 
 
-def _releases_url(site: _Site, api: _Api) -> str:
-    if site.server == "github.com":
-        return f"https://api.github.com/repos/{site.path}/releases"
+def _releases_url(site: _Site, host: HostKind) -> str:
+    api = host.api
+    has_own_address = api.public_url and site.server == host.public_server
+    root = api.public_url if has_own_address else f"https://{site.server}{api.path}"
     below = api.releases.format(path=quote(site.path), id=quote(site.path, safe=""))
-    return f"https://{site.server}/{below}"
+    return f"{root}/{below}"
 
 
 def _is_rate_limit(error: HTTPError) -> bool:

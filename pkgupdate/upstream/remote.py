@@ -72,6 +72,33 @@ class Remote(NamedTuple):
         return self.scheme, host, path.lstrip("/") if self.scheme == "ssh" else path
 
     @property
+    def hostname(self) -> str:
+        """The host in lower case, without its port."""
+        name, _, port = self.host.lower().rpartition(":")
+        return name if name and port.isdigit() else self.host.lower()
+
+    @property
+    def is_web(self) -> bool:
+        """Whether Git reaches the repository through a web server."""
+        return self.scheme in ("http", "https")
+
+    @property
+    def web_server(self) -> str:
+        """The `HOST[:PORT]` of its pages and API. The port of SSH or Git serves neither."""
+        _, server, _ = self.key
+        return server if self.is_web else self.hostname
+
+    @property
+    def web_origin(self) -> str:
+        """The `web_server` with its scheme."""
+        return f"{self.scheme if self.is_web else 'https'}://{self.web_server}"
+
+    @property
+    def web_path(self) -> str:
+        """The repository's name on its server, such as `OWNER/NAME`."""
+        return strip_git_suffix(self.path).strip("/")
+
+    @property
     def as_stored_by_kpt(self) -> Remote:
         """The remote without `.git`, as kpt stores it, unless that is a different repository."""
         path = strip_git_suffix(self.path)

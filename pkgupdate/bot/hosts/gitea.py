@@ -18,13 +18,13 @@ from pkgupdate.bot.hosts.host import (
     Checks,
     Description,
     Issue,
-    Prerequisite,
     PullRequest,
     expected_answer,
     host_error,
     outdated_labels,
 )
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.upstream.hosts import Prerequisite
 
 _SCHEDULED: Final = "pull_scheduled_merge"
 _CANCELLED: Final = "pull_cancel_scheduled_merge"

@@ -19,13 +19,13 @@ from pkgupdate.bot.hosts.host import (
     Checks,
     Description,
     Issue,
-    Prerequisite,
     PullRequest,
     expected_answer,
     host_error,
     outdated_labels,
 )
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.upstream.hosts import Prerequisite
 from pkgupdate.util.regex import regex
 
 _FIELDS: Final = (

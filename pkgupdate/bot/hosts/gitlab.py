@@ -14,7 +14,6 @@ from pkgupdate.bot.hosts.host import (
     Checks,
     Description,
     Issue,
-    Prerequisite,
     PullRequest,
     expected_answer,
     host_error,
@@ -22,6 +21,7 @@ from pkgupdate.bot.hosts.host import (
 )
 from pkgupdate.bot.hosts.rest import Api
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.upstream.hosts import Prerequisite
 
 _STATES: Final[dict[str, Literal["closed", "merged"]]] = {"closed": "closed", "merged": "merged"}
 _NOT_READY: Final = (405, 406, 409, 422)

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from enum import Enum, auto
 from typing import Final, Literal, NamedTuple, Protocol
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.settings.table import parse_boolean
+from pkgupdate.upstream.hosts import Prerequisite
 from pkgupdate.verdict.decide import CLEAN, REVIEW
 
 MERGE_METHODS: Final = ("merge", "squash", "rebase")
@@ -88,16 +88,6 @@ class Checks(NamedTuple):
         passed = [name for name, state in states.items() if state in _PASSED_STATES]
         running = [name for name in states if name not in (*failed, *passed)]
         return cls(failed, running, passed, required)
-
-
-class Prerequisite(Enum):
-    """What a person must set up on the host before updates can merge themselves."""
-
-    TOKEN = auto()
-    SCHEDULE = auto()
-    AUTO_MERGE = auto()
-    REQUIRED_CHECK = auto()
-    ISSUES = auto()
 
 
 class Host(Protocol):

@@ -4,20 +4,18 @@ from __future__ import annotations
 
 from enum import StrEnum
 from pathlib import Path
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.options import package_settings, run_options
+from pkgupdate.upstream.hosts import HOSTS
 
-
-class HostName(StrEnum):
-    """The hosts for which jobs can be written."""
-
-    GITHUB = "github"
-    GITLAB = "gitlab"
-    GITEA = "gitea"
+if TYPE_CHECKING:
+    HostName = StrEnum  # mypy cannot follow members that come from a table
+else:
+    HostName = StrEnum("HostName", list(HOSTS))
 
 
 def setup(

@@ -11,8 +11,9 @@ from pkgupdate.bot.hosts import rest
 from pkgupdate.bot.hosts.gitea import Gitea
 from pkgupdate.bot.hosts.github import GitHub
 from pkgupdate.bot.hosts.gitlab import GitLab
-from pkgupdate.bot.hosts.host import Description, Prerequisite, PullRequest
+from pkgupdate.bot.hosts.host import Description, PullRequest
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.upstream.hosts import Prerequisite
 
 TEXT = Description("", "Title", "Body")
 OPEN = PullRequest("3", labels=("pkgupdate:clean", "other"))

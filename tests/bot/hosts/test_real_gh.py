@@ -6,9 +6,10 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.bot.hosts import rate_limit
-from pkgupdate.bot.hosts.host import Checks, Description, Prerequisite
+from pkgupdate.bot.hosts.connect import CONNECTORS, Repository
+from pkgupdate.bot.hosts.host import Checks, Description
 from pkgupdate.bot.hosts.rate_limit import RateLimit
-from pkgupdate.bot.hosts.table import HOSTS, Repository
+from pkgupdate.upstream.hosts import Prerequisite
 from tests.support.conda_programs import program
 from tests.support.example import git
 from tests.support.github_server import running_github
@@ -93,9 +94,9 @@ def host(request, stand_in, tmp_path, monkeypatch):
     if bot == "job":
         git(tmp_path, "init", "-q")
         git(tmp_path, "remote", "add", "origin", url)
-        yield HOSTS["github"].for_job()
+        yield CONNECTORS["github"].for_job()
     else:
-        yield HOSTS["github"].for_repository(Repository(url, "", RateLimit(server, "run")))
+        yield CONNECTORS["github"].for_repository(Repository(url, "", RateLimit(server, "run")))
     assert not stand_in.problems
     address = f"api.{CLOUD}" if server == CLOUD else server
     assert stand_in.tokens == {(address, "token invented")}

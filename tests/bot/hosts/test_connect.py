@@ -5,7 +5,8 @@ from types import SimpleNamespace
 import pytest
 
 from pkgupdate.bot.hosts import rate_limit
-from pkgupdate.bot.hosts.table import HOSTS
+from pkgupdate.bot.hosts.connect import CONNECTORS
+from pkgupdate.upstream.hosts import HOSTS
 
 ENTERPRISE = "https://git.example.com"
 
@@ -29,9 +30,13 @@ def gh(monkeypatch, tmp_path):
     return gh
 
 
+def test_every_host_has_a_connector():
+    assert CONNECTORS.keys() == HOSTS.keys()
+
+
 def test_the_job_waits_for_a_rate_limit(gh):
     gh.refusals = ["API rate limit exceeded"] * 2
-    assert HOSTS["github"].for_job().open_requests() == []
+    assert CONNECTORS["github"].for_job().open_requests() == []
     assert gh.delays == [60, 120]
 
 
@@ -47,6 +52,6 @@ def test_the_job_waits_for_a_rate_limit(gh):
 def test_gh_gets_the_jobs_enterprise_server_and_token(gh, monkeypatch, given, token):
     for name, value in {"GH_TOKEN": "job", **given}.items():
         monkeypatch.setenv(name, value)
-    HOSTS["github"].for_job().open_requests()
+    CONNECTORS["github"].for_job().open_requests()
     added = {"GH_HOST": "git.example.com", "GH_ENTERPRISE_TOKEN": token} if token else {}
     assert gh.variables == [added]

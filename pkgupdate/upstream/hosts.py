@@ -1,0 +1,203 @@
+"""The table of Git hosts, which the links, the release pages, `setup` and the bot read."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from enum import Enum, auto
+from typing import Final, NamedTuple
+
+
+class Prerequisite(Enum):
+    """What a person must set up on the host before updates can merge themselves."""
+
+    TOKEN = auto()
+    SCHEDULE = auto()
+    AUTO_MERGE = auto()
+    REQUIRED_CHECK = auto()
+    ISSUES = auto()
+
+
+class Pages(NamedTuple):
+    """URL patterns, relative to the repository.
+
+    has_tag_as_one_segment: a `/` in the tag of a release must be escaped.
+    """
+
+    commit: str = "commit/{new}"
+    comparison: str = "compare/{old}...{new}"
+    file: str = "blob/{new}/{path}"
+    releases: str = "releases"
+    release: str = "releases/tag/{new}"
+    has_tag_as_one_segment: bool = False
+
+
+class Api(NamedTuple):
+    """A REST API at `path` on the server.
+
+    token_variables: a fleet and `setup` take the token from these.
+    releases, by_tag: where a release is. text, dates: its fields; the latest date counts.
+    public_url: the API of the public server, if it is not at `path`.
+    interval: the default for the seconds between a fleet's commands.
+    """
+
+    path: str
+    token_variables: tuple[str, ...]
+    releases: str = "repos/{path}/releases"
+    by_tag: str = "tags/{tag}"
+    text: str = "body"
+    dates: tuple[str, ...] = ("published_at",)
+    public_url: str = ""
+    interval: int = 0
+
+
+class Ci(NamedTuple):
+    """A host's CI system.
+
+    steps: what a person must do before the jobs work. first_run: how to try them.
+    job_variables: any of them shows that the host runs this job.
+    own_files: only this host reads them.
+    workflow_folders: empty if the host has no workflows. It reads only the first that exists, so
+        a new one would turn the team's workflows off. The last is the default.
+    """
+
+    steps: Mapping[Prerequisite, str]
+    first_run: str
+    job_variables: tuple[str, ...] = ()
+    own_files: tuple[str, ...] = ()
+    workflow_folders: tuple[str, ...] = ()
+
+
+class HostKind(NamedTuple):
+    """A host on which pkgupdate can run and open pull requests.
+
+    first_labels: identify a self-hosted server, such as `gitlab.example.com`.
+    domains: every server below them is of this kind.
+    """
+
+    name: str
+    public_server: str
+    first_labels: tuple[str, ...]
+    pages: Pages
+    api: Api
+    ci: Ci
+    domains: tuple[str, ...] = ()
+
+
+GITLAB_FILE: Final = ".gitlab-ci.yml"
+_START_WORKFLOW: Final = 'The workflow "package updates" runs daily; start it by hand to try it.'
+
+GITHUB: Final = HostKind(
+    name="github",
+    public_server="github.com",
+    first_labels=("github",),
+    domains=(".ghe.com",),  # GitHub Enterprise Cloud with data residency
+    pages=Pages(),
+    api=Api(
+        "/api/v3",
+        ("GH_TOKEN", "GITHUB_TOKEN", "GH_ENTERPRISE_TOKEN"),
+        public_url="https://api.github.com",
+        interval=1,  # GitHub asks for a second between writes
+    ),
+    # Gitea also sets GitHub's variables, so none of them identifies a job on GitHub.
+    ci=Ci(
+        steps={
+            Prerequisite.TOKEN: "Store a fine-grained token with write access to contents, issues "
+            "and pull requests as the Actions secret UPDATE_TOKEN.",
+            Prerequisite.AUTO_MERGE: 'Under Settings > General, enable "Allow auto-merge" and '
+            '"Allow squash merging".',
+            Prerequisite.REQUIRED_CHECK: "Under Settings > Rules, require the status check "
+            "check-packages, and your own tests, on the default branch.",
+            Prerequisite.ISSUES: "Under Settings > General, enable issues, for the dashboard.",
+        },
+        first_run=_START_WORKFLOW,
+        workflow_folders=(".github/workflows",),
+    ),
+)
+GITLAB: Final = HostKind(
+    name="gitlab",
+    public_server="gitlab.com",
+    first_labels=("gitlab",),
+    pages=Pages(
+        commit="-/commit/{new}",
+        comparison="-/compare/{old}...{new}",
+        file="-/blob/{new}/{path}",
+        releases="-/releases",
+        release="-/releases/{new}",
+        has_tag_as_one_segment=True,
+    ),
+    api=Api(
+        "/api/v4",
+        ("GITLAB_TOKEN",),
+        releases="projects/{id}/releases",
+        by_tag="{tag}",
+        text="description",
+        # A maintainer may set `released_at` to any time, but not `created_at`.
+        dates=("released_at", "created_at"),
+    ),
+    ci=Ci(
+        steps={
+            Prerequisite.TOKEN: "Store a project token with the scopes api and write_repository, "
+            "and a role that may merge, as the masked CI/CD variable PUSH_TOKEN.",
+            Prerequisite.REQUIRED_CHECK: 'Under Settings > Merge requests, enable "Pipelines must '
+            'succeed".',
+            Prerequisite.SCHEDULE: "Under Build > Pipeline schedules, add a daily schedule for "
+            "the default branch.",
+            Prerequisite.ISSUES: "Under Settings > General, enable issues, for the dashboard.",
+        },
+        first_run="To try it, run the schedule by hand.",
+        job_variables=("GITLAB_CI",),
+        own_files=(GITLAB_FILE,),
+    ),
+)
+GITEA: Final = HostKind(
+    name="gitea",
+    public_server="codeberg.org",
+    first_labels=("gitea", "forgejo"),
+    pages=Pages(file="src/commit/{new}/{path}"),
+    api=Api("/api/v1", ("GITEA_TOKEN",)),
+    ci=Ci(
+        steps={
+            Prerequisite.TOKEN: "Store a token with the scopes write:repository and write:issue "
+            "as the Actions secret UPDATE_TOKEN.",
+            Prerequisite.SCHEDULE: "Under Settings, enable Actions. It needs a runner with the "
+            "label ubuntu-latest.",
+            Prerequisite.AUTO_MERGE: 'Under Settings, allow "Create squash commit".',
+            Prerequisite.REQUIRED_CHECK: "Under Settings > Branches, protect the default branch, "
+            'and require the status check "package check / *", and your own tests.',
+            Prerequisite.ISSUES: "Under Settings, enable issues, for the dashboard.",
+        },
+        first_run=_START_WORKFLOW,
+        job_variables=("GITEA_ACTIONS", "FORGEJO_ACTIONS"),
+        own_files=(".gitea", ".forgejo"),
+        # Unlike the others, Flux does not take `.github` for manifests.
+        workflow_folders=(".forgejo/workflows", ".gitea/workflows", ".github/workflows"),
+    ),
+)
+
+HOSTS: Final = {host.name: host for host in (GITHUB, GITLAB, GITEA)}
+
+_LINKS_ONLY: Final = {
+    "bitbucket.org": Pages(
+        commit="commits/{new}",
+        comparison="branches/compare/{new}..{old}",
+        file="src/{new}/{path}",
+        releases="downloads",
+        release="src/{new}",
+    )
+}
+PUBLIC_SERVERS: Final = frozenset({*(host.public_server for host in HOSTS.values()), *_LINKS_ONLY})
+
+
+def host_named(hostname: str) -> HostKind | None:
+    """Identify a server by its name, given in lower case and without a port."""
+    for host in HOSTS.values():
+        if hostname == host.public_server or hostname.endswith(host.domains):
+            return host
+    first_label = hostname.partition(".")[0]
+    return next((host for host in HOSTS.values() if first_label in host.first_labels), None)
+
+
+def pages_of(hostname: str) -> Pages | None:
+    """Return a server's URL patterns; None if its name does not identify it."""
+    host = host_named(hostname)
+    return host.pages if host else _LINKS_ONLY.get(hostname)
