@@ -15,7 +15,7 @@ from pkgupdate.releases.notes_sections import (
     is_list_item,
     mentions_breaking,
 )
-from pkgupdate.releases.notes_step import LINK_TARGET, NUMBERS, Numbers
+from pkgupdate.releases.notes_step import LINK_TARGET, Numbers, version_numbers_in
 from pkgupdate.util.regex import regex
 
 _NOTHING = regex(
@@ -96,7 +96,7 @@ def _points_to_earlier_notes(summary: str, version: Numbers) -> bool:
     Those that belong to the step are read anyway.
     """
     text = LINK_TARGET.sub("", summary)
-    named = [tuple(map(int, number.split("."))) for number in NUMBERS.findall(text)]
+    named = version_numbers_in(text)
     are_earlier = all(numbers[:1] == version[:1] and numbers < version for numbers in named)
     return bool(_POINTER.match(text) and named and are_earlier)
 

@@ -54,15 +54,15 @@ class NotesStep(NamedTuple):
     def version_in(self, title: str) -> Numbers:
         """Return the released version that a heading or a file name is about; else empty."""
         text = _without_links(title)
-        versions = [_numbers(found) for found in NUMBERS.findall(text)]
+        versions = version_numbers_in(text)
         if major := _MAJOR_ONLY.fullmatch(text):
             versions = [_numbers(major[1])]
         elif starts_with_version(text) and versions and versions[0] > self.new:
             return ()
         elif destination := _DESTINATION.search(text):
             # "Upgrading to 1.29.1 or 1.28.3" has two destinations; "3.2 to 3.3" has one.
-            later = NUMBERS.findall(text[destination.end() :])
-            versions = [_numbers(found) for found in (destination[1], *later)]
+            later = version_numbers_in(text[destination.end() :])
+            versions = [_numbers(destination[1]), *later]
         elif (origin := _ORIGIN.search(text)) and len(versions) <= 1:
             left = _numbers(origin[1])
             is_left_behind = self.old[: len(left)] <= left < self.new[: len(left)]
@@ -91,6 +91,11 @@ def notes_step(old_ref: str, new_ref: str) -> NotesStep | None:
 def starts_with_version(heading: str) -> bool:
     """Return whether a heading announces a release, like `## [v1.2.3]` or `Version 1.2.3`."""
     return bool(_LEADING_VERSION.match(heading[:_MAX_TITLE]))
+
+
+def version_numbers_in(text: str) -> list[Numbers]:
+    """Return every version of two or three numbers that a text mentions."""
+    return [_numbers(version) for version in NUMBERS.findall(text)]
 
 
 def _without_links(title: str) -> str:

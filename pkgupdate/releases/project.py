@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from pkgupdate.upstream import web_pages
+
+LocalFiles = Iterable[tuple[str, bytes]]
+"""The paths and contents of a copy, in which the names in release notes are looked up."""
 
 
 class Release(NamedTuple):

@@ -8,11 +8,10 @@ from typing import Final, NamedTuple
 from pkgupdate.releases.breaking_items import Item
 from pkgupdate.releases.excerpts import FoundNotes
 from pkgupdate.releases.notable_items import Subject, notable_items_in
-from pkgupdate.releases.project import BreakingItem
+from pkgupdate.releases.project import BreakingItem, LocalFiles
 from pkgupdate.releases.used_names import concerned_use, find_uses, names_in
 from pkgupdate.secrets.printable import redact
 
-Files = Iterable[tuple[str, bytes]]
 Items = tuple[BreakingItem, ...]
 
 _MAX_ITEMS: Final = 30
@@ -34,7 +33,9 @@ class _Candidate(NamedTuple):
         return BreakingItem(version, redact(self.item.summary)[:_MAX_ITEM_TEXT], self.url)
 
 
-def ranked_items(found: Sequence[FoundNotes], before: Files, after: Files) -> tuple[Items, Items]:
+def ranked_items(
+    found: Sequence[FoundNotes], before: LocalFiles, after: LocalFiles
+) -> tuple[Items, Items]:
     """Return the breaking and the notable items, first those that name something in the copy.
 
     No breaking item is removed for that. A deprecation is notable only if the copy is concerned.
@@ -84,7 +85,9 @@ def _notable_candidates(found: Sequence[FoundNotes]) -> list[_Candidate]:
     return latest + sorted(others, key=lambda candidate: candidate.subject or 0)
 
 
-def _with_uses(candidates: Sequence[_Candidate], before: Files, after: Files) -> list[BreakingItem]:
+def _with_uses(
+    candidates: Sequence[_Candidate], before: LocalFiles, after: LocalFiles
+) -> list[BreakingItem]:
     wanted = {name for candidate in candidates for name in names_in(candidate.item.details)}
     new_uses = find_uses(wanted, after) if wanted else {}
     old_uses = find_uses(wanted, before) if wanted else {}

@@ -6,7 +6,6 @@ covers it, so several narrow rules do not add up to a wide one.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from ipaddress import ip_network
 from itertools import product
 from typing import Any, Final
@@ -19,31 +18,34 @@ _PEER_FIELDS: Final = {"ingress": "from", "egress": "to"}
 _MAX_DESCRIBED: Final = 2
 
 
-def widened_directions(old: Any, new: Any) -> Iterator[str]:
-    """Yield `ingress` or `egress` if the new `spec` may allow more in that direction."""
+def widened_traffic(old: Any, new: Any) -> dict[str, str]:
+    """Return the directions in which the new `spec` may allow more: `ingress` and `egress`.
+
+    Each has words for its first new traffic, such as `from any peer on port 5558`, if there is any.
+    """
     # Pods that leave the selector lose their isolation, and those that join it gain its rules.
-    has_same_pods = _terms(old, "podSelector") == _terms(new, "podSelector")
+    old_pods, new_pods = _terms(old, "podSelector"), _terms(new, "podSelector")
+    widened = {}
     for direction in _PEER_FIELDS:
         before, after = _allowed(old, direction), _allowed(new, direction)
+        added = [pair for pair in after or () if not any(_covers(r, pair) for r in before or ())]
         if before is None:
             is_wider = bool(after)  # another policy may have denied this traffic
         elif after is None:
             is_wider = True
-        elif has_same_pods:
-            is_wider = not all(any(_covers(rule, other) for rule in before) for other in after)
+        elif old_pods == new_pods:
+            is_wider = bool(added)
         else:
-            is_wider = bool(after) or not _terms(new, "podSelector") <= _terms(old, "podSelector")
+            is_wider = bool(after) or not new_pods <= old_pods
         if is_wider:
-            yield direction
+            widened[direction] = _traffic_words(added, direction) if added else ""
+    return widened
 
 
-def describe_added_traffic(old: Any, new: Any, direction: str) -> str:
-    """Word the first traffic that only the new `spec` allows: `from any peer on port 5558`."""
-    before, after = _allowed(old, direction) or [], _allowed(new, direction) or []
-    added = [pair for pair in after if not any(_covers(rule, pair) for rule in before)]
-    words = (f"{_peer_words(peer)} on {_port_words(port)}" for peer, port in added)
+def _traffic_words(pairs: list[tuple[Any, Any]], direction: str) -> str:
+    words = (f"{_peer_words(peer)} on {_port_words(port)}" for peer, port in pairs)
     listed = abbreviate_names(list(dict.fromkeys(words)), most=_MAX_DESCRIBED)
-    return f"{_PEER_FIELDS[direction]} {listed}" if added else ""
+    return f"{_PEER_FIELDS[direction]} {listed}"
 
 
 def _peer_words(peer: Any) -> str:

@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.package.checks.network_policies import describe_added_traffic, widened_directions
+from pkgupdate.package.checks.network_policies import widened_traffic
 from pkgupdate.package.model.resource_changes import ResourceChanges, resource_changes
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import field_values, value_at_path
@@ -91,10 +91,9 @@ def _opened_traffic(old: Manifest, new: Manifest) -> Iterator[str]:
         return
     if new.kind == "NetworkPolicy" and new.is_built_in:
         before, after = (value_at_path(policy.data, "spec") for policy in (old, new))
-        if directions := list(widened_directions(before, after)):
-            added = (describe_added_traffic(before, after, direction) for direction in directions)
-            summary = f"the update allows more {' and '.join(directions)} traffic"
-            yield ", ".join([summary, *filter(None, added)])
+        if widened := widened_traffic(before, after):
+            summary = f"the update allows more {' and '.join(widened)} traffic"
+            yield ", ".join([summary, *filter(None, widened.values())])
     elif field_values(old.data, "spec", "specs") != field_values(new.data, "spec", "specs"):
         # These kinds have ordered rules that also deny, so any change may allow more.
         yield "the update changes its rules"

@@ -22,7 +22,7 @@ from pkgupdate.releases.excerpts import (
 )
 from pkgupdate.releases.finder import NotesFinder, finder_of_tags
 from pkgupdate.releases.notes_step import NotesStep, notes_step
-from pkgupdate.releases.project import ProjectStep, Release, UnreadNotes
+from pkgupdate.releases.project import LocalFiles, ProjectStep, Release, UnreadNotes
 from pkgupdate.releases.project_tags import find_tag, tags_of_step
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.web_pages import release_url
@@ -31,7 +31,6 @@ if TYPE_CHECKING:
     from pkgupdate.sources.source import Download
     from pkgupdate.upstream.repository import Upstream
 
-LocalFiles = Iterable[tuple[str, bytes]]
 
 _MAX_PAGES: Final = 20
 
