@@ -201,7 +201,8 @@ class _BuildCheck:
         # A new kustomization that needs a plugin breaks nothing that was built before.
         if new.error and before and not (target.is_new and new.needs_plugins):
             message = f"the build of {target.name} now fails: {new.error}"
-            failure = MergeWarning("build-failed", "", "", (), message)
+            brief = f"the build now fails: {new.error}"
+            failure = MergeWarning("build-failed", "", "", (), message, brief=brief)
             self._findings.add_about_build([failure], target)
             return Build(target.name, "failed", new.error)
         if new.needs_plugins:

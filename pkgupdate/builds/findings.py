@@ -158,7 +158,7 @@ class Findings:
         if not others:
             return warning
         names = ", ".join(target.name for target in others)
-        return warning._replace(message=f"{warning.message} (this also affects {names})")
+        return warning.with_suffix(f" (this also affects {names})")
 
 
 def _names(names: Sequence[str]) -> str:

@@ -31,9 +31,14 @@ class Build(NamedTuple):
 
     @property
     def report_line(self) -> str:
-        """The line in a report. The error of a failed build is in its warning."""
+        """The line in a report."""
+        return f"{printable(self.path)}: {self.result}"
+
+    @property
+    def result(self) -> str:
+        """The status in words. The error of a failed build is in its warning."""
         detail = f" ({self.message})" if self.message and self.status != "failed" else ""
-        return printable(f"{self.path}: {_WORDS.get(self.status, self.status)}{detail}")
+        return printable(f"{_WORDS.get(self.status, self.status)}{detail}")
 
 
 def final_build_results(steps: Iterable[Iterable[Build]]) -> tuple[Build, ...]:

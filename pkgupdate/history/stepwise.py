@@ -280,6 +280,7 @@ class Walk:
             next_steps=tuple(next_steps),
             dry_run=self.dry_run,
             standing="" if self.steps[-1].outcome in _STOPS else last.standing,
+            way_on=last.way_on,
             steps=tuple(self.steps),
         )
 

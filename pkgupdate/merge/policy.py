@@ -20,6 +20,7 @@ from pkgupdate.field_paths import (
     parse_pattern,
     patterns_selecting_items,
 )
+from pkgupdate.merge.resource_id import parse_resource_id
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Choice, DecisionKey, Place, Ruling
@@ -83,16 +84,14 @@ class Target(NamedTuple):
 def _has_kubectl_kind(resource: str, spelling: str) -> bool:
     from pkgupdate.merge.kind_spellings import is_spelling_of_kind
 
-    kind = short_name(resource).partition("/")[0]
-    first = resource.partition("/")[0]
-    return is_spelling_of_kind(spelling, kind, group="" if first == kind else first)
+    parts = parse_resource_id(resource)
+    return is_spelling_of_kind(spelling, parts.kind, group=parts.group)
 
 
 def short_name(resource: str) -> str:
-    """Shorten ``apps/Deployment/shop/web`` to ``Deployment/web``. Only kinds are capitalized."""
-    group, _, rest = resource.partition("/")
-    kind = group if group[:1].isupper() else rest.partition("/")[0]
-    return f"{kind}/{resource.rpartition('/')[2]}" if resource else ""
+    """Shorten ``apps/Deployment/shop/web`` to ``Deployment/web``."""
+    parts = parse_resource_id(resource)
+    return f"{parts.kind}/{parts.name or parts.kind}" if resource else ""
 
 
 class WarningRule(NamedTuple):

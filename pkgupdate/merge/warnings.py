@@ -56,6 +56,7 @@ class MergeWarning(NamedTuple):
     """One finding of a check. It never holds a value of a Secret.
 
     file, resource, path: as in `Decision`. is_fatal: the policy forbids writing the result.
+    brief: the message without what its location implies, if that is shorter.
     """
 
     check: str
@@ -65,12 +66,18 @@ class MergeWarning(NamedTuple):
     message: str
     hint: str = ""
     is_fatal: bool = False
+    brief: str = ""
 
     @property
     def text(self) -> str:
         """The resource, the field and the problem on one line."""
         where = f"{self.resource} {redact(format_path(self.path))}".strip()
         return printable(f"{where}: {self.message}" if where else self.message)
+
+    def with_suffix(self, suffix: str) -> MergeWarning:
+        """Return the warning with more words after its message."""
+        brief = self.brief and self.brief + suffix
+        return self._replace(message=self.message + suffix, brief=brief)
 
     def below(self, directory: str) -> MergeWarning:
         """Return the warning with a directory before its file path."""
@@ -90,7 +97,8 @@ def apply_warning_rules(warnings: Iterable[MergeWarning], policy: Policy) -> lis
         then = next(actions, "fail" if policy.fail_on_warning else "warn")
         if then != "ignore":
             message, hint = redact(warning.message), warning.hint or HINTS.get(warning.check, "")
-            kept.append(warning._replace(message=message, hint=hint, is_fatal=then == "fail"))
+            redacted = warning._replace(message=message, brief=redact(warning.brief))
+            kept.append(redacted._replace(hint=hint, is_fatal=then == "fail"))
     return kept
 
 

@@ -22,6 +22,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.operations.old_plans import with_recovered_facts
 from pkgupdate.operations.target import default_plan_path, enclosing_package
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, blob_id, read_file_state
@@ -195,6 +196,7 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
     _check_policy(folder, data.get("policyHash"), changes)
     directory = path_in_repository(folder)
     report = read_report(data, changes, command="plan", directory=directory)
+    report = with_recovered_facts(report, data)
     return StoredPlan(folder, changes, report)
 
 

@@ -43,6 +43,13 @@ class PolicyRule(NamedTuple):
         lists = (value_at_path(rule, field) for field in _FIELDS)
         return cls(*map(_strings, lists))
 
+    @property
+    def text(self) -> str:
+        """``allow get, list on leases (coordination.k8s.io)``."""
+        verbs, resources, urls, groups, names = map(format_rule_items, self)
+        named, where = f" named {names}" if names else "", f" ({groups})" if groups else ""
+        return f"allow {verbs} on {resources or urls}{named}{where}"
+
     def permissions(self) -> Iterator[Permission]:
         """Break the rule down. Wildcards stay as they are."""
         names = self.names or ("",)
@@ -80,16 +87,21 @@ def _url_matches(pattern: str, url: str) -> bool:
     return pattern == url or (pattern.endswith(ALL) and url.startswith(pattern.rstrip(ALL)))
 
 
-def format_rbac_rule(rule: MaybeValue) -> str:
-    """Return ``allow get, list on leases (coordination.k8s.io)``; empty for other values."""
+def read_plain_rule(rule: MaybeValue) -> PolicyRule | None:
+    """Return a rule that has verbs, and either resources or URLs; None for other values."""
     if not isinstance(rule, dict) or not {*rule} <= {*_FIELDS}:
-        return ""
-    lists = [rule.get(field, []) for field in _FIELDS]
-    verbs, resources, urls, groups, names = (
-        ", ".join(key_text(item) or "core" for item in items) if isinstance(items, list) else ""
-        for items in lists
-    )
-    if not verbs or bool(resources) == bool(urls):
-        return ""
-    named, where = f" named {names}" if names else "", f" ({groups})" if groups else ""
-    return printable(f"allow {verbs} on {resources or urls}{named}{where}")
+        return None
+    lists = (rule.get(field, []) for field in _FIELDS)
+    parsed = PolicyRule(*(tuple(map(key_text, x)) if isinstance(x, list) else () for x in lists))
+    return parsed if parsed.verbs and bool(parsed.resources) != bool(parsed.urls) else None
+
+
+def format_rule_items(items: tuple[str, ...]) -> str:
+    """List verbs, resources, names or API groups, of which the empty one is `core`."""
+    return printable(", ".join(item or "core" for item in items))
+
+
+def format_rbac_rule(rule: MaybeValue) -> str:
+    """Return the text of a plain rule; empty for other values."""
+    parsed = read_plain_rule(rule)
+    return parsed.text if parsed else ""

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from typing import Final
+from typing import Final, NamedTuple
 
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.merge.decisions import Decision, Subject
+from pkgupdate.merge.match.item_names import label_of_item
 from pkgupdate.report.brief import ADDED, CHANGED, DELETED, Change, resource_location
 from pkgupdate.report.display import count
 from pkgupdate.secrets.printable import printable, redact
@@ -19,6 +20,22 @@ _RULE_DEPTH: Final = 5
 _MAX_NAMED: Final = 12
 
 
+class RuleChange(NamedTuple):
+    """Rules that are added, removed or edited. names: of those that are alerts."""
+
+    sign: str
+    number: int
+    noun: str
+    names: list[str]
+
+    def as_change(self) -> Change:
+        """``3 alerts: A, B and C``."""
+        distinct = [*dict.fromkeys(self.names)]
+        joint = ": " if len(self.names) == self.number else ", including "
+        listed = joint + printable(abbreviate_names(distinct, most=_MAX_NAMED)) if distinct else ""
+        return Change(self.sign, count(self.number, self.noun) + listed)
+
+
 def changes_prometheus_rules(decision: Decision) -> bool:
     """Return whether a change to a PrometheusRule's groups adds, removes or edits any rule."""
     is_inside = len(resource_location(decision)[2]) > _RULE_DEPTH
@@ -26,7 +43,7 @@ def changes_prometheus_rules(decision: Decision) -> bool:
     return decision.subject is Subject.VALUE and (is_inside or is_whole)
 
 
-def rule_changes(decisions: Iterable[Decision]) -> Iterator[Change]:
+def rule_changes(decisions: Iterable[Decision]) -> Iterator[RuleChange]:
     """Yield the removed, added and edited rules of one resource.
 
     A rule that is removed from one group and added to another counts as edited.
@@ -40,27 +57,18 @@ def rule_changes(decisions: Iterable[Decision]) -> Iterator[Change]:
         if len(path) == _RULE_DEPTH + 1 and path[-1] in _KINDS:  # a rename
             sides = [{str(path[-1]): name} if isinstance(name, str) else name for name in sides]
         elif len(path) > _RULE_DEPTH:
-            edited[path[:_RULE_DEPTH]] = redact(("", *decision.names)[-1]).partition(" (")[0]
+            edited[path[:_RULE_DEPTH]] = redact(label_of_item(("", *decision.names)[-1]))
             continue
         old.update(_prometheus_rules(sides[0]))
         new.update(_prometheus_rules(sides[1]))
     for sign, rules in ((DELETED, old - new), (ADDED, new - old)):
         if alerts := [name for kind, name in rules.elements() if kind == "alert"]:
-            yield _format_counted_names(sign, len(alerts), "alert", alerts)
+            yield RuleChange(sign, len(alerts), "alert", alerts)
         if records := rules.total() - len(alerts):
-            yield _format_counted_names(sign, records, _KINDS["record"], [])
+            yield RuleChange(sign, records, _KINDS["record"], [])
     if names := [*edited.values(), *(name for _, name in (old & new).elements())]:
         # An edit does not show the kind of its rule. Recording rules are named level:metric:ops.
-        yield _format_counted_names(
-            CHANGED, len(names), "rule", [n for n in names if n and ":" not in n]
-        )
-
-
-def _format_counted_names(sign: str, number: int, noun: str, names: list[str]) -> Change:
-    distinct = [*dict.fromkeys(names)]
-    joint = ": " if len(names) == number else ", including "
-    listed = joint + printable(abbreviate_names(distinct, most=_MAX_NAMED)) if names else ""
-    return Change(sign, count(number, noun) + listed)
+        yield RuleChange(CHANGED, len(names), "rule", [n for n in names if n and ":" not in n])
 
 
 def _prometheus_rules(value: MaybeValue) -> Iterator[tuple[str, str]]:

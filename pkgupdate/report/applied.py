@@ -19,14 +19,14 @@ from pkgupdate.report.alerts import rule_changes
 from pkgupdate.report.brief import (
     ADDED,
     CHANGED,
-    DEFINITION,
     DELETED,
     Change,
     embedded_key,
     field_name,
+    kind_and_name,
     short_field_name,
 )
-from pkgupdate.report.display import count, is_line_count
+from pkgupdate.report.display import count
 from pkgupdate.report.effects import Entry, Topic, classify_changes, has_profile_field, is_crd
 from pkgupdate.report.grouping import Row, Section, group_repeats, group_title
 from pkgupdate.report.message import COMMENTS
@@ -100,7 +100,7 @@ def with_common_names(entries: Iterable[Entry]) -> Iterator[Entry]:
     """Name equal changes of one key in a resource's embedded data the same, so that they group."""
 
     def grouping_key(numbered: tuple[int, Entry]) -> object:
-        number, (_, name, change, decision) = numbered
+        number, (_, name, change, decision, _) = numbered
         key = embedded_key(decision)
         return (name, decision.text, key, change._replace(what="")) if key else number
 
@@ -122,11 +122,11 @@ def _group_entries(entries: Iterable[Entry]) -> Iterator[_Line]:
         repeats[entry.name, entry.change].append(entry)
 
     def grouping_key(line: _Line) -> tuple[object, ...]:
-        topic, name, change, decision = line[0]
+        topic, name, change, decision, _ = line[0]
         if topic in (Topic.ADDED, Topic.REMOVED):  # variant files repeat one resource
             return change, len(line), line[0].resource_id or name
         # Equal line counts do not make two changes identical.
-        is_named = topic is not Topic.ROUTINE and is_line_count(change.what)
+        is_named = topic is not Topic.ROUTINE and decision.is_whole and change.is_counted
         return change, 0 if is_crd(decision) else len(line), name if is_named else ""
 
     return (list(chain(*group)) for group in group_repeats(repeats.values(), grouping_key))
@@ -156,7 +156,7 @@ def _select_important_lines(
 
 def _importance_rank(line: _Line) -> tuple[int, ...]:
     """Sort runtime settings first, and multi-line text last."""
-    _, _, change, decision = line[0]
+    change, decision = line[0].change, line[0].decision
     return (
         not has_profile_field("runtime", decision),
         decision.is_whole or (isinstance(decision.result, str) and "\n" in decision.result),
@@ -191,9 +191,13 @@ def _make_section(title: str, lines: Sequence[_Line], limit: int | None = None) 
 def _rules_section(entries: Sequence[Entry], limit: int) -> Section:
     by_name: dict[str, list[Decision]] = defaultdict(list)
     for entry in entries:
-        by_name[entry.name.removeprefix("PrometheusRule ")].append(entry.decision)
+        kind = kind_and_name(entry.resource_id)[0]
+        by_name[entry.name.removeprefix(f"{kind} ")].append(entry.decision)
     groups = [*by_name.items()]
-    rows = [Row((name,), tuple(rule_changes(found))) for name, found in groups[:limit]]
+    rows = [
+        Row((name,), tuple(c.as_change() for c in rule_changes(found)))
+        for name, found in groups[:limit]
+    ]
     return Section(Topic.RULES, rows, len(entries), sum(len(found) for _, found in groups[limit:]))
 
 
@@ -221,7 +225,7 @@ def _change_category(decision: Decision) -> str:
     """Name the part of a resource that a counted change affects."""
     if decision.subject in COMMENTS:
         return "comments"
-    if DEFINITION in decision.resource and decision.path[:1] != ("metadata",):
+    if is_crd(decision) and decision.path[:1] != ("metadata",):
         return "schema"
     broad = profiles.names("reports", "routine") + profiles.names("reports", "selector")
     found = next((name for name in broad if name in decision.path), "")

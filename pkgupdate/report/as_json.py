@@ -10,15 +10,20 @@ from typing import Any
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.report.decision_json import decision_json, read_decision
-from pkgupdate.report.record_json import note_names_json, read_note_names, read_record, record_json
+from pkgupdate.report.record_json import (
+    note_names_json,
+    read_note_names,
+    read_record,
+    read_value,
+    record_json,
+    value_json,
+)
 from pkgupdate.report.report import Report, StepLine, change_action
 from pkgupdate.report.verdict import decide_verdict, has_verdict
 from pkgupdate.secrets.printable import sanitize_lines
 from pkgupdate.verdict.decide import Reason, UpdateVerdict
-from pkgupdate.verdict.reasons import not_checked
 
 API_VERSION = "pkgupdate.dev/v1alpha1"
 KIND = "UpdateReport"
@@ -59,6 +64,8 @@ def report_json(report: Report, *, is_stored: bool = False) -> dict[str, Any]:
     if has_verdict(report):
         verdict = decide_verdict(report)
         data["verdict"] = verdict.to_json()
+        if is_stored:
+            data["facts"]["reasons"] = value_json(verdict.reasons, is_stored=True)
         for package in data["packages"]:
             package["verdict"] = verdict.of_package(package["directory"]).to_json()
     return data
@@ -80,24 +87,9 @@ def read_report(
     items = tuple(map(read_decision, data["decisions"]))
     report = Report(command, **vars(record), items=items, dry_run=True)
     if "verdict" not in data:
-        return _migrated(report)
-    reasons = (
-        Reason(*(r.get(key, "") for key in Reason._fields)) for r in data["verdict"]["reasons"]
-    )
-    return replace(report, stored_verdict=UpdateVerdict(tuple(reasons)))
-
-
-def _migrated(report: Report) -> Report:
-    """Find the reasons of a plan without a verdict, which has only a note for skipped builds."""
-    from pkgupdate.package.checks.privileges import privileges_of_changes
-    from pkgupdate.planning.trees import changed_tree
-
-    reasons = privileges_of_changes(
-        report.changes, lambda: changed_tree(MemoryTree({}), report.changes)
-    )
-    if not report.builds:
-        reasons += [not_checked(n) for n in report.notes if n.startswith("builds were skipped: ")]
-    return replace(report, review_reasons=tuple(reasons))
+        return report
+    stored = data.get("facts", {}).get("reasons", data["verdict"]["reasons"])
+    return replace(report, stored_verdict=UpdateVerdict(read_value(tuple[Reason, ...], stored)))
 
 
 def error_json(error: PkgUpdateError | None) -> dict[str, str] | None:

@@ -17,12 +17,14 @@ from pkgupdate.document.write.render import flow_text
 from pkgupdate.field_paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Subject, list_item_resource
-from pkgupdate.references.rbac import format_rbac_rule
+from pkgupdate.merge.resource_id import CRD_KIND, parse_resource_id
+from pkgupdate.references.rbac import PolicyRule, read_plain_rule
+from pkgupdate.report.content_summary import ContentSummary, CrdChange
 from pkgupdate.report.display import (
+    LINE_ENDINGS,
     WHOLE,
     changed_lines,
     format_line_counts,
-    is_line_count,
     one_line,
 )
 from pkgupdate.report.message import (
@@ -35,7 +37,7 @@ from pkgupdate.report.message import (
 )
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.documents import HIDDEN
-from pkgupdate.secrets.printable import printable, redact
+from pkgupdate.secrets.printable import REDACTED, printable, redact
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.regex import regex
 
@@ -52,7 +54,6 @@ _OMITTED_PREFIXES: Final[tuple[Path, ...]] = (
 _ALERTS: Final = ("groups", "rules")
 """The nested lists of a PrometheusRule; short names omit the group."""
 ENTRIES: Final = {"labels": "label", "annotations": "annotation"}
-DEFINITION: Final = "CustomResourceDefinition"
 VERSIONED: Final = (
     "image",
     "tag",
@@ -70,6 +71,8 @@ class Change(NamedTuple):
 
     what: empty if a whole resource or file is added or removed.
     lines: the changed lines of a multi-line string.
+    is_counted: the changed lines are only counted.
+    grant, crd_changes: the facts that `what` describes.
     """
 
     sign: str
@@ -77,6 +80,9 @@ class Change(NamedTuple):
     old: str = ""
     new: str = ""
     lines: tuple[Change, ...] = ()
+    is_counted: bool = False
+    grant: PolicyRule | None = None
+    crd_changes: tuple[CrdChange, ...] = ()
 
 
 class Names:
@@ -93,11 +99,11 @@ class Names:
         if not resource or is_kptfile(file):
             return printable(file)
         name = short_name(resource)
-        _, namespace, last = kind_and_name(resource)
-        if self._resources[name] > 1 and name.startswith("CRD "):
+        kind, namespace, last = kind_and_name(resource)
+        if self._resources[name] > 1 and kind == CRD_KIND:
             name = f"CRD {last}"
         elif self._resources[name] > 1 and namespace:
-            name = f"{name.removesuffix(last)}{namespace}/{last}"
+            name = f"{kind} {namespace}/{last}"
         return printable(name if self._files[resource] == 1 else f"{name} ({file})")
 
 
@@ -112,17 +118,15 @@ def resource_location(decision: Decision) -> tuple[str, str, Path]:
 def short_name(resource: str) -> str:
     """Shorten ``apps/Deployment/shop/web`` to ``Deployment web``."""
     kind, _, name = kind_and_name(resource)
-    if kind == DEFINITION:
+    if kind == CRD_KIND:
         return f"CRD {name.partition('.')[0]}"
     return f"{kind} {name}" if name else kind
 
 
 def kind_and_name(resource: str) -> tuple[str, str, str]:
-    """Return the printable kind, namespace and name, skipping the lowercase API group."""
-    parts = printable(resource).split("/")
-    start = 1 if len(parts) > 1 and parts[0][:1].islower() else 0
-    rest = parts[start + 1 :]
-    return parts[start], "/".join(rest[:-1]), rest[-1] if rest else ""
+    """Return the printable kind, namespace and name."""
+    _, kind, namespace, name = parse_resource_id(printable(resource))
+    return kind, namespace, name
 
 
 def short_field_name(decision: Decision) -> str:
@@ -148,6 +152,26 @@ def short_field_name(decision: Decision) -> str:
         names, path = names[len(positional_segments(path[:2])) :], path[2:]
     words = _path_words(path, kind_and_name(resource)[2], names)
     return printable(redact(" ".join(words)))
+
+
+def argument_list_name(decision: Decision) -> str:
+    """Return ``args`` or ``sidecar command`` for such a list or an item of it; empty otherwise."""
+    path = decision.path
+    if path and isinstance(path[-1], int | Foreign) and not any(decision.names[-1:]):
+        path = path[:-1]
+    if decision.subject is not Subject.VALUE or path[-1:] not in (("args",), ("command",)):
+        return ""
+    return short_field_name(decision._replace(path=path))
+
+
+def variable_name(decision: Decision) -> str:
+    """Return the name of the environment variable whose value is concerned; empty otherwise."""
+    path = decision.path[:-1] if decision.path[-1:] == ("value",) else decision.path
+    if decision.subject is not Subject.VALUE or path[-2:-1] != ("env",):
+        return ""
+    if isinstance(path[-1], Keyed):
+        return printable(redact(path[-1].pairs[0][1]))
+    return printable(redact(decision.names[-1])) if decision.names else ""
 
 
 def embedded_key(decision: Decision) -> str:
@@ -210,8 +234,6 @@ def _path_words(path: Path, name: str, item_names: Sequence[str]) -> list[str]:
 
 
 _SCHEMA: Final = "openAPIV3Schema"
-_CRD_DETAILS: Final = regex(r"(?<=new fields): [^;]*|; \+\d+ -\d+ lines")
-"""The parts of a CRD's note that only `-v` and JSON show."""
 _COMMENT_LINE: Final = regex(r"\s*#+(?:\s|$)")
 """Not `#!/bin/sh` or `#include`."""
 _MAX_TEXT_LINES: Final = 8
@@ -248,12 +270,12 @@ def summarize_change(item: Item) -> Change:
     if decision.is_whole and decision.note == LAYOUT:
         return Change(CHANGED, LAYOUT)
     if decision.is_whole:
-        moved = decision.new_path and decision.new_path != decision.file
-        what = f"now in {decision.new_path}" if moved else decision.note or "changed"
-        return Change(
-            CHANGED,
-            summarize_crd_note(what) if DEFINITION in decision.resource else printable(what),
-        )
+        if decision.new_path not in ("", decision.file):
+            return Change(CHANGED, printable(f"now in {decision.new_path}"))
+        if item.summary and item.summary.crd_changes:
+            return summarize_crd(item.summary)
+        is_counted = bool(item.summary and item.summary.line_counts not in ("", LINE_ENDINGS))
+        return Change(CHANGED, printable(decision.note or "changed"), is_counted=is_counted)
     if _SCHEMA in decision.path:
         field, rest = _split_schema_path(decision.path)
         return (
@@ -264,9 +286,12 @@ def summarize_change(item: Item) -> Change:
     return _permission_change(item, sign) or _field_change(decision, sign)
 
 
-def summarize_crd_note(note: str) -> str:
-    """Leave out the names of several new fields, and the count of lines."""
-    return printable(_CRD_DETAILS.sub("", note))
+def summarize_crd(summary: ContentSummary) -> Change:
+    """Describe a CRD's change. Its lines are only counted if nothing else is known."""
+    if changes := summary.brief_crd_changes:
+        text = "; ".join(change.text for change in changes)
+        return Change(CHANGED, printable(text), crd_changes=changes)
+    return Change(CHANGED, summary.line_counts or "changed", is_counted=bool(summary.line_counts))
 
 
 def _permission_change(item: Item, sign: str) -> Change | None:
@@ -274,8 +299,8 @@ def _permission_change(item: Item, sign: str) -> Change | None:
     decision = item.decision
     is_rule = resource_location(decision)[2][:-1] == ("rules",) and sign != CHANGED
     rule = decision.result if sign == ADDED else decision.local
-    grant = format_rbac_rule(rule) if is_rule else item.grant
-    return Change(sign, grant) if grant else None
+    grant = read_plain_rule(rule) if is_rule else item.grant
+    return Change(sign, grant.text, grant=grant) if grant else None
 
 
 def _field_change(decision: Decision, sign: str) -> Change:
@@ -339,17 +364,17 @@ def as_multiline_texts(old: MaybeValue, new: MaybeValue) -> tuple[str, str] | No
 def _setting_changes(what: str, old: str, new: str) -> tuple[Change, ...]:
     """Return the changed lines of a text; if they are too many, those that are no comments."""
     changes = tuple(text_changes(what, old, new))
-    if not is_line_count(changes[0].new) or differs_only_in_comments(old, new):
+    if not changes[0].is_counted or differs_only_in_comments(old, new):
         return changes
     settings = tuple(text_changes(what, _without_comments(old), _without_comments(new)))
-    return changes if is_line_count(settings[0].new) else settings
+    return changes if settings[0].is_counted else settings
 
 
 def differs_only_in_comments(old: MaybeValue, new: MaybeValue) -> bool:
     """Return whether two multi-line strings are equal except for their `#` lines."""
     if not (isinstance(old, str) and isinstance(new, str) and "\n" in old):
         return False
-    is_redacted = HIDDEN in old or "***" in old  # what is hidden may have changed too
+    is_redacted = HIDDEN in old or REDACTED in old  # what is hidden may have changed too
     return old != new and not is_redacted and _without_comments(old) == _without_comments(new)
 
 
@@ -363,7 +388,9 @@ def text_changes(what: str, old: str, new: str) -> Iterator[Change]:
     is_many = max((after - before).total(), (before - after).total()) > _MAX_TEXT_LINES
     changes = [] if is_many else changed_lines(old, new)
     if len(changes) > _MAX_TEXT_LINES or not changes:
-        yield Change(CHANGED, what, "", format_line_counts(old, new))
+        yield Change(
+            CHANGED, what, "", format_line_counts(old, new), is_counted=bool(changes or is_many)
+        )
         return
     for line, now in changes:
         sign = ADDED if line is None else DELETED if now is None else CHANGED

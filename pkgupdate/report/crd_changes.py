@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator
 from typing import Any, Final
 
@@ -11,15 +10,8 @@ from pkgupdate.document.values import to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.package.model.excerpts import without_block_schemas
 from pkgupdate.references.fields import value_at_path
-from pkgupdate.report.display import count, format_line_counts
-from pkgupdate.report.message import (
-    CRD_SETTINGS,
-    DEPRECATED_VERSION,
-    FIELDS_NARROWED,
-    FIELDS_REMOVED,
-    NEW_VERSION,
-    STORAGE_VERSION,
-)
+from pkgupdate.report.content_summary import ContentSummary, CrdAspect, CrdChange
+from pkgupdate.report.display import format_line_counts
 from pkgupdate.report.schema_fields import (
     Limits,
     narrowed_fields,
@@ -27,9 +19,11 @@ from pkgupdate.report.schema_fields import (
     schema_fields,
     schema_keywords,
 )
+from pkgupdate.secrets.printable import redact
 
 _MAX_PARSED: Final = 20_000
 """A CRD that has more characters without its block-style schemas still contains a schema."""
+_BREAKING_SETTINGS: Final = {"spec.scope": "scope changed", "spec.conversion": "conversion changed"}
 _OTHER_SETTINGS: Final = {
     "spec.names": "names changed",
     "spec.preserveUnknownFields": "pruning changed",
@@ -44,7 +38,7 @@ _VERSION_SETTINGS: Final = {
 }
 
 
-def describe_crd_change(old: str, new: str) -> str:
+def summarize_crd_change(old: str, new: str) -> ContentSummary:
     """Name the versions and fields that were removed, narrowed or added, then the rest."""
     limits: tuple[Limits, Limits] = {}, {}
     before, after = map(schema_fields, (old, new), limits)
@@ -54,29 +48,32 @@ def describe_crd_change(old: str, new: str) -> str:
     old_versions, new_versions = _versions(old_outline), _versions(new_outline)
     served_before, served_after = _served_names(old_versions), _served_names(new_versions)
     deprecated_before, deprecated_after = map(_deprecated_names, (old_versions, new_versions))
-    lists = (
-        ("served version", FIELDS_REMOVED, [v for v in served_before if v not in served_after]),
-        (DEPRECATED_VERSION, ": ", [v for v in deprecated_after if v not in deprecated_before]),
-        ("field", FIELDS_REMOVED, new_fields(after, before)),
-        ("field", FIELDS_NARROWED, narrowed_fields(*limits)),
-        (NEW_VERSION, ": ", [v for v in served_after if v not in served_before]),
-        ("new field", ": ", new_fields(before, after)),
-    )
-    parts = [
-        count(len(names), noun) + how + _format_names(names) for noun, how, names in lists if names
+    names_by_aspect = {
+        CrdAspect.REMOVED_VERSIONS: [v for v in served_before if v not in served_after],
+        CrdAspect.DEPRECATED_VERSIONS: [v for v in deprecated_after if v not in deprecated_before],
+        CrdAspect.REMOVED_FIELDS: new_fields(after, before),
+        CrdAspect.NARROWED_FIELDS: narrowed_fields(*limits),
+        CrdAspect.NEW_VERSIONS: [v for v in served_after if v not in served_before],
+        CrdAspect.NEW_FIELDS: new_fields(before, after),
+    }
+    changes = [
+        CrdChange.of_names(aspect, map(redact, names))
+        for aspect, names in names_by_aspect.items()
+        if names
     ]
-    is_schema_described = bool(parts)
+    is_schema_described = bool(changes)
     stored_before, stored_after = _storage_name(old_versions), _storage_name(new_versions)
     if stored_before and stored_after and stored_before != stored_after:
-        parts.append(f"{STORAGE_VERSION} {stored_before} → {stored_after}")
-    parts += _changed_settings(old_outline, new_outline)
+        headline = redact(f"storage version {stored_before} → {stored_after}")
+        changes.append(CrdChange(CrdAspect.STORAGE_VERSION.value, headline))
+    changes += _changed_settings(old_outline, new_outline)
     # Without fields, the schemas are in flow style, and nothing is known about them.
     if before and after and not is_schema_described:
         if schema_keywords(old) != schema_keywords(new):
-            parts.append("validation or defaults changed")
-        elif not parts and old_outline:
-            parts.append("descriptions or layout changed")
-    return "; ".join([*parts, format_line_counts(old, new)])
+            changes.append(CrdChange(CrdAspect.DETAIL.value, "validation or defaults changed"))
+        elif not changes and old_outline:
+            changes.append(CrdChange(CrdAspect.DETAIL.value, "descriptions or layout changed"))
+    return ContentSummary(format_line_counts(old, new), tuple(changes))
 
 
 def _outline(crd: str) -> dict[str, Any]:
@@ -97,16 +94,17 @@ def _versions(outline: dict[str, Any]) -> list[dict[str, Any]]:
     return [v for v in versions if isinstance(v, dict)] if isinstance(versions, list) else []
 
 
-def _changed_settings(old: dict[str, Any], new: dict[str, Any]) -> Iterator[str]:
+def _changed_settings(old: dict[str, Any], new: dict[str, Any]) -> Iterator[CrdChange]:
     """Name what differs outside the schemas. An empty value is the same as none."""
-    for path, words in (CRD_SETTINGS | _OTHER_SETTINGS).items():
+    for path, words in (_BREAKING_SETTINGS | _OTHER_SETTINGS).items():
         if (value_at_path(old, path) or None) != (value_at_path(new, path) or None):
-            yield words
+            aspect = CrdAspect.BREAKING_SETTING if path in _BREAKING_SETTINGS else CrdAspect.DETAIL
+            yield CrdChange(aspect.value, words)
     before = {str(version.get("name")): version for version in _versions(old)}
     pairs = [(before[name], v) for v in _versions(new) if (name := str(v.get("name"))) in before]
     for key, words in _VERSION_SETTINGS.items():
         if any((earlier.get(key) or None) != (later.get(key) or None) for earlier, later in pairs):
-            yield words
+            yield CrdChange(CrdAspect.DETAIL.value, words)
 
 
 def _served_names(versions: list[dict[str, Any]]) -> list[str]:
@@ -119,8 +117,3 @@ def _deprecated_names(versions: list[dict[str, Any]]) -> list[str]:
 
 def _storage_name(versions: list[dict[str, Any]]) -> str:
     return next((str(version.get("name")) for version in versions if version.get("storage")), "")
-
-
-def _format_names(names: list[str]) -> str:
-    """``size, 3 × proxy``."""
-    return ", ".join(f"{n} × {name}" if n > 1 else name for name, n in Counter(names).items())

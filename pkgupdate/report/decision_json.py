@@ -10,7 +10,11 @@ from pkgupdate.field_paths import Path, Wildcard, parse_pattern
 from pkgupdate.merge.decisions import Kind, MatchedBy, Place, Rule, Ruling, Subject, Then
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
+from pkgupdate.references.rbac import PolicyRule
+from pkgupdate.report.content_summary import ContentSummary
 from pkgupdate.report.message import path_text
+from pkgupdate.report.record_json import read_value as read_fact
+from pkgupdate.report.record_json import value_json
 from pkgupdate.report.report import Item
 from pkgupdate.secrets.printable import redact
 
@@ -60,9 +64,17 @@ def decision_json(item: Item, *, is_stored: bool = False) -> dict[str, Any]:
         data["itemNames"] = [redact(name) for name in decision.names]
     if decision.text is not None:
         data["text"] = path_text(decision.text)
-    if is_stored and item.grant:
-        data["grant"] = item.grant
-    if is_stored and (values := _non_json_values(item)):
+    return data | _stored_facts(item) if is_stored else data
+
+
+def _stored_facts(item: Item) -> dict[str, Any]:
+    data: dict[str, Any] = {}
+    if item.grant:
+        data["grant"] = item.grant.text
+        data["grantRule"] = value_json(item.grant, is_stored=True)
+    if item.summary:
+        data["contentSummary"] = value_json(item.summary, is_stored=True)
+    if values := _non_json_values(item):
         data["yaml"] = values
     return data
 
@@ -123,7 +135,9 @@ def read_decision(data: Mapping[str, Any]) -> Item:
         names=tuple(data.get("itemNames", ())),
         text=read_path("text") if "text" in data else None,
     )
-    return Item(decision, data["winner"], tuple(data["changedBy"]), data.get("grant", ""))
+    grant = read_fact(PolicyRule | None, data.get("grantRule"))
+    summary = read_fact(ContentSummary | None, data.get("contentSummary"))
+    return Item(decision, data["winner"], tuple(data["changedBy"]), grant, summary)
 
 
 def _read_match(data: Mapping[str, Any] | None) -> MatchedBy | None:

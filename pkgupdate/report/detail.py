@@ -19,6 +19,7 @@ from pkgupdate.document.values import MISSING
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.load.normalize import changes_only_fetch_annotations
@@ -26,11 +27,11 @@ from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileState
-from pkgupdate.references.rbac import format_rbac_rule
+from pkgupdate.references.rbac import PolicyRule, read_plain_rule
+from pkgupdate.report.content_summary import ContentSummary
 from pkgupdate.report.display import format_line_counts
 from pkgupdate.report.grants import changed_grants, edits_by_rbac_rule
 from pkgupdate.report.message import DOCUMENT, LAYOUT
-from pkgupdate.secrets.printable import redact
 from pkgupdate.util.garbage import collect_after
 from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.util.regex import regex
@@ -49,7 +50,6 @@ _MAX_TOTAL_SIZE: Final = 3_000_000
 _SEPARATOR: Final = regex(r"(?m)^---[ \t]*\r?$")
 _UNNAMED: Final = str(None)
 _MOVED: Final = (Rule.MOVED, Rule.FILE_MOVED)
-_DEFINITION: Final = "/CustomResourceDefinition/"
 _SCAN_SPEEDUP: Final = 5
 """Roughly how many characters of a CRD are scanned in the time that parsing one takes."""
 
@@ -62,14 +62,25 @@ _Paths: TypeAlias = tuple[str, str]
 
 
 def expand_to_fields(
-    decisions: Iterable[Decision], changes: Iterable[FileChange], *, has_notes: bool = True
+    decisions: Iterable[Decision],
+    changes: Iterable[FileChange],
+    *,
+    has_notes: bool = True,
+    summaries: dict[DecisionKey, ContentSummary] | None = None,
 ) -> list[Decision]:
     """Expand each decision that replaces a resource into one decision per field.
 
     Added and deleted resources and non-YAML files remain single decisions.
 
     has_notes: summarize changed CRD schemas, which does not affect the number of decisions.
+    summaries: receives the facts behind the notes of the decisions that remain single.
     """
+    known_summaries = {} if summaries is None else summaries
+
+    def with_summary(decision: Decision, summary: ContentSummary, note: str = "") -> Decision:
+        known_summaries[decision.key] = summary
+        return decision._replace(note="; ".join(filter(None, (summary.text, note))))
+
     decisions = tuple(decisions)
     by_path = _changes_by_path(decisions, changes)
     collect_after(sum(len(c.after.content) for c in by_path.values() if c.after))
@@ -96,20 +107,22 @@ def expand_to_fields(
     crds = [
         resource_text_versions(decision.resource, change)
         for decision, change in entries
-        if change and _DEFINITION in decision.resource and _is_replaced_by_upstream(decision)
+        if change and _is_crd_id(decision.resource) and _is_replaced_by_upstream(decision)
     ]
     files = _files_to_compare(entries, summarized)
-    compared, notes = _diff_files_by_field(files, crds if has_notes else ())
+    compared, crd_summaries = _diff_files_by_field(files, crds if has_notes else ())
     counted: set[tuple[str, str]] = set()
     found: list[Decision] = []
     for decision, change in entries:
         if change is None or not _is_replaced_by_upstream(decision):
-            found.append(_with_line_count(decision, change))
+            summary = _summary_of_text_file(decision, change)
+            found.append(with_summary(decision, summary, decision.note) if summary else decision)
             continue
         paths = decision.file, change.path
-        if _DEFINITION in decision.resource:
-            note = notes.get(resource_text_versions(decision.resource, change), "")
-            found.append(decision._replace(subject=Subject.RESOURCE, note=note))
+        if _is_crd_id(decision.resource):
+            texts = resource_text_versions(decision.resource, change)
+            summary = crd_summaries.get(texts, ContentSummary())
+            found.append(with_summary(decision._replace(subject=Subject.RESOURCE), summary))
         elif paths in compared and decision.resource not in summarized[paths]:
             by_resource = compared[paths]
             key = None if decision.subject is Subject.FILE else decision.resource
@@ -125,10 +138,10 @@ def expand_to_fields(
         elif (decision.file, decision.resource) not in counted:
             counted.add((decision.file, decision.resource))  # unnamed documents count together
             if decision.resource:
-                note = format_line_counts(*resource_text_versions(decision.resource, change))
+                line_counts = format_line_counts(*resource_text_versions(decision.resource, change))
             else:
-                note = _describe_changed_lines(files[paths])
-            found.append(decision._replace(note=note))
+                line_counts = _describe_changed_lines(files[paths])
+            found.append(with_summary(decision, ContentSummary(line_counts)))
     return list(_label_unnamed_documents(found, by_path))
 
 
@@ -149,7 +162,7 @@ def _resources_to_summarize(
         (paths, resource): sum(map(_content_size, versions))
         for paths, resources in edited.items()
         for resource, versions in resources.items()
-        if _DEFINITION not in resource
+        if not _is_crd_id(resource)
     }
     parsed = _within_size_limits(sizes)
     return {
@@ -185,10 +198,10 @@ def _id_before_move(resource: str, before: Mapping[str, str], after: Mapping[str
     """Return a resource's id on disk, if a function changed its namespace before the merge."""
     if resource in before:
         return resource
-    name = resource.rpartition("/")[2]
-    kind = resource.rsplit("/", 2)[0]
+    wanted = parse_resource_id(resource)._replace(namespace="")
     left = (old for old in before if old not in after)
-    return next((o for o in left if o.startswith(f"{kind}/") and o.endswith(f"/{name}")), resource)
+    namesakes = (old for old in left if parse_resource_id(old)._replace(namespace="") == wanted)
+    return next(namesakes, resource)
 
 
 def _decisions_with_file_changes(
@@ -204,12 +217,11 @@ def _decisions_with_file_changes(
         yield decision, change
 
 
-def _with_line_count(decision: Decision, change: FileChange | None) -> Decision:
-    """Add the number of changed lines to a decision on a text file."""
+def _summary_of_text_file(decision: Decision, change: FileChange | None) -> ContentSummary | None:
+    """Count the changed lines, if the decision is about a text file."""
     if not change or not _is_changed_text(decision, change) or _adds_or_removes_document(decision):
-        return decision
-    notes = filter(None, (_describe_changed_lines(change), decision.note))
-    return decision._replace(note="; ".join(notes))
+        return None
+    return ContentSummary(_describe_changed_lines(change))
 
 
 def _files_to_compare(
@@ -221,7 +233,7 @@ def _files_to_compare(
     files: dict[_Paths, FileChange] = {}
     for decision, change in replaced:
         paths = decision.file, change.path
-        is_summarized = _DEFINITION in decision.resource or decision.resource in summarized[paths]
+        is_summarized = _is_crd_id(decision.resource) or decision.resource in summarized[paths]
         if paths not in files and not is_summarized:
             files[paths] = _keep_changed_resources(
                 change, summarized[paths].values(), has_crds=decision.file in whole_files
@@ -231,8 +243,8 @@ def _files_to_compare(
 
 def _diff_files_by_field(
     files: Mapping[_Paths, FileChange], crds: Iterable[_Versions]
-) -> tuple[dict[_Paths, Mapping[Hashable, list[Decision]]], dict[_Versions, str]]:
-    """Return the field decisions of the files within the size limits, and a note for each CRD."""
+) -> tuple[dict[_Paths, Mapping[Hashable, list[Decision]]], dict[_Versions, ContentSummary]]:
+    """Return the field decisions of the files within the size limits, and each CRD's summary."""
     # Named resources were limited one by one.
     parsed = _within_size_limits({paths: _unnamed_size(change) for paths, change in files.items()})
     sizes = {
@@ -243,7 +255,7 @@ def _diff_files_by_field(
     schemas = list(dict.fromkeys(crds))  # several files may contain the same CRD
     tasks: list[tuple[Callable[[], Any], int]] = [
         *((partial(_field_decisions, files[paths]), size) for paths, size in sizes.items()),
-        *((partial(_describe_crd, *pair), len(pair[1]) // _SCAN_SPEEDUP) for pair in schemas),
+        *((partial(_summarize_crd, *pair), len(pair[1]) // _SCAN_SPEEDUP) for pair in schemas),
     ]
     results = _run_tasks(tasks)
     fields: dict[_Paths, Mapping[Hashable, list[Decision]]] = {
@@ -254,25 +266,25 @@ def _diff_files_by_field(
     return fields, dict(zip(schemas, results[len(sizes) :], strict=True))
 
 
-def describe_crds(
+def summarize_crds(
     crds: Iterable[tuple[str, str]], changes: Iterable[FileChange]
-) -> dict[tuple[str, str], str]:
-    """Return a redacted note for each CRD, given as file and resource, that stays in its file."""
+) -> dict[tuple[str, str], ContentSummary]:
+    """Return a summary for each CRD, given as file and resource, that stays in its file."""
     by_path = {change.path: change.as_stored for change in changes}
     resource_texts = cache(_resource_texts)
-    notes = {}
+    summaries = {}
     for file, resource in crds:
         if change := by_path.get(file):
             old, new = (resource_texts(state).get(resource) for state in change[1:])
             if old and new:
-                notes[file, resource] = redact(_describe_crd(old, new))
-    return notes
+                summaries[file, resource] = _summarize_crd(old, new)
+    return summaries
 
 
-def _describe_crd(old: str, new: str) -> str:
-    from pkgupdate.report.crd_changes import describe_crd_change  # most updates have no CRD
+def _summarize_crd(old: str, new: str) -> ContentSummary:
+    from pkgupdate.report.crd_changes import summarize_crd_change  # most updates have no CRD
 
-    return describe_crd_change(old, new)
+    return summarize_crd_change(old, new)
 
 
 def _run_tasks(tasks: Sequence[tuple[Callable[[], Any], int]]) -> list[Any]:
@@ -440,7 +452,11 @@ def _describe_changed_lines(change: FileChange) -> str:
 
 
 def _is_crd(part: Part) -> bool:
-    return _DEFINITION in str(document_identity(part))
+    return _is_crd_id(str(document_identity(part)))
+
+
+def _is_crd_id(resource: str) -> bool:
+    return parse_resource_id(resource).is_crd
 
 
 def _resource_texts(state: FileState | None) -> dict[str, str]:
@@ -451,7 +467,7 @@ def _resource_texts(state: FileState | None) -> dict[str, str]:
 
 def rbac_permission_changes(
     decisions: Sequence[Decision], changes: Iterable[FileChange]
-) -> Iterator[tuple[DecisionKey, str]]:
+) -> Iterator[tuple[DecisionKey, PolicyRule]]:
     """Yield the redacted permission that each edit inside an RBAC rule adds or removes."""
     from pkgupdate.secrets.documents import hide_secrets
 
@@ -468,7 +484,6 @@ def rbac_permission_changes(
             and index < len(rules)
             and isinstance(rule := rules[index], dict)
         ):
-            yield from (
-                (key, format_rbac_rule(hide_secrets(part)))
-                for key, part in changed_grants(rule, edits)
-            )
+            for key, part in changed_grants(rule, edits):
+                if grant := read_plain_rule(hide_secrets(part)):
+                    yield key, grant

@@ -37,6 +37,7 @@ Style = Callable[[str, str], str]
 """Colours a text according to its role (`title`, `winner`, `warning`, `added`, …)."""
 
 ABSENT = "(absent)"
+LINE_ENDINGS = "line endings"
 _PLAIN = regex(
     r"(?:-+(?=[\w]))?[^\s\"'#{}\[\],&*!|>%@`:-][^\x00-\x1f\"# ]*(?: [^\x00-\x1f\"# ]+)*\Z"
 )
@@ -45,7 +46,6 @@ _KEY = regex(r"(?:- )?[\w./-]+(?:: |=)")
 """The key of a config line, which is shown once and never cut."""
 _NUMBER = regex(r"(?<![\w.-])v?\d+(?:(?:\.\d+)+[\w.+-]*|\b)")
 """Versions and numbers, which would be misleading if cut."""
-_LINE_COUNT = regex(r"\+\d+ -\d+ lines")
 WIDTH = 72
 _MAX_DIFFERENCE = 60
 """A difference of up to this many characters is never cut, even if its line must wrap."""
@@ -352,16 +352,11 @@ def changed_lines(old: str, new: str) -> list[tuple[str | None, str | None]]:
     return changes
 
 
-def is_line_count(text: str) -> bool:
-    """Return whether the text begins with a count from `format_line_counts`."""
-    return _LINE_COUNT.match(text) is not None
-
-
 def format_line_counts(old: str, new: str) -> str:
     """Summarize a text change as ``+2 -1 lines``. In long texts, moved lines do not count."""
     before, after = plain_lines(old), plain_lines(new)
     if before == after:
-        return "line endings"
+        return LINE_ENDINGS
     is_long = len(before) + len(after) > _MAX_ALIGNED_LINES
     common = (Counter(before) & Counter(after)).total() if is_long else len(align(before, after))
     return f"+{len(after) - common} -{len(before) - common} lines"

@@ -9,12 +9,12 @@ from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Decision, Kind, Subject, list_item_resource
+from pkgupdate.merge.resource_id import CRD_KIND, parse_resource_id
 from pkgupdate.references.image_ref import ImageRef, parse_image, split_prefixed_image
 from pkgupdate.report.alerts import changes_prometheus_rules
 from pkgupdate.report.brief import (
     ADDED,
     CHANGED,
-    DEFINITION,
     DELETED,
     VERSIONED,
     Change,
@@ -26,13 +26,13 @@ from pkgupdate.report.brief import (
     kind_and_name,
     resource_location,
     summarize_change,
-    summarize_crd_note,
+    summarize_crd,
 )
+from pkgupdate.report.content_summary import ContentSummary
 from pkgupdate.report.message import (
     COMMENTS,
     DOCUMENT,
     LAYOUT,
-    notable_crd_changes,
 )
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.printable import printable
@@ -67,6 +67,7 @@ class Entry(NamedTuple):
     name: str
     change: Change
     decision: Decision
+    summary: ContentSummary | None = None
 
     @property
     def resource_id(self) -> str:
@@ -77,21 +78,21 @@ class Entry(NamedTuple):
         """Return the entry with its change in words."""
         if self.change is not _NOT_DESCRIBED:
             return self
-        return self._replace(change=summarize_change(Item(self.decision, "")))
+        return self._replace(change=summarize_change(Item(self.decision, "", summary=self.summary)))
 
 
 def classify_changes(report: Report) -> list[Entry]:
     """Return one entry for each applied decision, in the order of the merge."""
     names = Names(report.items)
     items = report.items_of_kind(Kind.APPLIED)
-    crd_notes = _notes_on_merged_crds(report, items)
+    crd_summaries = _summaries_of_merged_crds(report, items)
     entries = []
     for item in items:
         decision = item.decision
-        note = crd_notes.get((decision.file, decision.resource))
-        if note and not _is_move(decision):
-            change = Change(CHANGED, summarize_crd_note(note))
-            entries.append(Entry(_crd_topic(note), names.display_name(decision), change, decision))
+        summary = crd_summaries.get((decision.file, decision.resource))
+        if summary and not _is_move(decision):
+            name = names.display_name(decision)
+            entries.append(Entry(_crd_topic(summary), name, summarize_crd(summary), decision))
         else:
             entries.append(_make_entry(item, names))
     return entries
@@ -112,7 +113,7 @@ def changed_image(decision: Decision) -> tuple[ImageRef, ImageRef] | None:
 
 def is_crd(decision: Decision) -> bool:
     """Return whether a decision is about a CRD that is a document of its own."""
-    return f"/{DEFINITION}/" in decision.resource
+    return parse_resource_id(decision.resource).is_crd
 
 
 def has_profile_field(table: str, decision: Decision) -> bool:
@@ -120,19 +121,22 @@ def has_profile_field(table: str, decision: Decision) -> bool:
     return any(segment in profiles.names("reports", table) for segment in decision.path)
 
 
-def _notes_on_merged_crds(report: Report, items: Iterable[Item]) -> dict[tuple[str, str], str]:
+def _summaries_of_merged_crds(
+    report: Report, items: Iterable[Item]
+) -> dict[tuple[str, str], ContentSummary]:
     """Summarize the CRDs that were merged by field, as the others are when they are replaced."""
     merged = {(d.file, d.resource) for d in (i.decision for i in items) if is_crd(d) and d.path}
     if not merged:
         return {}
-    from pkgupdate.report.detail import describe_crds  # slow to import, and rarely needed
+    from pkgupdate.report.detail import summarize_crds  # slow to import, and rarely needed
 
-    return describe_crds(merged, report.changes)
+    return summarize_crds(merged, report.changes)
 
 
-def _crd_topic(note: str) -> Topic:
+def _crd_topic(summary: ContentSummary) -> Topic:
     """Schemas change constantly, but a removed field or a new version can break resources."""
-    return Topic.SCHEMAS if notable_crd_changes(note) else Topic.ROUTINE
+    is_notable = any(change.is_notable for change in summary.crd_changes)
+    return Topic.SCHEMAS if is_notable else Topic.ROUTINE
 
 
 def _make_entry(item: Item, names: Names) -> Entry:
@@ -150,23 +154,28 @@ def _make_entry(item: Item, names: Names) -> Entry:
     if _is_move(decision):
         change = _directory_move(decision) or summarize_change(item)
         return Entry(Topic.MOVED, name, change, decision)
-    if (topic := _classify_change(decision, sign)) is Topic.ROUTINE:
-        return Entry(topic, name, _NOT_DESCRIBED, decision)
+    if (topic := _classify_change(item, sign)) is Topic.ROUTINE:
+        return Entry(topic, name, _NOT_DESCRIBED, decision, item.summary)
     change = summarize_change(item)
     if topic is Topic.PERMISSIONS:
         change = change._replace(what=change.what.replace("securityContext.", ""))
     return Entry(topic, name, change, decision)
 
 
-def _classify_change(decision: Decision, sign: str) -> Topic:
+def _classify_change(item: Item, sign: str) -> Topic:
     """Classify a change inside a resource or file."""
+    decision = item.decision
     kind = kind_and_name(resource_location(decision)[1])[0]
     if is_prometheus_rule(decision) and changes_prometheus_rules(decision):
         return Topic.RULES
     if _is_routine(decision):
         return Topic.ROUTINE
-    if kind == DEFINITION:
-        return Topic.SCHEMAS if sign == DELETED else _crd_topic(decision.note)
+    if kind == CRD_KIND and item.summary:
+        return _crd_topic(item.summary)
+    if kind == CRD_KIND:
+        # The plan of an earlier release has a note, but not the facts behind it.
+        is_unknown = decision.is_whole and decision.note
+        return Topic.SCHEMAS if sign == DELETED or is_unknown else Topic.ROUTINE
     if field_name(decision.path) in VERSIONED or changed_image(decision):
         return Topic.VERSIONS
     if _is_in_table("permission", kind, decision):  # RBAC and network rules only add up

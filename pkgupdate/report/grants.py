@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from pkgupdate.document.values import Value
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Subject
+from pkgupdate.merge.resource_id import parse_resource_id
 
 
 def edits_by_rbac_rule(decisions: Sequence[Decision]) -> dict[tuple[str, str, int], list[Decision]]:
@@ -14,7 +15,8 @@ def edits_by_rbac_rule(decisions: Sequence[Decision]) -> dict[tuple[str, str, in
     edits = defaultdict(list)
     for d in decisions:
         is_edit = d.kind is Kind.APPLIED or (d.kind is Kind.COLLISION and d.result != d.local)
-        if is_edit and d.subject is Subject.VALUE and "Role/" in d.resource:
+        is_role = parse_resource_id(d.resource).kind.endswith("Role")
+        if is_edit and d.subject is Subject.VALUE and is_role:
             match d.path:
                 case ("rules", int(index), _, *_):
                     edits[d.file, d.resource, index].append(d)

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import FileState
@@ -18,7 +19,6 @@ from pkgupdate.references.image_fields import (
 from pkgupdate.references.image_ref import ImageRef
 from pkgupdate.references.index import Manifest
 from pkgupdate.releases.notes_step import NUMBERS
-from pkgupdate.report.brief import DEFINITION
 from pkgupdate.report.image_steps import image_step, short_image_name
 from pkgupdate.report.report import Report
 from pkgupdate.secrets.documents import hide_secrets, secret_locations
@@ -71,7 +71,7 @@ def _version_number(text: str) -> tuple[int, ...]:
 def _manifests(path: str, file: FileState | None) -> Iterator[Manifest]:
     if file and path.endswith(MANIFEST_SUFFIXES):
         for manifest in split_manifests(path, decode(file.content) or ""):
-            if manifest.kind != DEFINITION and not manifest.is_list:  # a List's items follow it
+            if manifest.kind != CRD_KIND and not manifest.is_list:  # a List's items follow it
                 yield manifest
 
 

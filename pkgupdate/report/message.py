@@ -38,14 +38,6 @@ PLAIN: Final = {f"changed on both sides; {side} wins" for side in ("upstream", "
 """Outcomes that need no explanation when the values are shown with the winner marked."""
 DOCUMENT: Final = "a document of the file"
 """The note for an added or removed unnamed document."""
-FIELDS_NARROWED: Final = " narrowed: "
-FIELDS_REMOVED: Final = " removed: "
-"""Introduces the fields that a CRD lost, in the note of its decision."""
-DEPRECATED_VERSION: Final = "deprecated version"
-NEW_VERSION: Final = "new version"
-STORAGE_VERSION: Final = "storage version"
-CRD_SETTINGS: Final = {"spec.scope": "scope changed", "spec.conversion": "conversion changed"}
-"""The words for the other changes to a CRD that can break its resources."""
 LAYOUT: Final = "layout"
 """The note for a change that affects only formatting."""
 COMMENTS = (Subject.COMMENT_HEAD, Subject.COMMENT_LINE, Subject.COMMENT_FOOT)
@@ -339,15 +331,3 @@ def _is_about_value_or_comment(decision: Decision) -> bool:
 
 def _join_words(*parts: str) -> str:
     return " ".join(printable(part) for part in parts if part)
-
-
-def is_breaking_crd_change(note: str) -> bool:
-    """Return whether the note on a CRD names fields that were removed or narrowed."""
-    return FIELDS_REMOVED in note or FIELDS_NARROWED in note
-
-
-def notable_crd_changes(note: str) -> list[str]:
-    """Return the parts of the note on a CRD that may call for action."""
-    of_versions = (DEPRECATED_VERSION, NEW_VERSION, STORAGE_VERSION)
-    words = (FIELDS_REMOVED, FIELDS_NARROWED, *of_versions, *CRD_SETTINGS.values())
-    return [part for part in note.split("; ") if any(word in part for word in words)]

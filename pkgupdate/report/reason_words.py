@@ -6,7 +6,6 @@ from typing import Final
 
 from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.reasons import ReasonName
-from pkgupdate.verdict.versions import MAY_BE_MAJOR
 
 PLAIN_WORDS: Final[dict[str, str]] = {
     ReasonName.MAJOR_VERSION: "a major release",
@@ -47,7 +46,7 @@ def plain_words(reasons: tuple[Reason, ...]) -> str:
     """``a minor release, new privileges, and a warning``."""
     names = dict.fromkeys(map(_name_in_table, reasons))
     table = dict(PLAIN_WORDS)
-    if all(MAY_BE_MAJOR in r.message for r in reasons if r.name == ReasonName.MAJOR_VERSION):
+    if all(r.is_uncertain for r in reasons if r.name == ReasonName.MAJOR_VERSION):
         table[ReasonName.MAJOR_VERSION] = "a step that may be a major release"
     phrases = [words for name, words in table.items() if name in names]
     # A plan that a later release stored may have other reasons.
@@ -56,11 +55,5 @@ def plain_words(reasons: tuple[Reason, ...]) -> str:
     return f"{', '.join(others)}, and {last}" if others else last
 
 
-def warning_check(reason: Reason) -> str:
-    """Return the check behind a reason that is a warning; empty for any other reason."""
-    return reason.message.partition(" ")[0] if reason.name == ReasonName.WARNING else ""
-
-
 def _name_in_table(reason: Reason) -> str:
-    check = warning_check(reason)
-    return check if check in PLAIN_WORDS else reason.name
+    return reason.check if reason.check in PLAIN_WORDS else reason.name

@@ -34,9 +34,9 @@ def record_json(record_type: type[R], record: R, *, is_stored: bool) -> dict[str
         if fact.key and value is not None:
             outer, _, key = fact.key.rpartition(".")
             owner = data.setdefault(outer, {}) if outer else data
-            owner[key] = _value_json(value, is_stored=is_stored)
+            owner[key] = value_json(value, is_stored=is_stored)
         elif is_stored and fact.is_stored and not fact.key:
-            private[name] = _value_json(value, is_stored=True)
+            private[name] = value_json(value, is_stored=True)
     return data | {_PRIVATE: private} if is_stored else data
 
 
@@ -50,29 +50,31 @@ def read_record(record_type: type[R], data: Mapping[str, Any]) -> R:
         outer, _, key = (fact.key or f"{_PRIVATE}.{name}").rpartition(".")
         owner = (dict(data).get(outer) or {}) if outer else data
         if key in owner:
-            values[name] = _read_value(hint, owner[key])
+            values[name] = read_value(hint, owner[key])
     return record_type(**values)
 
 
-def _value_json(value: object, *, is_stored: bool) -> object:
+def value_json(value: object, *, is_stored: bool) -> object:
+    """Return one fact as plain data."""
     if isinstance(value, PackageRecord):
         data = record_json(PackageRecord, value, is_stored=is_stored)
         return data | {end: None for end in ("from", "to") if not data[end]["commit"]}
     if isinstance(value, MergeWarning):
-        return warning_json(value)
+        return warning_json(value, is_stored=is_stored)
     if isinstance(value, tuple):
-        items = [_value_json(item, is_stored=is_stored) for item in value]
+        items = [value_json(item, is_stored=is_stored) for item in value]
         names = getattr(value, "_fields", None)
         return dict(zip(map(_camel_case, names), items, strict=True)) if names else items
     return value
 
 
-def _read_value(hint: Any, data: Any) -> object:
+def read_value(hint: Any, data: Any) -> Any:
+    """Read one fact of a type."""
     if get_origin(hint) in (Union, UnionType):
         (present,) = set(get_args(hint)) - {NoneType}
-        return None if data is None else _read_value(present, data)
+        return None if data is None else read_value(present, data)
     if get_origin(hint) is tuple:
-        return tuple(_read_value(get_args(hint)[0], item) for item in data)
+        return tuple(read_value(get_args(hint)[0], item) for item in data)
     if hint is PackageRecord:
         return read_record(PackageRecord, data)
     if hint is MergeWarning:
@@ -81,20 +83,20 @@ def _read_value(hint: Any, data: Any) -> object:
         return NamedNote(Note.STORED, data)
     if issubclass(hint, tuple):
         fields = ((name, _camel_case(name), inner) for name, inner in get_type_hints(hint).items())
-        return hint(**{name: _read_value(t, data[key]) for name, key, t in fields if key in data})
+        return hint(**{name: read_value(t, data[key]) for name, key, t in fields if key in data})
     return hint(data)
 
 
 def note_names_json(notes: tuple[NamedNote, ...]) -> list[list[str]]:
-    """Return the name and the package of each note, since `notes` has only their texts."""
-    return [[note.name.value[0], note.package] for note in notes]
+    """Return each note's name, package and images, since `notes` has only their texts."""
+    return [[note.name.value[0], note.package, *note.images] for note in notes]
 
 
 def read_note_names(notes: tuple[NamedNote, ...], data: list[list[str]]) -> tuple[NamedNote, ...]:
     """Give the notes their names again, as far as this release knows them."""
     return tuple(
-        NamedNote(_NOTES.get(name, Note.STORED), text, package)
-        for text, (name, package) in zip(notes, data, strict=True)
+        NamedNote(_NOTES.get(name, Note.STORED), text, package, tuple(images))
+        for text, (name, package, *images) in zip(notes, data, strict=True)
     )
 
 

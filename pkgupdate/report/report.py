@@ -10,11 +10,13 @@ from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.record import PackageRecord, UpdateRecord
+from pkgupdate.report.content_summary import ContentSummary
 from pkgupdate.report.display import WHOLE, count, one_line
-from pkgupdate.report.message import DOCUMENT, decision_message, is_breaking_crd_change, winner_name
+from pkgupdate.report.message import DOCUMENT, decision_message, winner_name
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import printable, redact
 from pkgupdate.upstream.refs import is_commit_id
@@ -29,6 +31,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.plan import Plan
+    from pkgupdate.references.rbac import PolicyRule
     from pkgupdate.upstream.commits import Commit
     from pkgupdate.verdict.decide import UpdateVerdict
 
@@ -82,12 +85,14 @@ class Item(NamedTuple):
     decision: with nothing secret in it. winner: see `winner_name`.
     changed_by: which of `upstream` and `local` differ from the original here.
     grant: the permission that an edit inside an RBAC rule adds or removes.
+    summary: the facts behind the note on a file or resource that is not broken down.
     """
 
     decision: Decision
     winner: str
     changed_by: tuple[str, ...] = ()
-    grant: str = ""
+    grant: PolicyRule | None = None
+    summary: ContentSummary | None = None
 
     @property
     def message(self) -> str:
@@ -113,6 +118,7 @@ class Report(UpdateRecord):
     next_steps: commands or sentences for the reader.
     changelog: upstream's commits, if requested.
     standing: the status to print if there is nothing to do; empty after a failure.
+    way_on: the command that reaches the newer version which `standing` names.
     steps: the steps of a walk, oldest first.
     versions: upstream's trees for the HTML format, and the local tree if it is not on disk.
     totals: replaces `items` in a report that is made only for its counts.
@@ -126,6 +132,7 @@ class Report(UpdateRecord):
     dry_run: bool = False
     changelog: Changelog = field(default_factory=dict)
     standing: str = UP_TO_DATE
+    way_on: str = ""
     steps: tuple[StepLine, ...] = ()
     versions: Mapping[str, Tree] = field(default_factory=dict)
     totals: Counter[Kind] | None = None
@@ -200,7 +207,7 @@ def has_nothing_to_do(report: Report) -> bool:
 def counts_line(report: Report) -> str:
     """Summarize the report in one line, without the verdict."""
     if has_nothing_to_do(report):
-        return printable(f"Nothing to do: {report.standing}")
+        return printable(": ".join(filter(None, ("Nothing to do", report.standing, report.way_on))))
     return format_counts(
         len(report.changes), report.counts, dry_run=report.dry_run, warnings=len(report.warnings)
     )
@@ -230,7 +237,9 @@ def redact_decision(decision: Decision) -> Decision:
     """Redact the values and note of a decision."""
     from pkgupdate.secrets.documents import Mask, hide_secrets, secret_locations_of_kind
 
-    path, places = decision.path, secret_locations_of_kind(*decision.resource.split("/")[:2])
+    resource = parse_resource_id(decision.resource)
+    # A kind in lower case reads as a group.
+    path, places = decision.path, secret_locations_of_kind(resource.group, resource.kind)
     if decision.is_secret:
         path, places = ("data",), secret_locations_of_kind("Secret")
     values = (decision.original, decision.upstream, decision.local, decision.result)
@@ -252,7 +261,9 @@ def redact_decision(decision: Decision) -> Decision:
     note = redact(decision.note)
     is_hidden = not all(map(is_, shown, values))
     if is_hidden or decision.is_secret:  # a quoted comment may be secret too
-        note = note.partition(" with it: ")[0] + " with it" if " with it: " in note else note
+        from pkgupdate.merge.comments.by_node import without_quoted_comments
+
+        note = without_quoted_comments(note)
         is_named = decision.rule in (Rule.JSON, Rule.YAML) and not decision.is_secret
         if is_named:  # paths into embedded data may contain secret values
             note = ""
@@ -338,18 +349,25 @@ def _fold_into_net_changes(by_resource: dict[str, list[Item]], item: Item) -> No
         return
     if was_added and not decision.new_path:
         return
-    for index, before in enumerate(each.decision for each in net):
+    for index, earlier in enumerate(net):
+        before = earlier.decision
         if _edits_previous_result(before, decision):
             decision = decision._replace(original=before.original, local=before.local)
             if decision.is_whole:  # line counts of single steps no longer apply
-                removals = [
-                    note for note in (before.note, decision.note) if is_breaking_crd_change(note)
-                ]
-                decision = decision._replace(note="; ".join(removals))
+                summary = _breaking_crd_changes((earlier, item))
+                decision = decision._replace(note=summary.text)
+                item = item._replace(summary=summary)
             is_undone = decision.result == decision.local
             net[index : index + 1] = [] if is_undone else [item._replace(decision=decision)]
             return
     net.append(item)
+
+
+def _breaking_crd_changes(items: Iterable[Item]) -> ContentSummary:
+    """Keep what the steps changed in a CRD, if they may have broken its resources."""
+    steps = (item.summary.crd_changes for item in items if item.summary)
+    breaking = (step for step in steps if any(change.is_breaking for change in step))
+    return ContentSummary(crd_changes=tuple(change for step in breaking for change in step))
 
 
 def _is_about_whole_content(decision: Decision) -> bool:
@@ -404,7 +422,11 @@ def _images_to_mirror_note(items: Iterable[Item]) -> Iterator[NamedNote]:
             images[decision.result] = None
     if images:
         text = f"make sure that your registry has {', '.join(images)}"
-        yield NamedNote(Note.IMAGES_TO_MIRROR, text)
+        from pkgupdate.report.images import image_spans
+
+        # A value may be a flag that holds an image.
+        bare = (value[start:end] for value in images for start, end in image_spans(value))
+        yield NamedNote(Note.IMAGES_TO_MIRROR, text, images=tuple(bare))
 
 
 def make_report(
@@ -451,6 +473,7 @@ def report_plan(
     only_counts: leave out the items, so that no value has to be searched for secrets.
     items: those of an earlier report on the same decisions, which are slow to compute.
     """
+    standing, way_on = _describe_up_to_date(plan)
     report = Report(
         command,
         **vars(plan.record),
@@ -458,7 +481,8 @@ def report_plan(
         next_steps=tuple(next_steps),
         dry_run=dry_run,
         changelog=changelog or {},
-        standing=_describe_up_to_date(plan),
+        standing=standing,
+        way_on=way_on,
         verdict_rules=plan.verdict_rules,
     )
     if not items:
@@ -473,12 +497,19 @@ def _with_decisions(report: Report, decisions: Sequence[Decision], *, only_count
     from pkgupdate.report.detail import expand_to_fields, rbac_permission_changes
 
     stored = [change.as_stored for change in report.changes]
-    decisions = expand_to_fields(decisions, stored, has_notes=not only_counts)
+    summaries: dict[DecisionKey, ContentSummary] = {}
+    decisions = expand_to_fields(decisions, stored, has_notes=not only_counts, summaries=summaries)
     if only_counts:
         return replace(report, totals=_count_kinds(p for d in decisions for p in d.places))
     items = tuple(report_items(decisions))
-    if items and (grants := dict(rbac_permission_changes(decisions, stored))):
-        items = tuple(item._replace(grant=grants.get(item.decision.key, "")) for item in items)
+    grants = dict(rbac_permission_changes(decisions, stored))
+
+    def with_facts(item: Item) -> Item:
+        key = item.decision.key
+        return item._replace(grant=grants.get(key), summary=summaries.get(key))
+
+    if grants or summaries:
+        items = tuple(map(with_facts, items))
     return replace(report, items=items)
 
 
@@ -497,19 +528,19 @@ def with_reason(report: Report, name: ReasonName, message: str) -> Report:
     return replace(report, review_reasons=(*report.review_reasons, review_finding(name, message)))
 
 
-def _describe_up_to_date(plan: Plan) -> str:
+def _describe_up_to_date(plan: Plan) -> tuple[str, str]:
     """Describe an up-to-date package, with the command to reach a newer version if any."""
     package = plan.packages[0]
     if any(note.name is Note.VERSION_WAITS for note in plan.notes):
-        return f"the package stays at {package.to_ref} for now."
+        return f"the package stays at {package.to_ref} for now.", ""
     if any(note.name is Note.TAG_FAMILY_ABANDONED for note in plan.notes) and not package.newer:
-        return f"the package is at {package.to_ref}, the last tag of its form."
+        return f"the package is at {package.to_ref}, the last tag of its form.", ""
     if package.newer is None:
-        return f"the package is at {package.to_ref}; {FORM_UNKNOWN}"
+        return f"the package is at {package.to_ref}; {FORM_UNKNOWN}", ""
     if package.newer:
         command = f"pkgupdate update {plan.root}@latest"
-        return f"up to date with {package.to_ref}; {package.newer} is out: {command}"
-    return UP_TO_DATE
+        return f"up to date with {package.to_ref}; {package.newer} is out", command
+    return UP_TO_DATE, ""
 
 
 def change_action(change: FileChange) -> str:

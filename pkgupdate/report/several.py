@@ -79,7 +79,7 @@ def render_text(
         title = packages_heading(folders, is_rest=is_rest)
         head = "\n".join(line.plain for line in page.wrap(Text(title), 4))
         blocks += [page.title(head), text]
-    cells = [(*row[:-1], row[-1].partition(": ")[0]) for row in map(_table_row, packages)]
+    cells = [_table_row(package, explains_error=False) for package in packages]
     head, rows = fit_table(table_width, _HEAD, cells)
     blocks += [
         "\n".join([*filter(None, [page.title(head)]), *rows]),
@@ -292,16 +292,17 @@ def _package_state(package: PackageReport) -> str:
     return "to update" if report.dry_run else "updated"
 
 
-def _table_row(package: PackageReport) -> tuple[str, ...]:
+def _table_row(package: PackageReport, *, explains_error: bool = True) -> tuple[str, ...]:
     folder, report, error, _ = package
-    result = (
-        f"error[{error.code}]: {sanitize_lines(error.what).partition(chr(10))[0]}" if error else ""
-    )
+    result = f"error[{error.code}]" if error else ""
+    if error and explains_error:
+        first_line = sanitize_lines(error.what).partition("\n")[0]
+        result += f": {first_line}"
     if report is None:
         return (printable(folder), *[_NONE] * (len(_HEAD) - 2), result)
     if not result:
         is_plain = report.changes or report.standing == UP_TO_DATE
-        result = _package_state(package) if is_plain else report.standing.partition(": ")[0]
+        result = _package_state(package) if is_plain else report.standing
     numbers = (len(report.changes), *(report.counts[kind] for kind in _COUNTED))
     old, new = _old_and_new_refs(report.packages[0]) if report.packages else (_NONE, _NONE)
     cells = (folder, old, new, *(str(number or _NONE) for number in numbers), result)

@@ -96,9 +96,11 @@ def review_lines(report: Report, folder: str = "") -> Iterator[str]:
 
     folder: that of the package, in a report on several.
     """
-    in_headings = {f"{p.from_ref} → {p.to_ref}" for p in report.packages}
+    in_headings = {(p.from_ref, p.to_ref) for p in report.packages}
     for reason in decide_verdict(report).reasons if has_verdict(report) else ():
-        is_unseen_step = reason.name in _ABOUT_VERSIONS and reason.message not in in_headings
+        step = reason.step
+        is_in_heading = step and (step.old, step.new) in in_headings and not reason.is_uncertain
+        is_unseen_step = reason.name in _ABOUT_VERSIONS and not is_in_heading
         if reason.name in _ONLY_IN_VERDICT or is_unseen_step:
             placed = reason._replace(package="/".join(filter(None, (folder, reason.package))))
             yield f"{reason.name.replace('-', ' ')}: {placed.text}"

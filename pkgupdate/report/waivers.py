@@ -12,7 +12,6 @@ from typing import Final, NamedTuple
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.protection_targets import protection_target
-from pkgupdate.report.reason_words import warning_check
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.secrets.printable import redact
@@ -70,7 +69,7 @@ def find_waivers(report: Report) -> Waivers:
     for reason in decide_verdict(report).reasons:
         if reason.name in _FOR_WHOLE_PACKAGE:
             # One such reason yields the entries of all its like, which is slow to repeat.
-            about = reason.name, reason.package, warning_check(reason)
+            about = reason.name, reason.package, reason.check
             if about in answered:
                 continue
             answered.add(about)
@@ -97,9 +96,8 @@ def _policy_entries(reason: Reason, report: Report) -> list[PolicyEntry]:
     A collision is the exception: its entry keeps the local value, whichever side has won now.
     """
     if reason.name == ReasonName.WARNING:
-        check = warning_check(reason)
         own = (w for w in report.warnings if report.package_of(w.file) == reason.package)
-        return [_ignoring(check, w.resource or w.file) for w in own if w.check == check]
+        return [_ignoring(w.check, w.resource or w.file) for w in own if w.check == reason.check]
     if reason.name == ReasonName.COLLISION:
         collided = (item.decision for item in report.items_of_kind(Kind.COLLISION))
         targets = (

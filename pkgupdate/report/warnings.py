@@ -29,10 +29,12 @@ def files_by_text(warnings: Iterable[MergeWarning]) -> dict[str, list[str]]:
     return files
 
 
-def warning_json(warning: MergeWarning) -> dict[str, str]:
-    """Return the JSON form of a warning."""
+def warning_json(warning: MergeWarning, *, is_stored: bool = False) -> dict[str, str]:
+    """Return the JSON form of a warning. is_stored: add what only `read_warning` needs."""
     data = warning._asdict() | {"path": path_text(warning.path)}
     del data["is_fatal"]
+    if not (is_stored and warning.brief):
+        del data["brief"]
     return data
 
 
@@ -42,4 +44,6 @@ def read_warning(data: Mapping[str, Any]) -> MergeWarning:
         str(data[key]) for key in ("check", "file", "resource", "path", "message", "hint")
     )
     segments = tuple(s for s in parse_pattern(path) if not isinstance(s, Wildcard))
-    return MergeWarning(check, file, resource, segments, message, hint)
+    return MergeWarning(
+        check, file, resource, segments, message, hint, brief=str(data.get("brief", ""))
+    )

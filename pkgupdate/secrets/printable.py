@@ -15,6 +15,7 @@ from pkgupdate.util.lines import plain_lines
 
 # Patterns are compiled at first use: most runs need none of them.
 
+REDACTED = "***"
 _INVISIBLE = "[\u034f\u115f\u1160\u17b4\u17b5\u180b-\u180f\u2800\u3164\uffa0\U000e0100-\U000e01ef]"
 """Invisible characters that Python considers printable."""
 
@@ -53,11 +54,11 @@ def redact(
     mark: returns the placeholder for a credential.
     """
     for secret in sorted(_with_url_decoded(secrets), key=len, reverse=True):
-        text = text.replace(secret, "***")
+        text = text.replace(secret, REDACTED)
     pieces, position = list[str](), 0
     for start, end, is_userinfo in find_credentials(text):
         label = mark(text[start:end])
-        pieces += (text[position:start], label or ("" if is_userinfo else "***"))
+        pieces += (text[position:start], label or ("" if is_userinfo else REDACTED))
         position = end + (is_userinfo and not label)  # without a label, the `@` goes too
     return "".join([*pieces, text[position:]]) if pieces else text
 
@@ -91,7 +92,7 @@ def sanitize_program_output(
         spans = [
             (start, end) for start, end in spans if not re.fullmatch(_OBJECT_ID, text[start:end])
         ]
-    return replace_spans(text, spans, lambda _: "***")
+    return replace_spans(text, spans, lambda _: REDACTED)
 
 
 def replace_spans(text: str, spans: Iterable[tuple[int, int]], label: Callable[[str], str]) -> str:

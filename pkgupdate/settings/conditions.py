@@ -18,6 +18,7 @@ from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Then
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy_rules import Asked, ConditionFailed, PolicyRule
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.table import did_you_mean
 from pkgupdate.util.regex import regex
@@ -167,7 +168,7 @@ def _bad_condition_error(text: str, where: Location | None, why: str, hint: str)
 def _condition_variables(asked: Asked) -> dict[str, Any]:
     """Return the values of the variables in `NAMES`."""
     origin = asked.origin or _NO_ORIGIN
-    *group, kind, namespace, name = _split_identity(asked.place.resource)
+    *group, kind, namespace, name = parse_resource_id(asked.place.resource)
     original, upstream, local = (
         None if isinstance(value, Missing) else to_plain(value) for value in asked.values
     )
@@ -189,11 +190,3 @@ def _condition_variables(asked: Asked) -> dict[str, Any]:
         "commit.subject": origin.subject,
         "ref": origin.ref,
     }
-
-
-def _split_identity(resource: str) -> tuple[str, str, str, str]:
-    """Split into group, kind, namespace and name. Unlike a kind, a group starts in lower case."""
-    parts = resource.split("/")
-    group = parts.pop(0) if len(parts) > 1 and parts[0][:1].islower() else ""
-    kind, *rest = parts
-    return group, kind, rest[0] if len(rest) > 1 else "", rest[-1] if rest else ""

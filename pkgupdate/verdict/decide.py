@@ -19,11 +19,14 @@ from pkgupdate.verdict.versions import (
     VersionStep,
     describe_major_step,
     describe_minor_step,
+    is_comparable_step,
     is_minor_step,
+    version_of,
 )
 
 CLEAN: Final = "clean"
 REVIEW: Final = "review"
+_JSON_FIELDS: Final = ("name", "message", "package", "file", "resource")
 _UNVERIFIED_BUILDS: Final = ("skipped", "broken")
 _ONLY_IF_STRICT: Final = (
     ReasonName.MINOR_VERSION,
@@ -38,6 +41,9 @@ class Reason(NamedTuple):
     package: the directory of the package; empty for the root of the report.
     file, resource: as in a warning; empty if the reason is about the whole package.
     cause: what was `not-checked`. build: for the cause `build`, its path.
+    brief: as in a warning. check: for the reason `warning`, the name of its check.
+    step: for a reason about a version's number, the step.
+    is_uncertain: the versions of that step cannot be compared, so it may be a smaller one.
     """
 
     name: str
@@ -47,11 +53,15 @@ class Reason(NamedTuple):
     resource: str = ""
     cause: str = ""
     build: str = ""
+    brief: str = ""
+    check: str = ""
+    step: VersionStep | None = None
+    is_uncertain: bool = False
 
     def to_json(self) -> dict[str, str]:
         """Return the reason as plain data, with `cause` and `build` only if it has them."""
-        optional = ("cause", "build")
-        return {key: value for key, value in self._asdict().items() if value or key not in optional}
+        data = {key: getattr(self, key) for key in _JSON_FIELDS}
+        return data | {key: getattr(self, key) for key in ("cause", "build") if getattr(self, key)}
 
     @property
     def text(self) -> str:
@@ -147,20 +157,19 @@ def _warning_reasons(record: UpdateRecord) -> Iterator[Reason]:
     warnings = Counter((record.package_of(w.file), w.check) for w in record.warnings)
     for (package, check), number in warnings.items():
         message = f"{check} ({number})" if number > 1 else check
-        yield Reason(ReasonName.WARNING.value, message, package)
+        yield Reason(ReasonName.WARNING.value, message, package, check=check)
 
 
 def _finding_reasons(record: UpdateRecord) -> Iterator[Reason]:
     for finding in record.review_reasons:
-        package = record.package_of(finding.file)
-        yield Reason(finding.check, finding.message, package, finding.file, finding.resource)
+        place = record.package_of(finding.file), finding.file, finding.resource
+        yield Reason(finding.check, finding.message, *place, brief=finding.brief)
 
 
 def _note_reasons(record: UpdateRecord) -> Iterator[Reason]:
     for note in record.notes:
         if name := note.name.reason:
-            message = str(note).removeprefix(f"{note.package}: ")
-            yield Reason(name.value, message, note.package, cause=note.name.cause)
+            yield Reason(name.value, note.message, note.package, cause=note.name.cause)
 
 
 def _build_reasons(record: UpdateRecord) -> Iterator[Reason]:
@@ -170,7 +179,7 @@ def _build_reasons(record: UpdateRecord) -> Iterator[Reason]:
         is_silent_failure = build.status == "failed" and not warns_of_failure
         if build.status in _UNVERIFIED_BUILDS or is_silent_failure:
             name, message = ReasonName.NOT_CHECKED.value, f"build {build.report_line}"
-            yield Reason(name, message, cause=BUILD_CAUSE, build=build.path)
+            yield Reason(name, message, cause=BUILD_CAUSE, build=build.path, brief=build.result)
 
 
 def _tool_file_reasons(record: UpdateRecord) -> Iterator[Reason]:
@@ -195,7 +204,10 @@ def _version_reasons(record: UpdateRecord, rules: VerdictRules) -> Iterator[Reas
 def _number_reasons(step: VersionStep, effect: str) -> Iterator[Reason]:
     if effect == Effect.NONE or (effect == Effect.IMAGE_PATCHES and is_minor_step(step)):
         return
+    about_step = Reason("", "", step.package, step=step)
     if message := describe_major_step(step):
-        yield Reason(ReasonName.MAJOR_VERSION.value, message, step.package)
+        major = about_step._replace(name=ReasonName.MAJOR_VERSION.value, message=message)
+        yield major._replace(is_uncertain=version_of(step.old) is None)
     if message := describe_minor_step(step):
-        yield Reason(ReasonName.MINOR_VERSION.value, message, step.package)
+        minor = about_step._replace(name=ReasonName.MINOR_VERSION.value, message=message)
+        yield minor._replace(is_uncertain=not is_comparable_step(step))

@@ -113,25 +113,36 @@ class NamedNote(str):
     """The text of a note, with its row in the table. The API has always offered notes as strings.
 
     package: the directory of the subpackage that it is about.
+    images: the images that it lists.
     """
 
     name: Note
     package: str
+    images: tuple[str, ...]
 
-    def __new__(cls, name: Note, text: str, package: str = "") -> NamedNote:
+    def __new__(
+        cls, name: Note, text: str, package: str = "", images: tuple[str, ...] = ()
+    ) -> NamedNote:
         """Name a text."""
         note = super().__new__(cls, text)
-        note.name, note.package = name, package
+        note.name, note.package, note.images = name, package, images
         return note
 
-    def __reduce__(self) -> tuple[type[NamedNote], tuple[Note, str, str]]:
+    def __reduce__(self) -> tuple[type[NamedNote], tuple[Note, str, str, tuple[str, ...]]]:
         # Workers send their plans and reports as pickles.
-        return NamedNote, (self.name, str(self), self.package)
+        return NamedNote, (self.name, str(self), self.package, self.images)
+
+    @property
+    def message(self) -> str:
+        """The text without the directory that `in_package` puts before it."""
+        return str(self).removeprefix(f"{self.package}: ")
 
     def with_text(self, text: str) -> NamedNote:
         """Return the same note in other words."""
-        return NamedNote(self.name, text, self.package)
+        return NamedNote(self.name, text, self.package, self.images)
 
     def in_package(self, directory: str) -> NamedNote:
         """Return the note about a subpackage, whose directory then starts the text."""
-        return NamedNote(self.name, f"{directory}: {self}", directory) if directory else self
+        if not directory:
+            return self
+        return NamedNote(self.name, f"{directory}: {self}", directory, self.images)

@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from enum import StrEnum
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from pkgupdate.upstream.refs import SHORT_ID_LENGTH, TAGS, is_commit_id, is_short_id
 from pkgupdate.upstream.versions import Version, parse_version
-
-MAY_BE_MAJOR: Final = "may be a major version"
 
 
 class Effect(StrEnum):
@@ -67,7 +65,7 @@ def describe_major_step(step: VersionStep) -> str:
         return ""
     if old is None:
         place = "a commit" if is_short_id(step.old) or is_commit_id(step.old) else step.old
-        message = f"{step.new} {MAY_BE_MAJOR}, since the package was at {place}"
+        message = f"{step.new} may be a major version, since the package was at {place}"
         return "" if new.is_date else message
     if old.numbers[0] == new.numbers[0] or (old.is_date and new.is_date):
         return ""
@@ -81,6 +79,12 @@ def describe_minor_step(step: VersionStep) -> str:
         return f"{_short(step.old)} and {_short(step.new)} cannot be compared as versions"
     is_patch = old.numbers[:2] == new.numbers[:2] and not any(map(_precedes_minor, (old, new)))
     return "" if is_patch or old.tag == new.tag else f"{step.old} → {step.new}"
+
+
+def is_comparable_step(step: VersionStep) -> bool:
+    """Return whether both ends of a step are versions of one series."""
+    old, new = version_of(step.old), version_of(step.new)
+    return bool(old and new and _are_comparable(old, new))
 
 
 def is_minor_step(step: VersionStep) -> bool:

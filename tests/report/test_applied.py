@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable
+from dataclasses import replace
 
 import pytest
 
@@ -15,6 +16,7 @@ from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report, make_report, net_effect_of_steps
 from pkgupdate.report.text import render_text
+from tests.package.support import merge
 
 CONTAINER = "spec.template.spec.containers[name={}]"
 
@@ -189,15 +191,25 @@ def test_changes_are_ordered_by_importance(form: Callable[..., str], number: int
 
 
 def test_long_report_keeps_runtime_settings_and_removed_fields() -> None:
-    crd = "apiextensions.k8s.io/CustomResourceDefinition/{}.example.com"
+    def crd(name, *fields):
+        properties = "".join(f"          {field}:\n            type: string\n" for field in fields)
+        return (
+            "---\napiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\n"
+            f"metadata:\n  name: {name}.example.com\nspec:\n  versions:\n  - name: v1\n"
+            f"    schema:\n      openAPIV3Schema:\n        properties:\n{properties}"
+        )
+
+    crds = updated(
+        crd("shops", "a", "proxy") + crd("carts", "a"),
+        crd("shops", "a") + crd("carts", "a", "size"),
+    )
     found = [
         *filler(300),
-        whole(crd.format("shops"), 1, 2, "1 field removed: proxy; +1 -9 lines"),
-        whole(crd.format("carts"), 1, 2, "1 new field: size; +9 -1 lines"),
         decision(f"{CONTAINER.format('a')}.args[0]", "--port=1", "--port=2", "apps/Deployment/a"),
         decision("spec.probe", "x", MISSING, "v1/Pod/b"),
     ]
-    text = render_text(make_report("update", found, []))
+    report = make_report("update", found, [])
+    text = render_text(replace(report, items=(*report.items, *crds.items)))
     assert "removed: proxy" in text and "--port=2" in text and "- probe x" in text
     assert "size" not in text
     assert "Remaining changes (261): -v lists them" in text
@@ -221,8 +233,10 @@ def test_one_resource_cannot_crowd_out_the_others() -> None:
 
 
 def test_files_with_equal_line_counts_are_not_grouped() -> None:
-    files = [whole("", 1, 2, "+1 -0 lines")._replace(file=f"{n}.tpl") for n in range(4)]
-    assert render_text(make_report("update", files, [])).count(".tpl  ~ +1 -0 lines") == 4
+    old, new = ({f"{n}.tpl": text for n in range(4)} for text in ("a\n", "a\nb\n"))
+    merged = merge(old, new, old)
+    report = make_report("update", merged.decisions, merged.changes)
+    assert render_text(report).count(".tpl  ~ +1 -0 lines") == 4
 
 
 def test_markdown_lists_fewer_changes_to_fit_a_pull_request() -> None:

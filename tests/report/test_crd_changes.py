@@ -2,7 +2,11 @@
 
 import pytest
 
-from pkgupdate.report.crd_changes import describe_crd_change
+from pkgupdate.report.crd_changes import summarize_crd_change
+
+
+def describe_crd_change(old, new):
+    return summarize_crd_change(old, new).text
 
 
 def crd(stored):

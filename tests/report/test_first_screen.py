@@ -340,6 +340,7 @@ def test_builds_that_fail_for_one_cause_share_a_sentence():
             resource="",
             path=(),
             message=f"the build of {name} now fails: no such file",
+            brief="the build now fails: no such file",
         )
         for name in ("prod", "test")
     ]

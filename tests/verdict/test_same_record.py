@@ -26,6 +26,7 @@ from tests.support.forks import POLICY, config_map
 
 PRESENTATION = {
     *("command", "next_steps", "dry_run", "changelog", "standing", "steps", "versions"),
+    "way_on",
     *("items", "totals"),  # compared as decisions
     *("verdict_rules", "stored_verdict"),  # compared as the verdict
 }
@@ -130,7 +131,7 @@ def comparable_decision(item):
     decision = item.decision._replace(origin=None)
     if decision.is_whole:  # a walk does not add up the changed lines of its steps
         decision = decision._replace(note="")
-    return json.dumps([decision_json(item._replace(decision=decision)), item.grant])
+    return json.dumps([decision_json(item._replace(decision=decision)), item.grant, item.summary])
 
 
 def comparable(report):

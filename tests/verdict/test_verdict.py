@@ -6,11 +6,13 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.builds.outcome import Build
+from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.report.reason_words import plain_words
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
-from pkgupdate.verdict.decide import Reason
-from pkgupdate.verdict.versions import VersionStep, describe_major_step
+from pkgupdate.verdict.decide import decide
+from pkgupdate.verdict.rules import VerdictRules
+from pkgupdate.verdict.versions import VersionStep
 from tests.support.command_fixtures import isolated_home, run  # noqa: F401
 from tests.support.forks import POLICY, Fork, config_map
 
@@ -249,5 +251,5 @@ def test_prefer_newer_needs_a_review_only_if_it_undoes_a_step_back(fork, local, 
     [("7ebd2294" * 5, "a step that may be a major release"), ("v0.26.5", "a major release")],
 )
 def test_only_a_known_step_is_called_a_major_release(old, words):
-    message = describe_major_step(VersionStep("", old, "v1.0.0"))
-    assert plain_words((Reason("major-version", message),)) == words
+    record = UpdateRecord(subpackage_steps=(VersionStep("", old, "v1.0.0"),))
+    assert plain_words(decide(record, {}, VerdictRules()).reasons) == words

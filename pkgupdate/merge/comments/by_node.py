@@ -274,13 +274,22 @@ def lost_upstream_comments_note(sides: SlotSides) -> str:
     return f"upstream's comments were not applied: {_abbreviate_comments(new)}" if new else ""
 
 
+_WITH_IT = " with it"
+
+
 def removed_comments_note(comments: Counter[str]) -> str:
     """Format a note that lists deleted local comments."""
     count = comments.total()
     if not count:
         return ""
     what = "a local comment is removed" if count == 1 else f"{count} local comments are removed"
-    return f"{what} with it: {_abbreviate_comments(comments)}"
+    return f"{what}{_WITH_IT}: {_abbreviate_comments(comments)}"
+
+
+def without_quoted_comments(note: str) -> str:
+    """End a note before the comments that `removed_comments_note` quotes in it."""
+    start, is_quoting, _ = note.partition(f"{_WITH_IT}: ")
+    return start + _WITH_IT if is_quoting else note
 
 
 def _abbreviate_comments(comments: Counter[str]) -> str:

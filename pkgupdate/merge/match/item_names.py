@@ -119,6 +119,11 @@ def item_names(items: Sequence[Value]) -> list[str]:
     return names
 
 
+def label_of_item(name: str) -> str:
+    """Return a name from `item_names` without its number. A label is one word."""
+    return name.partition(" ")[0]
+
+
 def item_keys(items: Sequence[Value]) -> list[Keyed | None]:
     """Return each item's first unique scalar label, which a policy can use instead of an index."""
     labels = [*map(_label_fields, items)]

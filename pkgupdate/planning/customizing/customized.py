@@ -215,8 +215,9 @@ def _departures(sides: CustomizedSides) -> dict[str, str]:
 
 def mirror_notes(images: set[str]) -> list[NamedNote]:
     """Return the note that lists the images which a mirror has to serve from now on."""
-    text = f"new to the mirror: {', '.join(sorted(images))}"
-    return [NamedNote(Note.IMAGES_TO_MIRROR, text)] if images else []
+    listed = tuple(sorted(images))
+    text = f"new to the mirror: {', '.join(listed)}"
+    return [NamedNote(Note.IMAGES_TO_MIRROR, text, images=listed)] if images else []
 
 
 def stale_namespace_warnings(

@@ -6,13 +6,14 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
+from pkgupdate import profiles
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.record import Caution
 from pkgupdate.references.image_ref import parse_image
 from pkgupdate.report.brief import CHANGED, change_sign, kind_and_name, short_name
 from pkgupdate.report.image_inventory import images_behind_release
-from pkgupdate.report.images import abbreviate_digests, image_spans
+from pkgupdate.report.images import abbreviate_digests
 from pkgupdate.report.markup import escape, escape_prose, inline_code
 from pkgupdate.report.message import path_text
 from pkgupdate.report.reason_words import PLAIN_WORDS
@@ -22,7 +23,6 @@ from pkgupdate.report.sections.upstream_notes import breaking_items, guide_items
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
 from pkgupdate.report.warnings import group_warnings
 from pkgupdate.util.listing import abbreviate_names
-from pkgupdate.util.regex import regex
 from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.reasons import ReasonName
@@ -48,10 +48,6 @@ _NOTES_TO_ACT_ON: Final = (
     Note.VALUES_WITHOUT_EFFECT,
 )
 """The notes that are no reason for a review, but that should not stay in a fold."""
-_OWN_SUBJECT: Final = regex(r" for ServiceAccount/[^\s;,)]+(?=[;)])")
-"""Who gains a privilege. A ServiceAccount is the usual answer, and the last fold has it."""
-_BUILD_NAME: Final = regex(r"^the build of \S+ (?=now fails)")
-"""The place names the kustomization. Without the name, builds with one cause share a sentence."""
 _READ_NOTES: Final = "Read upstream's release notes: a major release may need a migration."
 
 
@@ -94,19 +90,17 @@ def reason_actions(reasons: Iterable[Reason]) -> list[str]:
     for reason in reasons:
         if reason.name not in _SHOWN_ELSEWHERE:
             place = _place(reason.resource, reason.file)
-            message = _OWN_SUBJECT.sub("", reason.message)
             if reason.build:  # so that builds with the same result share a sentence
                 place = f"The build of {inline_code(reason.build)}"
-                message = message.removeprefix(f"build {reason.build}: ")
             where = ": ".join(filter(None, (escape(reason.package), place)))
-            by_name[reason.name].append((where, message))
+            by_name[reason.name].append((where, reason.brief or reason.message))
     return [f"- {_request(name)} {_join_findings(findings)}" for name, findings in by_name.items()]
 
 
 def _mirror_sentence(report: Report) -> Iterator[str]:
     """Name the registry: it may be a public one that upstream pushes to, and then all is well."""
     notes = [note for note in report.notes if note.name is Note.IMAGES_TO_MIRROR]
-    images = (parse_image(note[start:end]) for note in notes for start, end in image_spans(note))
+    images = (parse_image(image) for note in notes for image in note.images)
     registries = dict.fromkeys(image.name.partition("/")[0] for image in images if image)
     if notes:
         named = abbreviate_names(list(map(inline_code, registries)), most=_MAX_PLACES)
@@ -156,13 +150,18 @@ def _without_listed_resources(reasons: Iterable[Reason], report: Report) -> Iter
     for reason in reasons:
         kind, _, name = kind_and_name(reason.resource)
         # A network policy can block traffic, so a line under "Added" is not enough.
-        has_line = reason.resource in listed and not kind.endswith("NetworkPolicy")
+        has_line = reason.resource in listed and kind not in _network_policy_kinds()
         if not (reason.resource and (has_line or (kind, name) in deleted)):
             yield reason
 
 
+def _network_policy_kinds() -> list[str]:
+    rows = profiles.rows("verdict", "structural_addition")
+    return [kind for row in rows if row["is"] == "network policy" for kind in row["kinds"]]
+
+
 def _with_path(warning: MergeWarning) -> str:
-    message = _BUILD_NAME.sub("the build ", warning.message)
+    message = warning.brief or warning.message
     return f"`{path_text(warning.path)}`: {message}" if warning.path else message
 
 

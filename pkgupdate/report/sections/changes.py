@@ -12,6 +12,7 @@ from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.references.importance import important_first
 from pkgupdate.report.applied import with_common_names
 from pkgupdate.report.brief import kind_and_name, short_field_name, short_name
+from pkgupdate.report.content_summary import CrdAspect
 from pkgupdate.report.display import count
 from pkgupdate.report.effects import Entry, Topic, has_profile_field, is_crd
 from pkgupdate.report.image_steps import group_image_steps, image_step
@@ -39,6 +40,7 @@ class _Detail(NamedTuple):
 _DETAILS: Final = (_Detail(4, 6), _Detail(3, 4), _Detail(2, 3), _Detail(1, 3))
 """The first of these that fits is used."""
 _LESSER: Final = (Topic.MOVED, Topic.RULES, Topic.OTHER)
+_LESSER_ASPECTS: Final = {CrdAspect.NARROWED_FIELDS.value, CrdAspect.BREAKING_SETTING.value}
 _LESSER_DETAIL: Final = _Detail(2, 3)
 _MIN_WORDS: Final = 80
 """The room that the section has even after many actions."""
@@ -105,9 +107,8 @@ def _name_phrase(name: str) -> Phrase:
 
 def _rank(entry: Entry) -> tuple[bool, ...]:
     """Put what a CRD loses, ports and what a process reads first, and additions last."""
-    only_narrows = entry.topic is Topic.SCHEMAS and not any(
-        word in entry.change.what for word in ("removed", "version")
-    )
+    aspects = {change.aspect for change in entry.change.crd_changes if change.is_notable}
+    only_narrows = entry.topic is Topic.SCHEMAS and aspects <= _LESSER_ASPECTS
     is_runtime = has_profile_field("runtime", entry.decision)
     is_port = "ports" in entry.decision.path
     return only_narrows, not is_port, not is_runtime, not entry.change.old
@@ -156,7 +157,7 @@ def _place(decision: Decision) -> str:
 
 def _routine_sentences(entries: Sequence[Entry], report: Report) -> Iterator[str]:
     crds = [entry.described() for entry in entries if is_crd(entry.decision)]
-    if grown := {_name(entry) for entry in crds if "new field" in entry.change.what}:
+    if grown := {_name(entry) for entry in crds if _gains_fields(entry)}:
         yield f"{count(len(grown), 'CRD gains', 'CRDs gain')} fields."
     others = [entry for entry in entries if _name(entry) not in grown]
     if not others:
@@ -165,6 +166,10 @@ def _routine_sentences(entries: Sequence[Entry], report: Report) -> Iterator[str
     listed = escape(abbreviate_names(categories, most=_MAX_CATEGORIES))
     subject = "All changes are" if len(others) == report.counts[Kind.APPLIED] else "The rest is"
     yield f"{subject} routine: {listed} in {count(len(set(map(_name, others))), 'resource')}."
+
+
+def _gains_fields(entry: Entry) -> bool:
+    return any(change.aspect == CrdAspect.NEW_FIELDS for change in entry.change.crd_changes)
 
 
 def _kept_sentence(report: Report) -> Iterator[str]:

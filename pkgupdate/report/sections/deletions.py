@@ -7,9 +7,9 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from pkgupdate import profiles
+from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.planning.record import Caution, ClusterObject
 from pkgupdate.references.importance import importance_rank
-from pkgupdate.report.brief import DEFINITION
 from pkgupdate.report.deletions import CUSTOM_RISK, EXPLANATION, KUSTOMIZED_ADVICE, deletion_steps
 from pkgupdate.report.display import count
 from pkgupdate.report.markup import escape, fold, inline_code, omitted_count_line
@@ -90,4 +90,4 @@ def _name_object(old: ClusterObject, added: Sequence[ClusterObject]) -> str:
 
 
 def _short_kind(old: ClusterObject) -> str:
-    return "CRD" if old.kind == DEFINITION else old.kind
+    return "CRD" if old.kind == CRD_KIND else old.kind

@@ -8,23 +8,27 @@ from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Decision, Subject
+from pkgupdate.references.rbac import format_rule_items
 from pkgupdate.report.alerts import rule_changes
-from pkgupdate.report.brief import ADDED, CHANGED, DELETED, Change, differs_only_in_comments
-from pkgupdate.report.display import cut_around_difference, is_line_count
+from pkgupdate.report.brief import (
+    ADDED,
+    CHANGED,
+    DELETED,
+    Change,
+    argument_list_name,
+    differs_only_in_comments,
+    variable_name,
+)
+from pkgupdate.report.display import count, cut_around_difference
 from pkgupdate.report.effects import Entry, Topic, is_crd
 from pkgupdate.report.markup import escape, inline_code
-from pkgupdate.report.message import COMMENTS, notable_crd_changes
+from pkgupdate.report.message import COMMENTS
 from pkgupdate.secrets.printable import printable
-from pkgupdate.util.regex import regex
 
 _VALUES_WIDTH: Final = 80
 """The character budget for the two values of a change."""
 _MAX_NAMES: Final = 3
 _SIGNS: Final = {ADDED: "+ ", DELETED: "\N{MINUS SIGN} ", CHANGED: ""}
-_ARGUMENT: Final = regex(r"(?P<list>(?:.* )?(?:args|command))(?:\[\d+\])?")
-_VARIABLE: Final = regex(r"(?:.* )?env (?P<name>\S+)")
-_GRANT: Final = regex(r"allow (?P<verbs>.+?) on (?P<targets>.+?)(?: \((?P<groups>[^()]*)\))?")
-"""See `format_rbac_rule`."""
 _READ_VERBS: Final = frozenset(("get", "list", "watch"))
 _WRITE_VERBS: Final = frozenset(("create", "update", "patch", "delete"))
 
@@ -48,30 +52,29 @@ def join_phrases(phrases: Sequence[Phrase], most: int, separator: str = ", ") ->
 def resource_phrases(entries: Sequence[Entry]) -> Iterator[Phrase]:
     """Yield the phrases for the changes of one topic in one resource."""
     yield from _grant_phrases(entry.change for entry in entries)
-    for topic, _, change, decision in entries:
-        if topic is Topic.SCHEMAS and (parts := notable_crd_changes(change.what)):
-            yield from (Phrase("", _counted_names(part)) for part in parts)
+    for topic, _, change, decision, _ in entries:
+        if notable := [part for part in change.crd_changes if part.is_notable]:
+            yield from (Phrase("", _with_first_names(p.headline, p.names)) for p in notable)
         elif change.lines:
             yield from map(_line_phrase, change.lines)
         elif decision.function and isinstance(decision.result, dict) and "exec" in decision.result:
             yield Phrase(_SIGNS[change.sign], f"{inline_code(change.what)} (an `exec` step)")
         elif decision.is_whole:
-            words = "its content changes" if is_line_count(change.what) else escape(change.what)
+            words = "its content changes" if change.is_counted else escape(change.what)
             yield Phrase("", words)
         elif topic is Topic.EXPOSURE and (label := _tls_label(decision)):
             port = f"{inline_code(change.what)} (**TLS**, judging by {inline_code(label)})"
             yield Phrase(_SIGNS[change.sign], port)
-        elif not _GRANT.fullmatch(change.what):
-            yield _field_phrase(change, topic)
+        elif not change.grant:
+            yield _field_phrase(change, topic, decision)
 
 
 def rule_phrases(entries: Sequence[Entry]) -> list[Phrase]:
     """Return the phrases for all changes to Prometheus rules."""
-    changes = rule_changes(entry.decision for entry in entries)
-    phrases = [
-        Phrase(_SIGNS[c.sign] or "edits to ", _counted_names(c.what.partition(", including")[0]))
-        for c in changes
-    ]
+    phrases = []
+    for sign, number, noun, names in rule_changes(entry.decision for entry in entries):
+        text = _with_first_names(count(number, noun), names if len(names) == number else ())
+        phrases.append(Phrase(_SIGNS[sign] or "edits to ", text))
     return phrases or [Phrase("", "edited")]
 
 
@@ -104,15 +107,18 @@ def _tls_label(decision: Decision) -> str:
 def _grant_phrases(changes: Iterable[Change]) -> list[Phrase]:
     """Word the verbs that are added and removed for each target. New write access comes first."""
     verbs: dict[tuple[str, str], dict[str, None]] = defaultdict(dict)
+    sensitive = set()
     for (sign, resource, groups), net in _net_grants(changes).items():
         # A bare `*` would read as everything in the cluster.
         is_limited = resource == "*" and groups not in ("", "*")
-        verbs[sign, f"* ({groups})" if is_limited else resource] |= dict.fromkeys(net)
+        target = f"* ({groups})" if is_limited else resource
+        verbs[sign, target] |= dict.fromkeys(net)
+        if resource in ("*", "secrets"):
+            sensitive.add(target)
 
     def rank(key: tuple[str, str]) -> tuple[bool, bool, bool]:
         sign, target = key
-        is_sensitive = target.partition(" (")[0] in ("*", "secrets")
-        return sign != ADDED, not is_sensitive, verbs[key].keys() <= _READ_VERBS
+        return sign != ADDED, target not in sensitive, verbs[key].keys() <= _READ_VERBS
 
     def head(sign: str, target: str) -> str:
         start = "narrowed to " if sign == CHANGED else _SIGNS[sign]
@@ -128,9 +134,11 @@ def _net_grants(changes: Iterable[Change]) -> dict[tuple[str, str, str], list[st
     """
     verbs: dict[tuple[str, str], dict[str, list[str]]] = defaultdict(lambda: defaultdict(list))
     for change in changes:
-        if grant := _GRANT.fullmatch(change.what):
-            for resource in grant["targets"].split(", "):
-                verbs[resource, grant["groups"] or ""][change.sign] += grant["verbs"].split(", ")
+        if grant := change.grant:
+            groups, names = map(format_rule_items, (grant.groups, grant.names))
+            for resource in grant.resources or grant.urls:
+                named = f"{resource} named {names}" if names else resource
+                verbs[named, groups][change.sign] += grant.verbs
     net = {}
     for target, by_sign in verbs.items():
         added, removed = by_sign[ADDED], by_sign[DELETED]
@@ -152,13 +160,12 @@ def _name_verbs(verbs: Sequence[str]) -> str:
     return escape("/".join(verbs))
 
 
-def _counted_names(part: str) -> str:
-    """Shorten ``9 fields removed: a, b, …`` to its first names."""
-    head, colon, names = part.partition(": ")
-    distinct = dict.fromkeys(name.rpartition(" × ")[2] for name in names.split(", "))
-    listed = ", ".join(map(inline_code, list(distinct)[:_MAX_NAMES]))
+def _with_first_names(headline: str, names: Iterable[str]) -> str:
+    """``9 fields removed (a, b, c, …)``."""
+    distinct = list(dict.fromkeys(names))
+    listed = ", ".join(map(inline_code, distinct[:_MAX_NAMES]))
     rest = ", …" if len(distinct) > _MAX_NAMES else ""
-    return f"{escape(head)} ({listed}{rest})" if colon else escape(part)
+    return f"{escape(headline)} ({listed}{rest})" if distinct else escape(headline)
 
 
 def _line_phrase(change: Change) -> Phrase:
@@ -176,20 +183,20 @@ def _values(change: Change) -> str:
     return " → ".join(inline_code(value) for value in cut if value)
 
 
-def _field_phrase(change: Change, topic: Topic) -> Phrase:
+def _field_phrase(change: Change, topic: Topic, decision: Decision) -> Phrase:
     is_removed_setting = topic is Topic.REMOVED_SETTINGS
     sign = "" if is_removed_setting else _SIGNS[change.sign]
-    if is_line_count(change.new):
+    if change.is_counted:
         return Phrase("", f"{inline_code(change.what)} changes in many lines")
     values = _values(change)
-    if values and (argument := _ARGUMENT.fullmatch(change.what)):
+    if values and (list_name := argument_list_name(decision)):
         is_flag = (change.old or change.new).startswith("--")
-        return Phrase(sign if is_flag else f"{sign}{escape(argument['list'])} ", values)
+        return Phrase(sign if is_flag else f"{sign}{escape(list_name)} ", values)
     # An added map says little once it is cut, so the fold has it.
     if is_removed_setting or (change.sign == ADDED and change.new.startswith("{")):
         values = ""
-    if variable := _VARIABLE.fullmatch(change.what):
-        return Phrase(f"{sign}env ", f"{inline_code(variable['name'])} {values}".rstrip())
+    if variable := variable_name(decision):
+        return Phrase(f"{sign}env ", f"{inline_code(variable)} {values}".rstrip())
     if values:
         return Phrase(sign, f"{escape(change.what)} {values}")
     return Phrase(sign, inline_code(change.what))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
@@ -24,7 +25,6 @@ from pkgupdate.package.checks.privileges.sensitive import Sensitivity, own_names
 from pkgupdate.package.checks.privileges.versions import Gain, Versions
 from pkgupdate.references.index import Manifest
 from pkgupdate.references.rbac import Permission, format_rbac_rule
-from pkgupdate.util.listing import abbreviate_names
 
 _ADMIN_ROLE: Final = "a binding to an admin role"
 _UNKNOWN_ROLE: Final = "a binding to a role that the package does not define"
@@ -103,8 +103,23 @@ class _AccessComparison:
             for gain in self._describe(holder, gained):
                 holders_by_gain[gain][holder.name] = None
         for gain, holders in holders_by_gain.items():
-            names = abbreviate_names(list(filter(None, holders)))
-            yield gain._replace(detail=f"{gain.detail} for {names}") if names else gain
+            yield self._with_holders(gain, tuple(filter(None, holders)))
+
+    def _with_holders(self, gain: Gain, holders: tuple[str, ...]) -> Gain:
+        is_own = self._own_accounts.issuperset(holders)
+        return gain._replace(holders=holders, is_for_own_accounts=is_own)
+
+    @cached_property
+    def _own_accounts(self) -> set[str]:
+        """The accounts that the package's workloads use. A release could declare anybody's."""
+        used = (account for resource in self._versions.new for account in _accounts(resource))
+        # Every pod of a namespace that names no account has the default one.
+        by_name = defaultdict(list)
+        for account in used:
+            if account.name != DEFAULT_ACCOUNT:
+                by_name[account.name].append(account)
+        bound = (subject for binding in self._new.bindings for subject in binding.subjects)
+        return {str(subject) for subject in bound if _has_account(by_name[subject.name], subject)}
 
     def _subjects(self) -> Iterator[_Holder]:
         public = profiles.names("privileges", "everybody")
@@ -254,8 +269,9 @@ class _AccessComparison:
                 continue
             for subject in binding.subjects:
                 if not all(self._was_bound(s, binding) for s in self._earlier_subjects(subject)):
-                    detail = f"{binding.role_name}{_in_scope(binding.scope)} for {subject}"
-                    yield Gain(binding.manifest, _UNKNOWN_ROLE, detail)
+                    detail = f"{binding.role_name}{_in_scope(binding.scope)}"
+                    gain = Gain(binding.manifest, _UNKNOWN_ROLE, detail)
+                    yield self._with_holders(gain, (str(subject),))
 
     def _was_bound(self, subject: Subject, binding: Binding) -> bool:
         role = binding.role_kind, binding.role_name

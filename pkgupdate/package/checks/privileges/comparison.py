@@ -11,10 +11,11 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.privileges.accounts import may_change_access
 from pkgupdate.package.checks.privileges.fields import field_gains
 from pkgupdate.package.checks.privileges.guards import lost_guards
-from pkgupdate.package.checks.privileges.versions import Versions
+from pkgupdate.package.checks.privileges.versions import Gain, Versions
 from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import redact
 from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 
 _MAX_NAMED: Final = 4
@@ -32,21 +33,30 @@ def compare_privileges(
         from pkgupdate.package.checks.privileges.access import access_gains
 
         gains += access_gains(versions)
-    details = defaultdict(list)
+    by_finding = defaultdict(list)
     for gain in gains:
-        details[gain.resource.file, gain.resource.id, gain.what].append(gain.detail)
-    for (file, resource, what), instances in details.items():
-        yield _finding(file, resource, what, instances)
+        by_finding[gain.resource.file, gain.resource.id, gain.what].append(gain)
+    for (file, resource, what), instances in by_finding.items():
+        message = _message(what, map(_with_holders, instances))
+        # The package's own account is the usual answer, so only other holders need a name.
+        details = (g.detail if g.is_for_own_accounts else _with_holders(g) for g in instances)
+        brief = _message(what, details)
+        finding = review_finding(ReasonName.NEW_PRIVILEGES, message, file, resource)
+        yield finding if brief == message else finding._replace(brief=brief)
     yield from _template_privileges(before, after)
 
 
-def _finding(file: str, resource: str, what: str, details: Iterable[str]) -> MergeWarning:
+def _with_holders(gain: Gain) -> str:
+    return f"{gain.detail} for {abbreviate_names(gain.holders)}" if gain.holders else gain.detail
+
+
+def _message(what: str, details: Iterable[str]) -> str:
     unique = list(dict.fromkeys(details))
     # An RBAC rule has commas of its own.
     named = "; ".join(unique[:_MAX_NAMED])
     if len(unique) > _MAX_NAMED:
         named += f"; and {len(unique) - _MAX_NAMED} more"
-    return review_finding(ReasonName.NEW_PRIVILEGES, redact(f"{what} ({named})"), file, resource)
+    return redact(f"{what} ({named})")
 
 
 def _template_privileges(
@@ -68,7 +78,8 @@ def _template_privileges(
             if any(word in line for line in new_lines):
                 words_by_file[document.file].append(word)
     for file, words in words_by_file.items():
-        yield _finding(file, "", "a template with new sensitive lines", words)
+        message = _message("a template with new sensitive lines", words)
+        yield review_finding(ReasonName.NEW_PRIVILEGES, message, file)
 
 
 def _template_lines(document: Manifest) -> list[str]:

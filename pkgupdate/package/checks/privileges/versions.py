@@ -11,11 +11,16 @@ from pkgupdate.references.index import Manifest
 
 
 class Gain(NamedTuple):
-    """Something new that `resource` allows: its class, such as `host access`, and the instance."""
+    """Something new that `resource` allows: its class, such as `host access`, and the instance.
+
+    holders: who gains it. is_for_own_accounts: they are all ServiceAccounts of the package.
+    """
 
     resource: Manifest
     what: str
     detail: str
+    holders: tuple[str, ...] = ()
+    is_for_own_accounts: bool = False
 
 
 class Versions:

@@ -1,0 +1,62 @@
+"""Recover the facts that the plans of earlier releases have only as sentences."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Final
+
+from pkgupdate.package.tree import MemoryTree
+from pkgupdate.references.rbac import PolicyRule
+from pkgupdate.report.report import Item, Report
+from pkgupdate.util.regex import regex
+from pkgupdate.verdict.decide import Reason, UpdateVerdict
+from pkgupdate.verdict.reasons import ReasonName, not_checked
+from pkgupdate.verdict.versions import VersionStep
+
+_GRANT: Final = regex(r"allow (.+?) on (.+?)(?: named (.+?))?(?: \(([^()]*)\))?")
+
+
+def with_recovered_facts(report: Report, data: Mapping[str, Any]) -> Report:
+    """Complete the report that was read from a stored plan."""
+    if "reasons" in data.get("facts", {}):
+        return report
+    items = tuple(map(_with_grant, report.items, data["decisions"]))
+    report = replace(report, items=items)
+    if report.stored_verdict is None:
+        return _with_review_reasons(report)
+    reasons = tuple(map(_with_fields, report.stored_verdict.reasons))
+    return replace(report, stored_verdict=UpdateVerdict(reasons))
+
+
+def _with_grant(item: Item, data: Mapping[str, Any]) -> Item:
+    grant = _GRANT.fullmatch(data.get("grant", ""))
+    if grant is None:
+        return item
+    verbs, targets, names, groups = (tuple(g.split(", ")) if g else () for g in grant.groups())
+    return item._replace(grant=PolicyRule(verbs, targets, (), groups, names))
+
+
+def _with_fields(reason: Reason) -> Reason:
+    if reason.name == ReasonName.WARNING:
+        return reason._replace(check=reason.message.partition(" ")[0])
+    if reason.name in (ReasonName.MAJOR_VERSION, ReasonName.MINOR_VERSION):
+        old, arrow, new = reason.message.partition(" → ")
+        step = VersionStep(reason.package, old, new) if arrow else None
+        return reason._replace(step=step, is_uncertain=not arrow)
+    if reason.build:
+        return reason._replace(brief=reason.message.removeprefix(f"build {reason.build}: "))
+    return reason
+
+
+def _with_review_reasons(report: Report) -> Report:
+    """Find the reasons of a plan without a verdict, which has only a note for skipped builds."""
+    from pkgupdate.package.checks.privileges import privileges_of_changes
+    from pkgupdate.planning.trees import changed_tree
+
+    reasons = privileges_of_changes(
+        report.changes, lambda: changed_tree(MemoryTree({}), report.changes)
+    )
+    if not report.builds:
+        reasons += [not_checked(n) for n in report.notes if n.startswith("builds were skipped: ")]
+    return replace(report, review_reasons=tuple(reasons))
