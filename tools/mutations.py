@@ -48,6 +48,7 @@ SERVERS = "tests/upstream/test_upstream_failures.py tests/upstream/test_upstream
 VERDICT = "tests/verdict/test_guards.py"
 VERSIONS = "tests/planning/test_version_guards.py"
 SETUP = "tests/onboarding/test_kept_jobs.py"
+RECONCILE = "tests/bot/test_reconcile_guards.py"
 BRANCHES = "tests/bot/test_branch_guards.py"
 
 # (file, tests): (old text, new text), …
@@ -274,6 +275,10 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("sorted(union(steps), key", "sorted(last(steps), key"),
     ),
     ("onboarding/jobs.py", SETUP): (("elif around is None and path in existing:", "elif False:"),),
+    ("bot/reconcile.py", RECONCILE): (
+        (" or (is_edited and not present)", ""),
+        (" and before.holds >= target.record.holds", ""),
+    ),
     ("bot/branches.py", BRANCHES): (
         ('f"--force-with-lease={self._ref}:{self.commit}"', '"--force"'),
         (" and self._base != self._name", ""),
