@@ -171,6 +171,7 @@ def test_the_waivers_of_one_reason_can_be_revoked():
         ("v1.9.0", "2026.1.1", True),
         ("2025.12.1", "v1.0.0", True),
         ("main", "v1.0.0", True),
+        ("v1.9.0", "3000", True),  # too short for a commit
         (COMMIT, "v1.0.0", True),
         ("2025.12.1", "2026.1.1", False),
         ("20251231", "20260131", False),
@@ -225,6 +226,11 @@ def test_only_a_later_release_of_the_same_line_is_a_patch_of_an_image(old, new):
 def test_only_a_tag_that_names_one_release_must_not_move():
     exact = ["v1.2.3", "v1.2-rc.1", "20260131"]
     assert list(filter(is_exact_version, [*exact, "v1", "v1.2", "stable", COMMIT])) == exact
+
+
+def test_image_patches_do_not_excuse_a_step_from_a_commit():
+    record = update(package(COMMIT, "v1.0.1"), effect=Effect.IMAGE_PATCHES)
+    assert names(record) == ["major-version"]
 
 
 def test_breaking_notes_count_for_their_own_package():
