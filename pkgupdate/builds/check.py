@@ -9,17 +9,14 @@ from functools import cache, cached_property, partial
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
+from pkgupdate.builds.deployments import Deployments, checked_with_deployers
 from pkgupdate.builds.findings import BuildReport, Findings
+from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.image_pins import unmatched_image_pins
 from pkgupdate.builds.inputs import REMOTE, BuildInputs, find_build_inputs
 from pkgupdate.builds.kustomize import Builder, BuildOutput, BuildSkipped
 from pkgupdate.builds.local_patches import local_patch_targets
 from pkgupdate.builds.outcome import Build
-from pkgupdate.builds.recreation import (
-    Deployments,
-    ignored_annotations,
-    ignored_annotations_in_files,
-)
 from pkgupdate.builds.remote_parts import add_stand_ins
 from pkgupdate.builds.resources import (
     Layers,
@@ -51,27 +48,24 @@ _CRD: Final = "CustomResourceDefinition"
 
 def check_builds(
     update: RepositoryUpdate,
-    folders: Iterable[str],
+    users: Users,
     policy: Policy,
     known: Sequence[MergeWarning],
     *,
     is_enabled: bool,
     builds_all: bool = False,
     is_strict: bool = False,
-    deployments: Deployments = (),
 ) -> BuildReport:
-    """Build the affected kustomizations among `folders`.
+    """Build the affected kustomizations among the package's `users`.
 
     known: the warnings about the package's files. All warnings have paths from the package.
     builds_all: also build the package's kustomizations that the repository does not use.
     is_strict: also find the structural changes, which only a strict verdict needs.
-    deployments: the known deployers, for which another tool's annotations do not count.
     """
-    targets = Targets(update, folders)
+    targets, deployments = Targets(update, users.folders), Deployments(users)
+    known = checked_with_deployers(known, update, deployments, policy)
     findings = Findings(update.package, policy, known)
     findings.add_about_files(_unlisted_new_files(update, targets))
-    if deployments:
-        findings.add_about_files(ignored_annotations_in_files(update, deployments, policy))
     check = _BuildCheck(update, targets, policy, findings, deployments, is_strict=is_strict)
     deployed, unused = targets.select()
     if builds_all:
@@ -270,23 +264,12 @@ class _BuildCheck:
                 warnings += unmatched_image_pins(target, comparison, self._update.is_in_package)
         if comparison.changed_resource_count or self._changed_crds.after:
             base = self._without_local_overlays(target, before)
-            warnings += comparison.resource_warnings(base, self._changed_crds, self._policy)
-            warnings += self._ignored_annotations(target, before, after)
+            deployers = partial(self._deployments.of_build, target.folder)
+            crds = self._changed_crds
+            warnings += comparison.resource_warnings(base, crds, self._policy, deployers)
         self._findings.add_about_build(warnings, target)
         self._findings.add_review_reasons(self._review_reasons(target, comparison), target)
         return comparison.changed_resource_count
-
-    def _ignored_annotations(
-        self, target: Target, before: BuildVersion, after: BuildVersion
-    ) -> Iterator[MergeWarning]:
-        """Only the output shows a change that a kustomization makes, such as a Job's new tag."""
-        own = [(d, inputs) for d, inputs in self._deployments if target.folder in inputs.folders]
-        if not own:
-            return
-        for built, warning in ignored_annotations(before.built, after.built, own, self._policy):
-            source = after.files.find_source_resource(built) or built
-            message = f"{warning.message}, in the build of {target.name}"
-            yield warning._replace(resource=source.id, message=message)
 
     def _review_reasons(
         self, target: Target, comparison: BuildComparison

@@ -15,6 +15,7 @@ from pkgupdate.field_paths import Path
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, rules_enabling_only
+from pkgupdate.package.checks.deployers import Deployers
 from pkgupdate.package.model.excerpts import without_block_schemas
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import FileEntry, FileKind, Tree, blob_id
@@ -153,18 +154,27 @@ class BuildComparison:
                 yield self._make_warning("stale-override", new, (), message)
 
     def resource_warnings(
-        self, base: Iterable[Manifest], crds: ChangedCrds, policy: Policy
+        self,
+        base: Iterable[Manifest],
+        crds: ChangedCrds,
+        policy: Policy,
+        deployers_of_source: Callable[[str], Deployers],
     ) -> Iterator[MergeWarning]:
         """Run the checks of a merge on the built resources.
 
         base: the resources before local overlays change them, which reveals moves and mirrors.
+        deployers_of_source: finds who deploys what this build makes from a file.
         """
         before = _ResourceTree(self.before.with_crds(crds.before))
         after = _ResourceTree(self.after.with_crds(crds.after))
         sides: Sides[Tree] = Sides(_ResourceTree(base), before, before)
         built_by_id = {m.id: (m, side) for side in (self.before, self.after) for m in side.built}
         policy = replace(policy, warning_rules=_RESOURCE_CHECKS)
-        for warning in check_result(sides, after, policy):
+
+        def deployers_of(resource: Manifest) -> Deployers:
+            return deployers_of_source(resource.file.removesuffix(".yaml"))
+
+        for warning in check_result(sides, after, policy, deployers_of=deployers_of):
             warning = warning._replace(
                 file=warning.file.removesuffix(".yaml"),
                 message=f"{warning.message}, in the build of {self.name}",

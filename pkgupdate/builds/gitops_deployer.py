@@ -7,6 +7,7 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.package.checks.deployers import ARGO_CD
 from pkgupdate.package.model.kustomization import Kustomization, kustomization_paths
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import is_below
@@ -18,8 +19,6 @@ from pkgupdate.util.regex import regex
 ANY_TEXT: Final = "*"
 """In a deployer's path, stands for what a variable or template fills in."""
 _VARIABLE: Final = regex(r"\$\{[^}]*\}|\{\{.*?\}\}|\{%.*?%\}")
-FLUX: Final = "Flux"
-ARGO_CD: Final = "Argo CD"
 _KEEP: Final = "*"
 
 

@@ -11,7 +11,6 @@ from pkgupdate import profiles
 from pkgupdate.builds.flux_sources import FluxSources
 from pkgupdate.builds.gitops_deployer import (
     ANY_TEXT,
-    FLUX,
     Deployer,
     Listing,
     Repository,
@@ -20,6 +19,7 @@ from pkgupdate.builds.gitops_deployer import (
     known_url,
     unbuilt_deployer,
 )
+from pkgupdate.package.checks.deployers import FLUX
 from pkgupdate.package.model.krmignore import Rules
 from pkgupdate.package.model.sources import ancestors, is_below, path_in
 from pkgupdate.references.fields import field_values, value_at_path

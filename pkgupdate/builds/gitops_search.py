@@ -9,12 +9,15 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.usage import Reader
 from pkgupdate.package.model.sources import is_below
+from pkgupdate.references.files import join_path
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
 
 if TYPE_CHECKING:
+    from pkgupdate.builds.gitops import GitOpsOverlays
     from pkgupdate.builds.gitops_deployer import Deployer
     from pkgupdate.builds.inputs import BuildInputs
+    from pkgupdate.merge.warnings import MergeWarning
 
 _APIS: Final = (
     "kustomize.toolkit.fluxcd.io/v",
@@ -28,6 +31,7 @@ _SEARCH: Final = (
     *("--", *(f":(top)*{suffix}" for suffix in YAML_SUFFIXES)),
 )
 """The Git command that finds them. It exits 1 if there are none."""
+_DEPLOYER_ANNOTATIONS: Final = (b"argocd.argoproj.io/", b"fluxcd.io/force")
 
 
 class Users(NamedTuple):
@@ -37,6 +41,33 @@ class Users(NamedTuple):
     before: Reader
     after: Reader
     deployers: Callable[[], Sequence[tuple[Deployer, BuildInputs]]] = tuple
+
+    def need_checking(
+        self, package: str, changed: Iterable[str], warnings: Iterable[MergeWarning]
+    ) -> bool:
+        """Return whether there is something to build, or a deployer that may change a warning."""
+        if self.folders:
+            return True
+        files = files_depending_on_deployer(package, changed, self.after, warnings)
+        return bool(files and self.deployers())
+
+
+def files_depending_on_deployer(
+    package: str, changed: Iterable[str], read: Reader, warnings: Iterable[MergeWarning]
+) -> list[str]:
+    """Return the changed files in which a deployer may decide about an immutable field.
+
+    The arguments have paths from the package, and the result from the top of the repository.
+    """
+    warned = {warning.file for warning in warnings if warning.check == "immutable-field"}
+    paths = []
+    for name in changed:
+        path = join_path(package, name)
+        words = (*_DEPLOYER_ANNOTATIONS, b"Job") if name in warned else _DEPLOYER_ANNOTATIONS
+        file = read(path)
+        if file and any(word in file.content for word in words):
+            paths.append(path)
+    return paths
 
 
 def with_gitops_users(
@@ -74,23 +105,24 @@ def with_gitops_files(
     remote_urls: Callable[[], list[str]],
 ) -> Users:
     """Like `with_gitops_users`, given the files that may have such resources."""
-    all_files = list(filter(None, matches))
+    all_files = tuple(filter(None, matches))
+    if not all_files:
+        return users
+
+    @cache
+    def overlays_in(files: tuple[str, ...]) -> GitOpsOverlays:
+        from pkgupdate.builds.gitops import GitOpsOverlays
+
+        return GitOpsOverlays(package, files, paths, remote_urls)
 
     @cache
     def deployers() -> list[tuple[Deployer, BuildInputs]]:
         """An Application often lies in the folder that it deploys, so all files count here."""
-        if not all_files:
-            return []
-        from pkgupdate.builds.gitops import GitOpsOverlays
+        return overlays_in(all_files).deployers_using(users.folders, users.after)
 
-        everywhere = GitOpsOverlays(package, all_files, paths, remote_urls)
-        return everywhere.deployers_using(users.folders, users.after)
-
-    files = [path for path in all_files if not is_below(path, package)]
-    if not files:
+    outside = tuple(path for path in all_files if not is_below(path, package))
+    if not outside:
         return users._replace(deployers=deployers)
-    from pkgupdate.builds.gitops import GitOpsOverlays
-
-    overlays = GitOpsOverlays(package, files, paths, remote_urls)
+    overlays = overlays_in(outside)
     folders = users.folders + overlays.folders_using(users.folders, users.after)
     return Users(folders, overlays.reader(users.before), overlays.reader(users.after), deployers)

@@ -52,21 +52,21 @@ def check_merged_builds(
         p for p, entry in entries.items() if is_kustomization(p) or entry.kind is FileKind.LINK
     )
     users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
-    folders, before, after, _ = with_gitops_users(
+    users = with_gitops_users(
         users, package, entries, lambda *arguments: Git(root).run(*arguments).stdout
     )
-    if not folders:
-        return None
-    from pkgupdate.builds.check import RepositoryUpdate, check_builds
-
     files = state.ours.subtree(package)
     merged = state.index.subtree(package).entries
     changed = [path for path, entry in merged.items() if files.entries.get(path) != entry]
-    original = reader_with_tree(before, package, state.base.subtree(package))
-    update = RepositoryUpdate(package, original, before, after, files, changed)
+    if not users.need_checking(package, changed, known):
+        return None
+    from pkgupdate.builds.check import RepositoryUpdate, check_builds
+
+    original = reader_with_tree(users.before, package, state.base.subtree(package))
+    update = RepositoryUpdate(package, original, users.before, users.after, files, changed)
     return check_builds(
         update,
-        folders,
+        users,
         config.policy(),
         known,
         is_enabled=config["build"],

@@ -15,6 +15,7 @@ from pkgupdate.package.assemble.path_clashes import settle_clashes
 from pkgupdate.package.assemble.stage import assemble_package, file_changes
 from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.checks.context import CheckContext
+from pkgupdate.package.checks.deployers import DeployersOf, unknown_deployers
 from pkgupdate.package.checks.stage import run_checks
 from pkgupdate.package.combine.stage import Draft, merge_files_and_resources
 from pkgupdate.package.load.stage import Loaded, MergeOptions, load_package
@@ -82,7 +83,13 @@ def _changed_package_contexts(trees: Sides[Tree]) -> list[str]:
     return [path for path in contexts if original.get(path) != upstream.get(path)]
 
 
-def check_result(sides: Sides[Tree], result: Tree, policy: Policy) -> list[MergeWarning]:
+def check_result(
+    sides: Sides[Tree],
+    result: Tree,
+    policy: Policy,
+    *,
+    deployers_of: DeployersOf = unknown_deployers,
+) -> list[MergeWarning]:
     """Run only the checks, on a result that Git or a whole-file strategy produced."""
     options = MergeOptions((), True, False, True, None, Sides({}, {}, {}), reads_templates=False)
     loaded = Loaded(sides, policy, options)
@@ -94,7 +101,7 @@ def check_result(sides: Sides[Tree], result: Tree, policy: Policy) -> list[Merge
     }
     in_local = Successors(loaded, loaded.sources.local)
     draft = Draft(files, [], [], {})
-    return _run_post_merge_checks(loaded, in_local, draft, draft, []).warnings
+    return _run_post_merge_checks(loaded, in_local, draft, draft, [], deployers_of).warnings
 
 
 def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> PackageMerge:
@@ -120,7 +127,12 @@ def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Pa
 
 
 def _run_post_merge_checks(
-    loaded: Loaded, in_local: Successors, result: Draft, written: Draft, clashes: list[Decision]
+    loaded: Loaded,
+    in_local: Successors,
+    result: Draft,
+    written: Draft,
+    clashes: list[Decision],
+    deployers_of: DeployersOf = unknown_deployers,
 ) -> PackageMerge:
     """Check `result`, in which templates are still YAML. `written` has the final files."""
     context = CheckContext(
@@ -136,5 +148,6 @@ def _run_post_merge_checks(
         local_successors=lambda: in_local,
         is_ignored=loaded.ignore.is_ignored,
         is_complete=loaded.options.writes,
+        deployers_of=deployers_of,
     )
     return run_checks(context, loaded.stats)

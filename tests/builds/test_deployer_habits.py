@@ -2,7 +2,9 @@
 
 import pytest
 
+from pkgupdate.builds.gitops import GitOpsOverlays
 from tests.builds.test_gitops import BASE, NEW_TAG, RENAMED, WEB, argo, builds, flux
+from tests.support.upstream_repo import git
 
 OLD = {"prod/kustomization.yaml": "bases: [../base]\npatches: [p.yaml]\n", "prod/p.yaml": WEB}
 HOOK = "helm.sh/hook: pre-upgrade"
@@ -57,10 +59,42 @@ def test_job_is_reported_unless_its_deployer_recreates_it(site, annotations, dep
     assert [remedy in hint for hint in hints] == ([True] if remedy else [])
 
 
-@pytest.mark.parametrize(("deployer", "checks"), [(flux(), ["immutable-field"]), (argo(), [])])
-def test_hook_that_a_kustomization_changes_needs_argo_cd(site, deployer, checks):
+@pytest.mark.parametrize(
+    ("annotations", "deployer", "is_reported"),
+    [(HOOK, flux(force=True), False), (HOOK, argo(), False), (ARGO_HOOK, flux(), True)],
+)
+def test_git_hook_knows_the_deployer(site, annotations, deployer, is_reported):
+    site.prepare(job("a", annotations), job("b", annotations), {})
+    git(site.use.path, "switch", "-qc", "update")
+    assert site.run("update", "base@v2", "--commit").code == 0
+    git(site.use.path, "switch", "-q", "main")
+    site.use.commit(deployer)
+    git(site.use.path, "merge", "-q", "--no-commit", "update")
+    done = site.run("hook", "run", "pre-merge-commit")
+    assert done.code == 0, done.err
+    assert ("immutable field" in done.out) == is_reported
+
+
+def test_deployers_are_not_looked_up_without_a_job_or_an_annotation(site, monkeypatch):
+    lookups = []
+    monkeypatch.setattr(GitOpsOverlays, "deployers_using", lambda *call: lookups.append(call))
+    site.prepare(BASE, NEW_TAG, flux())
+    assert builds(site)
+    assert not lookups
+
+
+@pytest.mark.parametrize(
+    ("annotations", "deployer", "checks"),
+    [
+        (ARGO_HOOK, flux(), ["immutable-field"]),
+        (ARGO_HOOK, argo(), []),
+        (HOOK, flux(force=True), []),
+    ],
+)
+def test_job_that_a_kustomization_changes_needs_its_deployer(site, annotations, deployer, checks):
     def package(tag):
-        text = job("a", ARGO_HOOK)["job.yaml"] + "    spec: {containers: [{name: c, image: app}]}\n"
+        text = job("a", annotations)["job.yaml"]
+        text += "    spec: {containers: [{name: c, image: app}]}\n"
         images = f"images: [{{name: app, newTag: {tag}}}]\n"
         return {"job.yaml": text, "kustomization.yaml": f"resources: [job.yaml]\n{images}"}
 

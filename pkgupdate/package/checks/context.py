@@ -12,6 +12,7 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Decision, Place
+from pkgupdate.package.checks.deployers import DeployersOf, unknown_deployers
 from pkgupdate.package.model.excerpts import (
     abridge_manifest,
     without_images,
@@ -63,6 +64,7 @@ class CheckContext:
     local_successors: finds the local paths of the original's files.
     is_ignored: whether `.krmignore` covers a path.
     is_complete: false if the merge only made decisions, so that `results` lacks some edits.
+    deployers_of: finds the Flux and Argo CD resources that deploy a resource of the result.
     reported: the detector and the file of each earlier finding.
     """
 
@@ -78,6 +80,7 @@ class CheckContext:
     local_successors: Callable[[], Successors]
     is_ignored: Callable[[str], bool]
     is_complete: bool = True
+    deployers_of: DeployersOf = unknown_deployers
     reported: set[tuple[Detector, str]] = field(default_factory=set)
 
     def __post_init__(self) -> None:

@@ -18,6 +18,7 @@ from pkgupdate.package.checks import (
     guesses,
     helm_values,
     images,
+    immutable,
     kustomize_output,
     lifecycle,
     namespaces,
@@ -98,7 +99,7 @@ _NAMESPACE = Note("fills_setters", Rule.DERIVED)
 
 CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "immutable-field": [
-        Probe(lifecycle.changed_immutable_fields, when.edits_resources),
+        Probe(immutable.changed_immutable_fields, when.edits_resources),
         Probe(
             kustomize_output.changed_selector_labels,
             when.changes_file_with_word("commonLabels", "includeSelectors"),

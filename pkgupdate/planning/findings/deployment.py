@@ -96,42 +96,23 @@ def check_in_repository(
     after = reader_with_tree(files.read, package, changed_tree(planned.before, planned.changes))
     users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
     users = files.add_gitops_users(users, in_package)
-    folders, before, after, deployers = users
-    may_depend_on_deployer = _has_immutable_change(planned.warnings) or any(
-        map(_may_have_deployer_annotation, planned.changes)
-    )
-    if not folders and not (may_depend_on_deployer and deployers()):
+    if not users.need_checking(package, changed, planned.warnings):
         return None
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
 
-    original = before
+    original = users.before
     for directory, tree in planned.originals.items():
         original = reader_with_tree(original, path_in(package, directory).rstrip("/"), tree)
-    update = RepositoryUpdate(package, original, before, after, planned.before, changed)
-    report = check_builds(
+    update = RepositoryUpdate(package, original, users.before, users.after, planned.before, changed)
+    return check_builds(
         update,
-        folders,
+        users,
         settings.policy,
         planned.warnings,
         is_enabled=bool(settings.build),
         builds_all=settings.build_all,
         is_strict=settings.is_strict,
-        deployments=deployers(),
     )
-    if _has_immutable_change(report.warnings):
-        from pkgupdate.builds.recreation import without_recreated_jobs
-
-        report.warnings = list(without_recreated_jobs(report.warnings, package, users))
-    return report
-
-
-def _may_have_deployer_annotation(change: FileChange) -> bool:
-    content = change.after.content if change.after else b""
-    return b"argocd.argoproj.io/" in content or b"fluxcd.io/force" in content
-
-
-def _has_immutable_change(warnings: Iterable[MergeWarning]) -> bool:
-    return any(warning.check == "immutable-field" for warning in warnings)
 
 
 def render_warnings(

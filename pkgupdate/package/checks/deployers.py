@@ -1,0 +1,97 @@
+"""What Flux and Argo CD do with a change that the API server refuses."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Final, NamedTuple
+
+from pkgupdate import profiles
+from pkgupdate.references.fields import evaluate_condition, field_values
+from pkgupdate.references.index import Manifest
+
+FLUX: Final = "Flux"
+ARGO_CD: Final = "Argo CD"
+
+JOB_REMEDIES: Final = {
+    FLUX: (
+        "Annotate the Job with `kustomize.toolkit.fluxcd.io/force: enabled`. Flux then recreates "
+        "it whenever it changes, and updates need no review for that."
+    ),
+    ARGO_CD: (
+        "Annotate the Job with `argocd.argoproj.io/sync-options: Force=true,Replace=true`. Argo CD "
+        "then runs it again with every sync, and updates need no review for that."
+    ),
+}
+
+
+class DeployedBy(NamedTuple):
+    """One Flux Kustomization or Argo CD Application that deploys a resource.
+
+    is_forced: it has Flux's `spec.force`. may_edit_hooks: a patch may remove a hook's annotations.
+    """
+
+    tool: str
+    is_forced: bool = False
+    may_edit_hooks: bool = False
+
+    def recreates(self, resource: Manifest) -> bool:
+        """Return whether it deletes and creates the object, instead of failing to change it."""
+        if self.tool in annotated_tools(resource):
+            return True
+        if resource.kind != "Job":
+            return False  # recreating it unasked causes downtime or loses data
+        if self.tool == FLUX:
+            return self.is_forced
+        return not self.may_edit_hooks and _is_recreated_as_argo_hook(resource)
+
+
+class Deployers(NamedTuple):
+    """Who deploys a resource. is_complete: nothing suggests that it is also applied by hand."""
+
+    known: tuple[DeployedBy, ...] = ()
+    is_complete: bool = False
+
+
+DeployersOf = Callable[[Manifest], Deployers]
+
+
+def unknown_deployers(_resource: Manifest) -> Deployers:
+    """Answer for a check that does not see the repository around the package."""
+    return Deployers()
+
+
+def annotated_tools(resource: Manifest) -> set[str]:
+    """Return the tools that the resource itself asks to recreate it."""
+    asks = {FLUX: is_marked(resource, "flux_force"), ARGO_CD: _is_annotated_for_argo(resource)}
+    return {tool for tool, is_asked in asks.items() if is_asked}
+
+
+def is_marked(resource: Manifest, table: str) -> bool:
+    """Return whether a resource meets a condition in a table of `profiles/lifecycle.toml`."""
+    conditions = profiles.names("lifecycle", table)
+    return any(evaluate_condition(resource.data, condition) for condition in conditions)
+
+
+def _is_annotated_for_argo(resource: Manifest) -> bool:
+    sync_options = _annotation_words(resource, "argocd.argoproj.io/sync-options")
+    if {"Force=true", "Replace=true"} <= sync_options:
+        return True
+    # A hook that also has Helm's annotation counts only if Argo CD is known to deploy it.
+    is_only_argo_hook = is_marked(resource, "argo_hook") and not is_marked(resource, "helm_hook")
+    return is_only_argo_hook and _is_recreated_as_argo_hook(resource)
+
+
+def _is_recreated_as_argo_hook(resource: Manifest) -> bool:
+    """Return whether Argo CD, which also runs Helm's hooks, deletes the object between syncs."""
+    hooks = _annotation_words(resource, "argocd.argoproj.io/hook", "helm.sh/hook")
+    policies = _annotation_words(
+        resource, "argocd.argoproj.io/hook-delete-policy", "helm.sh/hook-delete-policy"
+    )
+    # Without a policy, a hook is deleted before it is created.
+    is_kept = bool(policies) and policies <= {"HookFailed", "hook-failed"}
+    return bool(hooks - {"crd-install"}) and not is_kept
+
+
+def _annotation_words(resource: Manifest, *keys: str) -> set[str]:
+    values = field_values(resource.data, *(f'metadata.annotations["{key}"]' for key in keys))
+    return {word.strip() for value in values for word in str(value).split(",")} - {""}
