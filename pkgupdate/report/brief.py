@@ -38,8 +38,7 @@ from pkgupdate.report.message import (
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import REDACTED, printable, redact
-from pkgupdate.util.lines import plain_lines
-from pkgupdate.util.regex import regex
+from pkgupdate.util.lines import is_surely_comment, plain_lines
 
 ADDED: Final = "+"
 DELETED: Final = "-"
@@ -234,8 +233,6 @@ def _path_words(path: Path, name: str, item_names: Sequence[str]) -> list[str]:
 
 
 _SCHEMA: Final = "openAPIV3Schema"
-_COMMENT_LINE: Final = regex(r"\s*#+(?:\s|$)")
-"""Not `#!/bin/sh` or `#include`."""
 _MAX_TEXT_LINES: Final = 8
 """If more lines of a multi-line string changed, they are counted instead of shown."""
 
@@ -379,7 +376,7 @@ def differs_only_in_comments(old: MaybeValue, new: MaybeValue) -> bool:
 
 
 def _without_comments(text: str) -> str:
-    return "\n".join(line for line in plain_lines(text) if not _COMMENT_LINE.match(line))
+    return "\n".join(line for line in plain_lines(text) if not is_surely_comment(line))
 
 
 def text_changes(what: str, old: str, new: str) -> Iterator[Change]:

@@ -18,7 +18,7 @@ from pkgupdate.references.image_fields import (
 )
 from pkgupdate.references.image_ref import ImageRef
 from pkgupdate.references.index import Manifest
-from pkgupdate.releases.notes_step import NUMBERS
+from pkgupdate.releases.notes_step import Numbers, version_numbers_in
 from pkgupdate.report.image_steps import image_step, short_image_name
 from pkgupdate.report.report import Report
 from pkgupdate.secrets.documents import hide_secrets, secret_locations
@@ -52,20 +52,21 @@ def images_behind_release(report: Report) -> Iterator[tuple[str, str]]:
 
     The manifest at ingress-nginx's tag v1.6.4 has the image v1.6.3. Yields short names and tags.
     """
+    if not report.packages:
+        return
+    old = _first_version(report.packages[0].from_ref)
+    new = _first_version(report.packages[0].to_ref)
     steps = (image_step(item.decision) for item in report.items_of_kind(Kind.APPLIED))
     behind = {}
     for step, name in filter(None, steps):
-        for package in report.packages[:1]:
-            old, new = map(_version_number, (package.from_ref, package.to_ref))
-            was_in_step = old and _version_number(step.old) == old
-            if was_in_step and old < _version_number(step.new) < new:
-                behind[name] = step.new
+        was_in_step = old and _first_version(step.old) == old
+        if was_in_step and old < _first_version(step.new) < new:
+            behind[name] = step.new
     yield from behind.items()
 
 
-def _version_number(text: str) -> tuple[int, ...]:
-    number = NUMBERS.search(text)
-    return tuple(map(int, number[0].split("."))) if number else ()
+def _first_version(text: str) -> Numbers:
+    return next(iter(version_numbers_in(text)), ())
 
 
 def _manifests(path: str, file: FileState | None) -> Iterator[Manifest]:

@@ -37,6 +37,20 @@ def is_blank_or_comment(line: str) -> bool:
     return line.lstrip()[:1] in ("", "#")
 
 
+def may_be_comment(line: str) -> bool:
+    """Return whether a line of an unknown format starts like a comment. Use it to be cautious."""
+    return line.lstrip().startswith(("#", "//", ";"))
+
+
+def is_surely_comment(line: str) -> bool:
+    """Return whether a line of an unknown format can be left out as a comment.
+
+    `#!/bin/sh`, `#include`, a shell's `;;` and a path such as `//server/share` all have an effect.
+    """
+    text = line.lstrip()
+    return text.startswith("#") and not text.lstrip("#")[:1].strip()
+
+
 def indent_width(line: str) -> int:
     """Count the spaces at the start of a line."""
     return len(line) - len(line.lstrip(" "))

@@ -5,7 +5,13 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.util.lines import lines_of, match_line_endings, plain_lines
+from pkgupdate.util.lines import (
+    is_surely_comment,
+    lines_of,
+    match_line_endings,
+    may_be_comment,
+    plain_lines,
+)
 
 PROGRAM = Path(__file__).parents[2] / "pkgupdate"
 
@@ -31,3 +37,15 @@ def test_no_module_splits_lines_differently() -> None:
             n.attr for n in ast.walk(ast.parse(file.read_text())) if isinstance(n, ast.Attribute)
         }
         assert "splitlines" not in names, file.relative_to(PROGRAM)
+
+
+@pytest.mark.parametrize("line", ["# why", "  ## why", "#", "#\r"])
+def test_hash_before_a_space_is_surely_a_comment(line):
+    assert is_surely_comment(line)
+    assert may_be_comment(line)
+
+
+@pytest.mark.parametrize("line", ["#!/bin/sh", "#include x", "  ;;", "//server/share"])
+def test_other_markers_may_have_an_effect(line):
+    assert may_be_comment(line)
+    assert not is_surely_comment(line)

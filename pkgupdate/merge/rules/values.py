@@ -33,6 +33,7 @@ from pkgupdate.merge.slots import (
 )
 from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
 from pkgupdate.references.image_ref import image_name
+from pkgupdate.util.lines import may_be_comment
 
 
 def _compare_three_versions(node: Node) -> Outcome | None:
@@ -78,8 +79,7 @@ def _keep_commented_out_text(node: Node, proposal: Proposal) -> Proposal | None:
 
 
 def _has_content(text: str) -> bool:
-    lines = (line.strip() for line in text.split("\n"))
-    return any(line and not line.startswith(("#", "//", ";")) for line in lines)
+    return any(line.strip() and not may_be_comment(line) for line in text.split("\n"))
 
 
 def _report_renamed_item(node: Node, proposal: Proposal) -> Proposal | None:

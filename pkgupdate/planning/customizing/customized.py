@@ -31,7 +31,7 @@ from pkgupdate.planning.customizing.guessed_images import guessed_image_warnings
 from pkgupdate.planning.customizing.unreached_images import unreached_image_warnings
 from pkgupdate.planning.rendering.rendered import use_upstream_identities
 from pkgupdate.planning.trees import changed_paths
-from pkgupdate.references.image_ref import image_name
+from pkgupdate.references.image_ref import base_name, image_name
 from pkgupdate.references.index import Manifest
 from pkgupdate.settings.customization import Customization
 from pkgupdate.util.regex import regex
@@ -142,11 +142,11 @@ class CustomizedSides:
         before = _by_name(original.images(original.entries))
         covered = {name for name, mirrored in before.items() if name != mirrored}
         public_hosts = {name.partition("/")[0] for name in before.keys() - covered}
-        covered_base_names = {name.rpartition("/")[2] for name in covered}
+        covered_base_names = {base_name(name) for name in covered}
         for name, mirrored in sorted(after.items()):
             if name in before or name != mirrored:
                 continue
-            was_mirrored = name.rpartition("/")[2] in covered_base_names
+            was_mirrored = base_name(name) in covered_base_names
             is_usually_mirrored = 2 * len(covered) > len(before)
             is_from_new_host = name.partition("/")[0] not in public_hosts
             file = _file_that_gains(name, changes)
@@ -192,9 +192,9 @@ def _images_leaving_mirror(sides: CustomizedSides) -> list[str]:
     before = _by_name(sides.original.images(sides.changed))
     after = _by_name(sides.upstream.images(sides.changed))
     uncovered = (name for name in after.keys() - before.keys() if after[name] == name)
-    arrivals = {name.rpartition("/")[2] for name in uncovered}
+    arrivals = {base_name(name) for name in uncovered}
     gone = sorted(name for name in before.keys() - after.keys() if before[name] != name)
-    return [name for name in gone if name.rpartition("/")[2] in arrivals]
+    return [name for name in gone if base_name(name) in arrivals]
 
 
 def _departures(sides: CustomizedSides) -> dict[str, str]:
