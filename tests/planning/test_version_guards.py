@@ -10,6 +10,7 @@ from pkgupdate.planning.versions import locks
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
 from pkgupdate.planning.versions.next_version import next_version
 from pkgupdate.settings.config import VersionSettings
+from pkgupdate.sources.base_file import Base
 from pkgupdate.sources.versions import VersionList
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.verdict.notes import Note
@@ -182,13 +183,40 @@ def test_a_range_does_not_replace_a_ref_that_someone_chose(upstream):
     assert choose(upstream, "v1.0.0", BOT._replace(ref="v1.1.0")).ref == "v1.1.0"
 
 
-def test_a_range_does_not_replace_an_edited_ref_that_is_also_the_lock(upstream):
-    def chosen(ref, at):
-        lock = lock_at(upstream, ref, at)
-        package = Followed(UpstreamSection(upstream.repo, "/", ref), lock, has_one_ref=True)
-        return choose_version(upstream, package, VersionSettings(), BOT).ref
+def annotated_kptfile(**tracking):
+    lines = "".join(f"    pkgupdate.dev/{key}: '{text}'\n" for key, text in tracking.items())
+    return read_kptfile(kptfile("p", more=f"  annotations:\n{lines}").encode())
 
-    assert (chosen("v1.1.0", "v1.0.0"), chosen("v1.0.0", "v1.0.0")) == ("v1.1.0", "v2.0.0")
+
+def choose_for_kptfile(upstream, package, base=b""):
+    followed = Followed.from_kptfile(package, package.lock, lambda _: base)
+    return choose_version(upstream, followed, VersionSettings(), BOT).ref
+
+
+@pytest.mark.parametrize(("ref", "expected"), [("v1.1.0", "v1.1.0"), ("v1.0.0", "v2.0.0")])
+@pytest.mark.parametrize("layout", ["annotations", "kpt 0.x"])
+def test_a_range_does_not_replace_an_edited_ref_that_is_also_the_lock(
+    upstream, layout, ref, expected
+):
+    repo, commit = upstream.repo, lock_at(upstream, "v1.0.0").commit
+    if layout == "annotations":
+        package = annotated_kptfile(
+            type="git-file", source=repo, path="/a.yaml", file="a.yaml", version=ref, commit=commit
+        )
+    else:
+        git = f"{{repo: '{repo}', directory: /, ref: {ref}, commit: '{commit}'}}"
+        text = kptfile("p", more=f"upstream: {{type: git, git: {git}}}\n")
+        package = read_kptfile(text.replace("kpt.dev/v1", "kpt.dev/v1alpha1").encode())
+    assert choose_for_kptfile(upstream, package) == expected
+
+
+@pytest.mark.parametrize(("version", "expected"), [("1.1.0", "1.1.0"), ("1.0.0", "2.0.0")])
+def test_a_range_does_not_replace_the_edited_version_of_a_chart(version, expected):
+    source = "https://charts.example/app"
+    chart = VersionList(f"helm::{source}", lambda: ["1.0.0", "1.1.0", "2.0.0"])
+    base = Base(source, "1.0.0", "salt", {})
+    package = annotated_kptfile(type="helm", source=source, version=version, base=base.content_hash)
+    assert choose_for_kptfile(chart, package, base.dump()) == expected
 
 
 def test_a_range_that_cannot_apply_holds_the_package_back_and_says_so(upstream):
@@ -216,12 +244,14 @@ def test_a_ref_that_matches_nothing_is_an_error(upstream):
         ("v3.0.0", "v1.0.0", "v1.1.0", False),  # only a renumbering
         ("v3.0.0", "v1.0.2", "v2.0.0", True),  # newer, but without the backport
         ("main", "v1.2.0", "v1.1.0", True),
+        ("main", "v2.0.0", "v1.0.2", True),  # it loses more than it gains
         ("main", "v1.0.0", "main", False),
     ],
 )
 def test_a_target_that_lacks_changes_is_a_downgrade(upstream, ref, at, target, is_downgrade):
     lock, resolved = lock_at(upstream, ref, at), upstream.resolve(target, "/")
     assert locks.is_downgrade(upstream, resolved, lock) is is_downgrade
+    assert locks.downgrade_note(lock, resolved).name.reason == "downgrade"
 
 
 def test_a_moved_tag_needs_a_review_if_it_names_one_release_with_other_content(upstream):
@@ -229,7 +259,7 @@ def test_a_moved_tag_needs_a_review_if_it_names_one_release_with_other_content(u
     assert not locks.moved_tag_commit(upstream, lock_at(upstream, "main", "v1.1.0"))
 
     def reason(tag, has_same_content=False):
-        lock = lock_at(upstream, tag, "v1.0.0")
+        lock = lock_at(upstream, tag, "v1.0.0", directory="/old")
         now = locks.moved_tag_commit(upstream, lock)
         assert now == upstream.resolve(tag, "/").commit
         return locks.moved_tag_note(lock, now, has_same_content=has_same_content).name.reason
@@ -243,6 +273,8 @@ def test_the_size_of_a_step_is_taken_from_the_commits_and_not_from_their_names(u
     for ref in ("v2.0.0", "main"):
         lock = lock_at(upstream, ref, "v1.0.0")
         assert locks.version_of_locked_commit(upstream, lock, target) == "v1.0.0"
+    for unknown in (lock._replace(repo="file:///other"), lock._replace(commit="ab" * 20)):
+        assert locks.version_of_locked_commit(upstream, unknown, target) == ""
     as_commit = upstream.resolve(target.commit, "/")
     lock = lock_at(upstream, "v1.0.0")
     assert locks.version_of_target_commit(upstream, lock, as_commit) == "v2.0.0"
@@ -268,12 +300,12 @@ def fetch(upstream, path, target, chosen=(), selects_file=False):
     if selects_file:
         tracking = {"type": "git-files", "source": lock.repo, "path": path, "version": lock.ref}
         tracking |= {"commit": lock.commit, "files": "a.yaml", "paths": f"a.yaml {path}/a.yaml"}
-        lines = "".join(f"    pkgupdate.dev/{key}: '{text}'\n" for key, text in tracking.items())
-        text = kptfile("p", more=f"  annotations:\n{lines}")
+        package = annotated_kptfile(**tracking)
     else:
         text = kptfile("p", upstream="|".join(lock[:3]), lock="|".join(lock))
+        package = read_kptfile(text.encode())
     resolved = upstream.resolve(target, "/")
-    return next_version(upstream, read_kptfile(text.encode()), lock, resolved, dict(chosen))
+    return next_version(upstream, package, lock, resolved, dict(chosen))
 
 
 @pytest.mark.parametrize("selects_file", [False, True], ids=["folder", "file"])
