@@ -6,9 +6,10 @@ import pytest
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection, read_kptfile
+from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.versions import locks
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
-from pkgupdate.planning.versions.next_version import next_version
+from pkgupdate.planning.versions.next_version import follows_path_of_other_release, next_version
 from pkgupdate.settings.config import VersionSettings
 from pkgupdate.sources.base_file import Base
 from pkgupdate.sources.versions import VersionList
@@ -30,12 +31,14 @@ DAYS_OLD = {
     "v1.0.2": 1,
 }
 MOVED = config_map("moved", a="1")
+STAYS, LEAVES = config_map("stays", z="2"), config_map("leaves", **dict.fromkeys("bcdefghij", "3"))
 MORE_FILES = {
-    "v0.9.0": {"old/a.yaml": MOVED, "shape": MOVED},
+    "v0.9.0": {"old/a.yaml": MOVED, "shape": MOVED, "split/a.yaml": f"{STAYS}---\n{LEAVES}"},
     "v1.0.0": {"deploy/v1.0.0/a.yaml": config_map("first")},
     "v1.0.1": {"deploy/v1.0.1/a.yaml": config_map("second")},
     "v1.1.0": {"old/a.yaml": None, "new/a.yaml": MOVED},
     "v1.2.0": {"shape": None, "shape/a.yaml": config_map("shape")},
+    "v2.0.0": {"split/a.yaml": STAYS, "split/b.yaml": LEAVES},
 }
 BOT = VersionRequest(default_range="latest", is_unattended=True, may_step=True)
 
@@ -338,3 +341,32 @@ def test_a_path_that_is_gone_does_not_empty_the_package(upstream, selects_file):
 def test_a_file_does_not_replace_a_folder(upstream):
     with pytest.raises(UpstreamError, match="is a file at"):
         fetch(upstream, "/shape", "v1.0.1")
+
+
+@pytest.mark.parametrize(
+    "tracking",
+    [
+        {"type": "git-file", "path": "/split/a.yaml", "file": "a.yaml"},
+        {"type": "git-files", "path": "/split", "files": "a.yaml", "paths": "a.yaml /split/a.yaml"},
+    ],
+    ids=lambda tracking: tracking["type"],
+)
+def test_a_resource_that_leaves_for_a_new_file_gives_a_warning(upstream, tracking):
+    commit = lock_at(upstream, "v1.0.0").commit
+    package = annotated_kptfile(source=upstream.repo, version="v1.0.0", commit=commit, **tracking)
+    upstream.cache_commits([commit], "/split")
+    original = CommitTree(upstream, commit, "/split")
+    target = upstream.resolve("v2.0.0", "/")
+    version = next_version(upstream, package, package.lock, target, {}, (original, original))
+    assert any("b.yaml" in warning.message for warning in version.warnings)
+    assert ("b.yaml" in version.tree.entries) == (tracking["type"] == "git-files")
+
+
+def test_a_path_of_an_earlier_release_is_noticed_if_the_locked_one_has_its_own(upstream):
+    tags = ("v1.0.0", "v1.0.1", "v1.1.0")
+    at_tags = (lock_at(upstream, tag, directory="/deploy/v1.0.0") for tag in tags)
+    assert [follows_path_of_other_release(upstream, lock) for lock in at_tags] == [
+        False,
+        True,
+        False,
+    ]
