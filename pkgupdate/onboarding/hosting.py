@@ -7,13 +7,16 @@ import uuid
 from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from pkgupdate.bot.hosts.connect import CONNECTORS, Repository
 from pkgupdate.bot.hosts.rate_limit import RateLimit
 from pkgupdate.errors import PkgUpdateError, UpstreamError, UsageError
+from pkgupdate.git.process import Git
 from pkgupdate.upstream.hosts import HOSTS, Prerequisite, host_named
 from pkgupdate.upstream.remote import parse_remote
+
+_USUAL_BRANCHES: Final = ("main", "master")
 
 
 class HostSteps(NamedTuple):
@@ -49,6 +52,18 @@ def choose_host(given: str | None, origin: str, top: Path) -> str:
         why=f"the name {server} does not identify it" if server else "`origin` is not a server",
         hint=f"add {', '.join(others)} or {last} (also for Forgejo)",
     )
+
+
+def find_default_branch(top: Path) -> str:
+    """Name the default branch without asking a server."""
+    git = Git(top)
+    if head := git.run("symbolic-ref", "--quiet", "refs/remotes/origin/HEAD").text:
+        return head.removeprefix("refs/remotes/origin/")
+    for name in _USUAL_BRANCHES:
+        if git.run("for-each-ref", f"refs/heads/{name}", f"refs/remotes/origin/{name}").text:
+            return name
+    # This comes last, because `setup` often runs on a branch of its own.
+    return git.run("branch", "--show-current").text or _USUAL_BRANCHES[0]
 
 
 def remaining_steps(host: str, origin: str, *, is_offline: bool) -> HostSteps:

@@ -63,6 +63,7 @@ def render_template(name: str, requirement: str, programs: Sequence[str], **more
         "program_steps": "\n".join(f"      - uses: {tool.action}" for tool in tools),
         "conda_packages": " ".join(["python=3.13", "pip", *(t.conda_package for t in tools)]),
         "stage": "test",
+        "default_branch": '"main"',
         "check_rules": _MERGE_REQUEST_RULE,
     }
     template = (files(__package__) / "templates" / name).read_text(encoding="utf-8")
@@ -83,7 +84,9 @@ def existing_jobs(top: Path, host: str) -> dict[str, str]:
     }
 
 
-def plan_jobs(top: Path, host: str, requirement: str, programs: Sequence[str]) -> JobPlan:
+def plan_jobs(
+    top: Path, host: str, requirement: str, programs: Sequence[str], *, default_branch: str = "main"
+) -> JobPlan:
     """Plan the files. Jobs that a person wrote or edited stay as they are."""
     existing, plan = existing_jobs(top, host), JobPlan()
     if host == GITLAB.name:
@@ -100,7 +103,8 @@ def plan_jobs(top: Path, host: str, requirement: str, programs: Sequence[str]) -
             elif around is None and path in existing:
                 plan.notes.append(f"{path} does not run pkgupdate; rename it, and run setup again")
             else:
-                body = render_template(template, requirement, programs)
+                branch = json.dumps(default_branch)
+                body = render_template(template, requirement, programs, default_branch=branch)
                 plan.texts[path] = _with_block(around or ("", ""), body, existing.get(path, ""))
     plan.texts = {path: text for path, text in plan.texts.items() if text != existing.get(path)}
     return plan

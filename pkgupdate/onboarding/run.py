@@ -17,7 +17,12 @@ from pkgupdate.git.host_markup import neutralize_prose
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.journal.journal import apply_changes, forget_last_change, undo
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.onboarding.hosting import HostSteps, choose_host, remaining_steps
+from pkgupdate.onboarding.hosting import (
+    HostSteps,
+    choose_host,
+    find_default_branch,
+    remaining_steps,
+)
 from pkgupdate.onboarding.jobs import PROGRAMS, existing_jobs, plan_jobs
 from pkgupdate.onboarding.packages import (
     TrackedPackage,
@@ -112,7 +117,8 @@ def set_up(options: SetupOptions) -> SetupResult:
     try:
         left = _adopt_copies(options, writer, uncommitted)
         packages = tracked_packages(writer.changes)
-        jobs = plan_jobs(_TOP, host, requirement, _programs(packages))
+        branch = find_default_branch(_TOP)
+        jobs = plan_jobs(_TOP, host, requirement, _programs(packages), default_branch=branch)
         texts = ({} if has_policy else _new_policy()) | jobs.texts
         _require_committed(texts.keys() & uncommitted)
         writer.apply(_TOP, [_change_of(path, text) for path, text in texts.items()])

@@ -7,7 +7,9 @@ import jsonschema
 import pytest
 from ruamel.yaml import YAML
 
+from pkgupdate.onboarding.hosting import find_default_branch
 from pkgupdate.onboarding.jobs import PROGRAMS, plan_jobs
+from tests.support.example import git
 
 REQUIREMENT = "pkgupdate[rules] @ git+https://git.example.com/p.git@v1#subdirectory=a&b=%20"
 OWN_JOB = "lint:\n  script: [make]\n"
@@ -83,3 +85,22 @@ def test_stages_are_found_in_a_local_include(tmp_path):
 def test_a_pipeline_that_appending_would_break_is_left_alone(tmp_path, old):
     plan = gitlab_plan(tmp_path, old)
     assert not plan.texts and "no jobs can be appended" in plan.notes[0]
+
+
+@pytest.mark.parametrize(
+    ("first", "at_origin", "expected"),
+    [("master", "", "master"), ("main", "production", "production")],
+)
+def test_a_changed_kptfile_starts_the_job_on_the_default_branch_only(
+    tmp_path, processes, first, at_origin, expected
+):
+    git(tmp_path, "init", "-q", "-b", first)
+    git(tmp_path, "commit", "-q", "--allow-empty", "-m", "Start")
+    git(tmp_path, "switch", "-q", "-c", "track-packages")
+    if at_origin:
+        head = f"refs/remotes/origin/{at_origin}"
+        git(tmp_path, "symbolic-ref", "refs/remotes/origin/HEAD", head)
+    branch = find_default_branch(tmp_path)
+    texts = plan_jobs(tmp_path, "github", REQUIREMENT, (), default_branch=branch).texts
+    workflow = YAML().load(texts[".github/workflows/package-updates.yml"])
+    assert workflow["on"]["push"] == {"branches": [expected], "paths": ["**/Kptfile"]}

@@ -17,6 +17,9 @@ update-packages:
   resource_group: package-updates
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+      changes: ["**/Kptfile"]
+      allow_failure: true
   script:
     - conda create --quiet --yes --prefix /tmp/tools %{conda_packages}
     - export PATH="/tmp/tools/bin:$PATH"
