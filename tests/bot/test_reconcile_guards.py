@@ -158,3 +158,16 @@ def test_a_new_title_keeps_the_prefix_that_makes_a_draft():
 @pytest.mark.parametrize("change", [{"base": "release"}, {"title": "Update to 1.0"}])
 def test_a_wrong_target_branch_or_title_is_corrected_before_a_merge(change):
     assert verbs(proposal(), request_with(Status.MERGING, **change)) == [Verb.EDIT, Verb.MERGE]
+
+
+def test_the_clean_label_is_never_on_a_commit_that_is_not_clean():
+    steps = verbs(proposal("1.2", needs_push=True), request_with(Status.REVIEW, labels=()))
+    assert steps.index(Verb.PUSH) < steps.index(Verb.LABEL)
+    held = request_with(Status.CLEAN, labels=(CLEAN, REVIEW))
+    assert Verb.LABEL in verbs(proposal(is_clean=False), held)
+
+
+def test_a_withdrawal_is_recorded_before_a_push_and_the_report_returns_after_it():
+    approved = request_with(Status.REVIEW, may_auto_merge=True)
+    steps = verbs(proposal(is_clean=False, needs_push=True), approved)
+    assert steps == [Verb.WITHDRAW, Verb.EDIT, Verb.PUSH, Verb.EDIT]
