@@ -26,7 +26,7 @@ from pkgupdate.builds.resources import (
 )
 from pkgupdate.builds.review_reasons import (
     held_images,
-    structural_changes_of_build,
+    strict_reasons,
     undeployed_resources,
 )
 from pkgupdate.builds.targets import RepositoryUpdate, Target, Targets
@@ -60,7 +60,7 @@ def check_builds(
 
     known: the warnings about the package's files. All warnings have paths from the package.
     builds_all: also build the package's kustomizations that the repository does not use.
-    is_strict: also find the structural changes, which only a strict verdict needs.
+    is_strict: also find the changes that only a strict verdict asks about.
     """
     targets, deployments = Targets(update, users.folders), Deployments(users)
     known = checked_with_deployers(known, update, deployments, policy)
@@ -280,11 +280,12 @@ class _BuildCheck:
             return
         before, after = comparison.before.built, comparison.after.built
         # Only the output shows a privilege that a JSON patch or a newly listed file adds.
-        yield from new_privileges(before, after, lambda: after)
+        privileges = new_privileges(before, after, lambda: after)
+        yield from privileges
         patch_targets = cache(lambda: local_patch_targets(target.before, self._update))
         yield from undeployed_resources(comparison, patch_targets)
         if self._is_strict:
-            yield from structural_changes_of_build(comparison)
+            yield from strict_reasons(comparison, privileges)
 
     def _is_overlay_edited(self, target: Target) -> bool:
         """A Git merge can also edit an overlay. The change of an override is then deliberate."""

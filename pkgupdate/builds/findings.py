@@ -31,12 +31,16 @@ _CONFIRMED_BY: Final = {
 
 @dataclass
 class BuildReport:
-    """The result of all builds. `warnings` includes those about the files that remain relevant."""
+    """The result of all builds. `warnings` includes those about the files that remain relevant.
+
+    inputs: the files that builds read, if the output of all of them was compared.
+    """
 
     warnings: list[MergeWarning]
     builds: list[Build] = field(default_factory=list)
     notes: list[NamedNote] = field(default_factory=list)
     review_reasons: list[MergeWarning] = field(default_factory=list)
+    inputs: set[str] = field(default_factory=set)
 
 
 class _Subject(NamedTuple):
@@ -63,6 +67,7 @@ class Findings:
         self._warnings = list(known)
         self._notes: list[NamedNote] = []
         self._review_reasons: list[MergeWarning] = []
+        self._compared: dict[str, Target] = {}
         # The builds that have each finding. The list is empty for a finding about the files.
         self._builds_by_subject: dict[_Subject, list[Target]] = {_subject(w): [] for w in known}
 
@@ -98,6 +103,7 @@ class Findings:
 
     def add_review_reasons(self, findings: Iterable[MergeWarning], target: Target) -> None:
         """Add what a build's output means for the verdict, unless an earlier build showed it."""
+        self._compared[target.name] = target
         known = {(reason.check, reason.file) for reason in self._review_reasons}
         placed = self._placed(findings, target.after.kustomization)
         for reason in VerdictRules(waivers=self._policy.warning_rules).without_waived(placed):
@@ -129,7 +135,13 @@ class Findings:
             reasons = [f"{_names(paths)} ({reason})" for reason, paths in skipped.items()]
             self.add_note(Note.BUILDS_SKIPPED, f"builds were skipped: {'; '.join(reasons)}")
         warnings = list(map(self._with_other_builds, self._warnings))
-        return BuildReport(warnings, builds, self._notes, self._review_reasons)
+        are_all_compared = all(build.path in self._compared for build in builds)
+        inputs = self._compared_inputs() if are_all_compared else set()
+        return BuildReport(warnings, builds, self._notes, self._review_reasons, inputs)
+
+    def _compared_inputs(self) -> set[str]:
+        sides = (side for t in self._compared.values() for side in (t.before, t.after))
+        return {relative_path(path, self._package) for side in sides for path in side.files}
 
     def _placed(self, warnings: Iterable[MergeWarning], default_file: str) -> list[MergeWarning]:
         return [

@@ -66,8 +66,8 @@ def _built_resource(text: str, file: str) -> Manifest:
 def _best_source_by_name(sources: Iterable[Manifest], built: Manifest) -> Manifest | None:
     """Return the first source with the longest name that a prefix or suffix turns into `built`."""
     return max(
-        (m for m in sources if _name_without_hash(m) in _name_without_hash(built)),
-        key=lambda m: (len(_name_without_hash(m)), m.namespace == built.namespace),
+        (m for m in sources if name_without_hash(m) in name_without_hash(built)),
+        key=lambda m: (len(name_without_hash(m)), m.namespace == built.namespace),
         default=None,
     )
 
@@ -84,7 +84,8 @@ def deployable_resources(path: str, content: bytes) -> list[Manifest]:
     return list(filter(is_deployed, split_manifests(path, decode_lenient(content))))
 
 
-def _name_without_hash(resource: Manifest) -> str:
+def name_without_hash(resource: Manifest) -> str:
+    """Return the name that a generator was given, or any other resource's own name."""
     return _HASH.sub("", resource.name) if resource.file == GENERATED else resource.name
 
 
@@ -96,10 +97,10 @@ def _same(key: Key[Manifest]) -> Callable[[Matcher[Manifest]], Pairs[Manifest]]:
 # The guesses exist because a rename is what disables most patches: the renamed resource must be
 # compared with its earlier build to see what it lost.
 _PASSES: Final[Sequence[Pass[Matcher[Manifest], Manifest]]] = (
-    Pass("identity", "exact", _same(lambda m: (m.file, m.namespace, _name_without_hash(m)))),
-    Pass("other-file", "exact", _same(lambda m: (m.namespace, _name_without_hash(m)))),
-    Pass("other-namespace", "heuristic", _same(lambda m: (m.file, _name_without_hash(m)))),
-    Pass("name", "heuristic", _same(_name_without_hash)),
+    Pass("identity", "exact", _same(lambda m: (m.file, m.namespace, name_without_hash(m)))),
+    Pass("other-file", "exact", _same(lambda m: (m.namespace, name_without_hash(m)))),
+    Pass("other-namespace", "heuristic", _same(lambda m: (m.file, name_without_hash(m)))),
+    Pass("name", "heuristic", _same(name_without_hash)),
     Pass("only-one-in-file", "heuristic", _same(lambda m: m.file)),
     Pass("only-one", "heuristic", _same(lambda m: None)),
 )
@@ -132,7 +133,7 @@ class Layers:
         layers = list(self._by_file.get((built.kind, built.file), {}).values())
         matches = [_best_source_by_name(layer, built) for layer in layers]
         if named := [source for source in matches if source]:
-            return max(named, key=lambda source: len(_name_without_hash(source)))
+            return max(named, key=lambda source: len(name_without_hash(source)))
         # A patch renamed it. It is still known if its file has no other resource of its kind.
         is_only_one = bool(layers) and all(len(layer) == 1 for layer in layers)
         if not is_only_one or built.file == GENERATED:

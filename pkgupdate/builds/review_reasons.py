@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison
 from pkgupdate.builds.local_patches import selects
-from pkgupdate.builds.resources import match_previous_resources
+from pkgupdate.builds.resources import match_previous_resources, name_without_hash
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.resource_changes import ResourceChanges
@@ -53,10 +53,13 @@ def held_images(build: BuildComparison) -> Iterator[MergeWarning]:
         if new.holds_arbitrary_data or "image" not in new.text:
             continue
         before = _image_overrides(old_base, old)
+        by_path = {override.path: override for override in before.values()}
         for name, now in _image_overrides(new_base, new).items():
-            if name not in before or before[name].wanted.version == now.wanted.version:
+            # Upstream may rename the container or the image.
+            earlier = before.get(name) or by_path.get(now.path)
+            if earlier is None or earlier.wanted.version == now.wanted.version:
                 continue
-            is_held = before[name].deployed.version == now.deployed.version
+            is_held = earlier.deployed.version == now.deployed.version
             if is_held and not _has_version(now.deployed, now.wanted):
                 message = (
                     f"the build of {build.name} keeps {''.join(now.deployed)}, "
@@ -84,8 +87,11 @@ def _image_overrides(base: Manifest, built: Manifest) -> dict[str, _ImageOverrid
     }
 
 
-def structural_changes_of_build(build: BuildComparison) -> Iterator[MergeWarning]:
-    """Report the structural changes in the output, under the names that the files use."""
+def strict_reasons(
+    build: BuildComparison, privileges: Sequence[MergeWarning]
+) -> Iterator[MergeWarning]:
+    """Report the output's structural changes and all that is not routine, by the files' names."""
+    from pkgupdate.package.checks.routine.resources import resources_not_routine
     from pkgupdate.package.checks.structure import structural_findings
 
     previous = build.previous_resources
@@ -94,11 +100,27 @@ def structural_changes_of_build(build: BuildComparison) -> Iterator[MergeWarning
         [(old, new) for new, old in previous.items() if old.text != new.text],
         _removed_resources(build),
     )
+    structural = list(structural_findings(changes))
+    renames = {(old.name, new.name) for old, new in changes.edited if _is_next_version(old, new)}
+    not_routine = resources_not_routine(changes, [*privileges, *structural], renames)
     built = {m.id: (m, side) for side in (build.before, build.after) for m in side.built}
-    for finding in structural_findings(changes):
+    for finding in (*structural, *not_routine):
+        if finding.resource not in built:
+            yield finding
+            continue
         resource, version = built[finding.resource]
         source = version.files.find_source_resource(resource) or resource
-        yield finding._replace(resource=source.id)
+        # A generated name changes with its content, so no waiver could name it.
+        stable_id = source.id.removesuffix(source.name) + name_without_hash(source)
+        yield finding._replace(resource=stable_id)
+
+
+def _is_next_version(old: Manifest, new: Manifest) -> bool:
+    """Return whether two names differ at most in a generator's hash or in a Job's version."""
+    from pkgupdate.package.checks.structure import versioned_job_key
+
+    is_same_job = new.kind == "Job" and versioned_job_key(old) == versioned_job_key(new)
+    return is_same_job or name_without_hash(old) == name_without_hash(new)
 
 
 def _removed_resources(build: BuildComparison) -> list[Manifest]:

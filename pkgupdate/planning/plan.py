@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -343,11 +343,32 @@ def _check_changes(
     own_steps = (package.record.version_step for package in plan.packages)
     steps = [*filter(None, own_steps), *nested_steps]
     findings = findings_of_changes(
-        plan.changes, lambda: workspace.tree(""), is_strict=settings.is_strict, steps=steps
+        plan.changes,
+        lambda: workspace.tree(""),
+        is_strict=settings.is_strict,
+        needs_proof=_needs_proof(plan, settings),
+        steps=steps,
     )
-    reasons = plan.verdict_rules.without_waived([*findings, *from_upstream.findings])
-    plan.found = replace(plan.found, review_reasons=tuple(reasons), subpackage_steps=nested_steps)
+    _set_reasons(plan, plan.verdict_rules.without_waived([*findings, *from_upstream.findings]))
+    plan.found = replace(plan.found, subpackage_steps=nested_steps)
     _add_effect(plan, workspace, settings, steps)
+
+
+def _needs_proof(plan: Plan, settings: PackageSettings) -> bool:
+    """Only upstream's changes need proof, not what the team's new values or rules cause."""
+    records = [package.record for package in plan.packages]
+    has_new_rules = any(note.name is Note.RULES_CHANGED for note in plan.notes)
+    has_new_input = has_new_rules or any(record.has_new_values for record in records)
+    is_own_change = has_new_input and not any(record.version_step for record in records)
+    return settings.is_strict and not is_own_change
+
+
+def _set_reasons(plan: Plan, reasons: Sequence[MergeWarning]) -> None:
+    if any(reason.check == ReasonName.NOT_ROUTINE for reason in reasons):
+        from pkgupdate.planning.findings.second_reasons import without_second_reasons
+
+        reasons = without_second_reasons(reasons, plan.decisions, plan.warnings)
+    plan.found = replace(plan.found, review_reasons=tuple(reasons))
 
 
 def _add_effect(
@@ -409,16 +430,18 @@ def plan_and_build(
 
     planned = PlannedFiles(tree, plan.changes, originals, plan.warnings)
     if report := check_builds(planned):
+        from pkgupdate.planning.findings.second_reasons import with_findings_of_builds
+
         for package in plan.packages:
             below = ((w, w.below(package.directory)) for w in package.warnings)
             package.warnings = [w for w, placed in below if placed in report.warnings]
         plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
         plan.notes += report.notes
-        # A build repeats what its files already showed.
-        known = {(reason.check, reason.file) for reason in plan.review_reasons}
-        added = (r for r in report.review_reasons if (r.check, r.file) not in known)
-        reasons = (*plan.review_reasons, *added)
-        plan.found = replace(plan.found, builds=tuple(report.builds), review_reasons=reasons)
+        of_builds = report.review_reasons
+        if not _needs_proof(plan, settings):
+            of_builds = [reason for reason in of_builds if reason.check != ReasonName.NOT_ROUTINE]
+        _set_reasons(plan, with_findings_of_builds(plan.review_reasons, of_builds, report.inputs))
+        plan.found = replace(plan.found, builds=tuple(report.builds))
         plan.found = replace(plan.found, objects=as_kustomized(plan.found.objects))
     return plan
 

@@ -28,6 +28,8 @@ from pkgupdate.util.regex import regex
 REGISTRY: Final = "registry"
 REPOSITORY: Final = "repository"
 _WORD_WITH_TAG: Final = regex(r"(?<![^\s\"'\[,])[\w.=-]++(?::\d++)?/[\w./-]++:[\w.@:-]++")
+_WORD: Final = regex(r"[\w.:/@-]+")
+_NUMBERED_TAG: Final = regex(r":v?\d+\.\d")
 _PROSE: Final = regex(
     r"(?m)^([ \t]*)(?:#.*|description:[ \t]+\S.*(?:\n(?:\1[ \t]+\S.*|[ \t\r]*$))*+)"
 )
@@ -105,6 +107,20 @@ def parsed_tagged_images(data: Any) -> list[ImageRef]:
         image = parse_image(value.strip()) if is_image else None
         images += [image] if image else tagged_images(value)
     return [image for image in images if image.tag]
+
+
+def without_image_versions(text: str) -> str:
+    """Blank the tag and digest of each word that surely is an image, unlike `host:8080`."""
+
+    def blank(word: re.Match[str]) -> str:
+        image = parse_image(word[0]) if ":" in word[0] else None
+        if image is None:
+            return word[0]
+        has_numbered_tag = "/" in image.name and _NUMBERED_TAG.match(image.tag)
+        is_qualified = image.tag and has_registry(image.name)
+        return f"{image.name}:" if image.digest or has_numbered_tag or is_qualified else word[0]
+
+    return _WORD.sub(blank, text) if ":" in text else text
 
 
 def referenced_images(text: str) -> set[str]:

@@ -227,6 +227,6 @@ def _change_category(decision: Decision) -> str:
         return "comments"
     if is_crd(decision) and decision.path[:1] != ("metadata",):
         return "schema"
-    broad = profiles.names("reports", "routine") + profiles.names("reports", "selector")
+    broad = profiles.names("reports", "broad") + profiles.names("reports", "selector")
     found = next((name for name in broad if name in decision.path), "")
     return found or field_name(decision.path) or "content"

@@ -38,7 +38,7 @@ from pkgupdate.report.message import (
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import REDACTED, printable, redact
-from pkgupdate.util.lines import is_surely_comment, plain_lines
+from pkgupdate.util.lines import plain_lines, without_comment_lines
 
 ADDED: Final = "+"
 DELETED: Final = "-"
@@ -363,7 +363,7 @@ def _setting_changes(what: str, old: str, new: str) -> tuple[Change, ...]:
     changes = tuple(text_changes(what, old, new))
     if not changes[0].is_counted or differs_only_in_comments(old, new):
         return changes
-    settings = tuple(text_changes(what, _without_comments(old), _without_comments(new)))
+    settings = tuple(text_changes(what, without_comment_lines(old), without_comment_lines(new)))
     return changes if settings[0].is_counted else settings
 
 
@@ -372,11 +372,9 @@ def differs_only_in_comments(old: MaybeValue, new: MaybeValue) -> bool:
     if not (isinstance(old, str) and isinstance(new, str) and "\n" in old):
         return False
     is_redacted = HIDDEN in old or REDACTED in old  # what is hidden may have changed too
-    return old != new and not is_redacted and _without_comments(old) == _without_comments(new)
-
-
-def _without_comments(text: str) -> str:
-    return "\n".join(line for line in plain_lines(text) if not is_surely_comment(line))
+    return (
+        old != new and not is_redacted and without_comment_lines(old) == without_comment_lines(new)
+    )
 
 
 def text_changes(what: str, old: str, new: str) -> Iterator[Change]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from enum import StrEnum
-from itertools import chain
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
@@ -38,7 +37,7 @@ from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.printable import printable
 
 _LONG_TEXT: Final = 200
-"""Edits to a string with more lines, such as a dashboard, are routine."""
+"""Edits to a string with more lines, such as a dashboard, come after the settings."""
 _NOT_DESCRIBED: Final = Change(CHANGED, "")
 """Stands for a routine change until it is listed: comparing long texts is slow."""
 
@@ -184,7 +183,7 @@ def _classify_change(item: Item, sign: str) -> Topic:
         return Topic.EXPOSURE
     is_long = isinstance(decision.result, str) and decision.result.count("\n") > _LONG_TEXT
     if sign == CHANGED and (is_long or is_prometheus_rule(decision)):
-        return Topic.ROUTINE
+        return Topic.OTHER
     if sign == DELETED:
         return Topic.REMOVED_SETTINGS
     return Topic.SETTINGS if _is_in_table("setting", kind, decision) else Topic.OTHER
@@ -195,14 +194,12 @@ def _is_routine(decision: Decision) -> bool:
         return True
     if differs_only_in_comments(decision.local, decision.result):
         return True
-    if "annotations" not in decision.path:
-        return has_profile_field("routine", decision)
-    # Most annotations configure something, such as a load balancer or the port to scrape.
-    keys = decision.path[decision.path.index("annotations") + 1 :][:1]
-    maps = (side for side in (decision.local, decision.result) if isinstance(side, dict))
-    names = [str(key).lower() for key in keys or chain(*maps)]
-    words = profiles.names("reports", "routine_annotation")
-    return all(any(word in name for word in words) for name in names)
+    from pkgupdate.package.checks.routine.differences import Difference
+    from pkgupdate.package.checks.routine.table import is_only_counted
+
+    _, resource, path = resource_location(decision)
+    group, kind, _, _ = parse_resource_id(resource)
+    return is_only_counted(group, kind, Difference(path, decision.local, decision.result))
 
 
 def _is_in_table(table: str, kind: str, decision: Decision) -> bool:

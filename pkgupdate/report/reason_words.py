@@ -18,6 +18,7 @@ PLAIN_WORDS: Final[dict[str, str]] = {
     ReasonName.ERROR: "a failed update",
     ReasonName.NEW_PRIVILEGES: "new privileges",
     ReasonName.STRUCTURAL_CHANGE: "a structural change",
+    ReasonName.NOT_ROUTINE: "a change that is not routine",
     ReasonName.UNDEPLOYED: "resources that are no longer deployed",
     ReasonName.HELD_IMAGE: "an old image with new manifests",
     ReasonName.NOT_APPLIED: "a part of the release that is missing",

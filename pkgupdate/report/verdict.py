@@ -23,6 +23,7 @@ _UPDATE_COMMANDS: Final = ("update", "plan", "apply", "fn")
 _ONLY_IN_VERDICT: Final = (
     ReasonName.NEW_PRIVILEGES,
     ReasonName.STRUCTURAL_CHANGE,
+    ReasonName.NOT_ROUTINE,
     ReasonName.RELEASE_NOTES,
     ReasonName.UNDEPLOYED,
     ReasonName.HELD_IMAGE,

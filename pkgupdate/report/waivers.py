@@ -33,6 +33,7 @@ _COSTS: Final[dict[str, str]] = {
     ReasonName.STRUCTURAL_CHANGE: (
         "these resources can be added, removed or renamed, or change their ports, without a review"
     ),
+    ReasonName.NOT_ROUTINE: "a patch can change any setting of these resources without a review",
     ReasonName.RELEASE_NOTES: "a patch can merge although its notes ask you to act",
     ReasonName.DOWNGRADE: "a lower version can merge without a review",
     ReasonName.MOVED_TAG: "a release that upstream rewrote can merge without a review",

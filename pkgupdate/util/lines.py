@@ -51,6 +51,11 @@ def is_surely_comment(line: str) -> bool:
     return text.startswith("#") and not text.lstrip("#")[:1].strip()
 
 
+def without_comment_lines(text: str) -> str:
+    """Drop the lines of a text of unknown format that surely are comments."""
+    return "\n".join(line for line in plain_lines(text) if not is_surely_comment(line))
+
+
 def indent_width(line: str) -> int:
     """Count the spaces at the start of a line."""
     return len(line) - len(line.lstrip(" "))

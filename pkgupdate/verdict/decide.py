@@ -31,6 +31,7 @@ _UNVERIFIED_BUILDS: Final = ("skipped", "broken")
 _ONLY_IF_STRICT: Final = (
     ReasonName.MINOR_VERSION,
     ReasonName.STRUCTURAL_CHANGE,
+    ReasonName.NOT_ROUTINE,
     ReasonName.RELEASE_NOTES,
 )
 
@@ -122,7 +123,16 @@ def decide(
         *_tool_file_reasons(record),
         *_version_reasons(record, rules),
     )
-    return UpdateVerdict(tuple(r for r in dict.fromkeys(reasons) if _counts(r, rules)))
+    counting = [reason for reason in dict.fromkeys(reasons) if _counts(reason, rules)]
+    # The review of a minor or major release is one of all its changes.
+    reviewed = {reason.package for reason in counting if reason.step}
+    tool_files = {reason.file for reason in reasons if reason.name == ReasonName.TOOL_FILE}
+
+    def is_second_reason(reason: Reason) -> bool:
+        has_other = reason.package in reviewed or reason.file in tool_files
+        return reason.name == ReasonName.NOT_ROUTINE and has_other
+
+    return UpdateVerdict(tuple(reason for reason in counting if not is_second_reason(reason)))
 
 
 def combine_verdicts(verdicts: Iterable[tuple[str, UpdateVerdict]]) -> UpdateVerdict:

@@ -21,6 +21,7 @@ class ReasonName(StrEnum):
     MAJOR_VERSION = "major-version"
     MINOR_VERSION = "minor-version"
     STRUCTURAL_CHANGE = "structural-change"
+    NOT_ROUTINE = "not-routine"
     RELEASE_NOTES = "release-notes"
     DOWNGRADE = "downgrade"
     MOVED_TAG = "moved-tag"

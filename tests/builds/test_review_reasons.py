@@ -1,7 +1,10 @@
 """Reasons for a review that only the output of a build shows."""
 
+from pathlib import Path
+
 import pytest
 
+from tests.support.forks import POLICY
 from tests.support.upstream_repo import config_map
 
 
@@ -88,3 +91,62 @@ def test_a_locally_patched_resource_that_leaves_the_build_needs_a_review(
     overlay = {"prod/kustomization.yaml": f"resources: [../base]\n{local}"}
     site.prepare(files, listing("a.yaml"), overlay)
     assert reasons(site) == [("undeployed", "ConfigMap/b")] * needs_review
+
+
+def deployment(replicas, tag="v1.0.0"):
+    container = (
+        f"{{name: web, image: 'example.com/web:{tag}', envFrom: [configMapRef: {{name: c}}]}}"
+    )
+    return (
+        "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\n"
+        f"spec:\n  replicas: {replicas}\n  template:\n    spec:\n      containers: [{container}]\n"
+    )
+
+
+def strict_reasons(site, monkeypatch):
+    monkeypatch.setenv("PKGUPDATE_VERDICT", "strict")
+    waivers = "[{check: major-version, then: ignore}, {check: minor-version, then: ignore}]"
+    Path("pkgupdate.policy").write_text(f"{POLICY}warnings: {waivers}\n")
+    return reasons(site)
+
+
+@pytest.mark.parametrize(
+    ("overrides", "expected"),
+    [
+        ({"prod": True}, []),
+        ({"prod": False}, [("not-routine", "apps/Deployment/web")]),
+        ({"prod": True, "test": False}, [("not-routine", "apps/Deployment/web")]),
+    ],
+)
+def test_a_change_counts_unless_every_overlay_overrides_it(site, monkeypatch, overrides, expected):
+    overlays = {
+        f"{name}/kustomization.yaml": "resources: [../base]\n"
+        + "replicas: [{name: web, count: 5}]\n" * is_overriding
+        for name, is_overriding in overrides.items()
+    }
+    original = listing("web.yaml") | {"web.yaml": deployment(1)}
+    site.prepare(original, {"web.yaml": deployment(0)}, overlays)
+    assert strict_reasons(site, monkeypatch) == expected
+
+
+@pytest.mark.parametrize(
+    ("literals", "expected"), [("a=1, b=2", []), ("a=2", [("not-routine", "ConfigMap/c")])]
+)
+def test_a_generator_is_judged_by_its_keys_and_not_by_its_hash(
+    site, monkeypatch, literals, expected
+):
+    def generating(literals):
+        generator = f"configMapGenerator: [{{name: c, literals: [{literals}]}}]\n"
+        return {"kustomization.yaml": f"resources: [web.yaml]\n{generator}"}
+
+    site.prepare(generating("a=1") | {"web.yaml": deployment(1)}, generating(literals), {})
+    assert strict_reasons(site, monkeypatch) == expected
+
+
+def test_an_overlay_also_holds_an_image_that_upstream_renames(site):
+    patch = "- {op: replace, path: /spec/containers/0/image, value: 'example.com/own:1'}"
+    overlay = f'resources: [../base]\npatches: [{{target: {{kind: Pod}}, patch: "{patch}"}}]\n'
+    renamed = pod("v1.0.1").replace("com/web", "com/server")
+    original = listing("web.yaml") | {"web.yaml": pod("v1.0.0")}
+    site.prepare(original, {"web.yaml": renamed}, {"prod/kustomization.yaml": overlay})
+    assert ("held-image", "Pod/web") in reasons(site)

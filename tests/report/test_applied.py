@@ -216,11 +216,11 @@ def test_long_report_keeps_runtime_settings_and_removed_fields() -> None:
 
 
 def test_routine_changes_are_counted_only_in_a_long_report() -> None:
-    labels = [decision("metadata.labels.a", "x", f"y{n}", f"v1/Job/j{n}") for n in range(50)]
+    labels = [decision("metadata.labels.chart", "x", f"y{n}", f"v1/Job/j{n}") for n in range(50)]
     assert "x → y29" in render_text(make_report("update", labels[:30], []))
     report = make_report("update", labels, [])
     assert "    50 × Job  50 changes: labels\n" in render_text(report)
-    assert "~ label a x → y49" in render_text(report, verbose=True)
+    assert "~ label chart x → y49" in render_text(report, verbose=True)
 
 
 def test_one_resource_cannot_crowd_out_the_others() -> None:

@@ -119,7 +119,7 @@ def test_crd_that_no_resource_uses_is_not_parsed(monkeypatch):
 def test_routine_changes_are_described_only_if_listed(monkeypatch, other_changes, is_listed):
     def config_map(value):
         data = "".join(f"  key{n}: {value}{n}\n" for n in range(other_changes))
-        dashboard = f"    {value}\n" * 300
+        dashboard = f"    # {value}\n" * 300
         return {"c.yaml": resource("c", f"data:\n{data}  dashboard: |\n{dashboard}")}
 
     described = []

@@ -106,7 +106,7 @@ def test_change_beside_a_changed_image_stays_visible() -> None:
 def test_shortened_group_names_its_workload_first() -> None:
     kinds = ("ConfigMap", "ServiceAccount", "Service", "Secret", "apps/DaemonSet")
     changes = [
-        decision("metadata.labels.tier", "a", "b", f"{kind}/edge/node-local-dns-cache")
+        decision("metadata.labels.chart", "a", "b", f"{kind}/edge/node-local-dns-cache")
         for kind in kinds
     ]
     text = one_line(render_text(make_report("update", changes, []), width=80))

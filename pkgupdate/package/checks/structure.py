@@ -32,7 +32,7 @@ def structural_changes(
 
 def structural_findings(changes: ResourceChanges) -> Iterator[MergeWarning]:
     """Like `structural_changes`, for resources that are already matched."""
-    changes = _with_versioned_jobs_matched(changes)
+    changes = with_versioned_jobs_matched(changes)
     for old in changes.removed:
         yield _finding(old, "the update removes it")
     for new in changes.added:
@@ -51,17 +51,18 @@ def _finding(resource: Manifest, message: str) -> MergeWarning:
     return review_finding(ReasonName.STRUCTURAL_CHANGE, message, resource.file, resource.id)
 
 
-def _with_versioned_jobs_matched(changes: ResourceChanges) -> ResourceChanges:
+def versioned_job_key(resource: Manifest) -> tuple[str, str] | None:
+    """Return a Job's namespace, and its name without a version; None for other kinds."""
+    name = _VERSION_IN_NAME.sub("", resource.name)
+    return (resource.namespace, name) if resource.kind == "Job" else None
+
+
+def with_versioned_jobs_matched(changes: ResourceChanges) -> ResourceChanges:
     """Treat `migrate-1-4-0` and `migrate-1-4-1` as one Job, since a Job cannot be edited."""
-
-    def job_key(resource: Manifest) -> tuple[str, str] | None:
-        name = _VERSION_IN_NAME.sub("", resource.name)
-        return (resource.namespace, name) if resource.kind == "Job" else None
-
     added, edited, removed = list(changes.added), list(changes.edited), []
     for old in changes.removed:
-        key = job_key(old)
-        new = next((job for job in added if job_key(job) == key), None) if key else None
+        key = versioned_job_key(old)
+        new = next((job for job in added if versioned_job_key(job) == key), None) if key else None
         if new:
             added.remove(new)
             edited.append((old, new))

@@ -67,6 +67,46 @@ def without_block_schemas(crd: str) -> str:
     return crd if _has_alias(crd) else _replace_blocks(crd, "openAPIV3Schema:", lambda _: "")
 
 
+def cut_block_schemas(crd: str) -> tuple[str, list[str]]:
+    """Replace each of a CRD's block-style schemas with its number, and return those too."""
+    blocks: list[str] = []
+
+    def cut(block: str) -> str:
+        if not _FIRST_ENTRY.match(block):
+            return block
+        blocks.append(block)
+        return f" {len(blocks) - 1}"
+
+    return crd if _has_alias(crd) else _replace_blocks(crd, "openAPIV3Schema:", cut), blocks
+
+
+def without_shared_schemas(old: str, new: str, *, has_fields: bool = False) -> tuple[str, str]:
+    """Drop the entries that two versions of a block-style schema have in common."""
+    before, after = _schema_entries(old), _schema_entries(new)
+    if before is None or after is None:
+        return old, new
+    for key in before.keys() & after.keys():
+        name = key.strip()
+        if before[key] == after[key]:
+            del before[key], after[key]
+        elif has_fields or name in _NESTED_SCHEMAS:
+            is_fields = not has_fields and name == "properties"
+            reduced = without_shared_schemas(before[key], after[key], has_fields=is_fields)
+            before[key], after[key] = reduced
+    old, new = ("".join(f"{k}:{v}" for k, v in side.items()) for side in (before, after))
+    return old, new
+
+
+def _schema_entries(block: str) -> dict[str, str] | None:
+    """Split a map into its keys, each with its line break and indentation, and their values."""
+    if not (first := _FIRST_ENTRY.match(block)):
+        return None
+    _, *entries = re.split(rf"(?=\n{first[1]}[^\s#-])", block)
+    parts = [entry.partition(":") for entry in entries]
+    by_key = {key: value for key, colon, value in parts if colon and "\n" not in key[1:]}
+    return by_key if len(by_key) == len(entries) else None
+
+
 def without_unused_schemas(crd: str, names: Set[str]) -> str:
     """Reduce a CRD to what validates resources that have only fields with these names.
 

@@ -2,30 +2,31 @@
 
 from __future__ import annotations
 
-import posixpath
 from collections.abc import Iterator, Sequence
-from typing import Any, Final
+from operator import attrgetter
+from typing import Final
 
-from pkgupdate import profiles
-from pkgupdate.document.encoding import decode, decode_lenient
-from pkgupdate.document.values import Value
-from pkgupdate.kptfile import BASE_FILE, is_kptfile
+from pkgupdate.document.encoding import decode
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.checks.routine.files import (
+    has_changed_directives,
+    is_never_deployed,
+    read_documents,
+)
+from pkgupdate.package.checks.routine.resources import document_differences
+from pkgupdate.package.checks.routine.table import effect_of
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.images import images_that_run
 from pkgupdate.package.model.kustomization import path_references
-from pkgupdate.package.model.manifests import abridged_manifests, split_manifests
-from pkgupdate.package.tree import FileState, Tree
+from pkgupdate.package.model.manifests import abridged_manifests
+from pkgupdate.package.tree import Tree
 from pkgupdate.planning.findings.lagging_images import stays_behind_major_step
-from pkgupdate.references.image_ref import ImageRef, parse_image, split_prefixed_image
-from pkgupdate.references.index import Manifest
-from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
+from pkgupdate.references.image_ref import ImageRef
 from pkgupdate.util.regex import regex
-from pkgupdate.verdict.versions import Effect, VersionStep, is_patch_step
+from pkgupdate.verdict.versions import Effect, VersionStep
 
 _NUMBERED_TAG: Final = regex(r"\d\.\d")
 """Unlike `latest`, `main` or `v1`, such a tag says which release runs."""
-_COMMENT: Final = regex(r"(?<!\S)# ?(.*)")
 
 
 def effect_of_changes(
@@ -49,90 +50,23 @@ def effect_of_changes(
 def _file_effects(change: FileChange, result: Tree) -> Iterator[Effect]:
     """Yield the effect of each difference that has one."""
     path, before, after = change
-    name = posixpath.basename(path)
-    if name == BASE_FILE or _is_unused_documentation(name, result):
+    if is_never_deployed(path, lambda: result):
         return
-    is_yaml = path.endswith((*MANIFEST_SUFFIXES, INSTALL_SUFFIX)) or is_kustomization(path)
-    old, new = _documents(path, before), _documents(path, after)
-    if not (is_yaml or is_kptfile(path)) or old is None or new is None or len(old) != len(new):
+    old, new = read_documents(path, before), read_documents(path, after)
+    if not (before and after) or old is None or new is None or len(old) != len(new):
         yield Effect.OTHER
         return
-    if _directives(before) != _directives(after):
+    if has_changed_directives(change):
         yield Effect.OTHER
-    for old_document, new_document in zip(old, new, strict=True):
-        if old_document.text == new_document.text:
+    by_name = attrgetter("key")
+    for earlier, later in zip(sorted(old, key=by_name), sorted(new, key=by_name), strict=True):
+        if earlier.text == later.text:
             continue
-        if old_document.data is None or new_document.data is None:
+        if earlier.data is None or later.data is None:
             yield Effect.OTHER
-        else:
-            yield from _effects(_significant(old_document), _significant(new_document), ())
-
-
-def _is_unused_documentation(name: str, result: Tree) -> bool:
-    if not name.upper().endswith(tuple(profiles.names("verdict", "documentation"))):
-        return False
-    # A generator can put any file into a ConfigMap.
-    kustomizations = filter(is_kustomization, result.entries)
-    return not any(name in decode_lenient(result.read(path)) for path in kustomizations)
-
-
-def _documents(path: str, file: FileState | None) -> list[Manifest] | None:
-    """Return the documents of a file in the order of their names; None unless it has text."""
-    text = decode(file.content) if file and file.kind.is_file else None
-    if text is None:
-        return None
-    documents = (m for m in split_manifests(path, text) if not (m.part.is_empty or m.is_list_item))
-    return sorted(documents, key=lambda document: document.key)
-
-
-def _directives(file: FileState | None) -> list[str]:
-    """Return the comments that a program acts on, such as the code of a ytt template."""
-    text = decode_lenient(file.content) if file else ""
-    starts = tuple(profiles.names("verdict", "directive"))
-    return [comment.strip() for comment in _COMMENT.findall(text) if comment.startswith(starts)]
-
-
-def _significant(document: Manifest) -> Value:
-    """Unlike plain data, the canonical value distinguishes `on` from `"on"`, and keeps tags."""
-    if not is_kptfile(document.file) or not isinstance(document.value, dict):
-        return document.value
-    bookkeeping = profiles.names("verdict", "kptfile_bookkeeping")
-    return {key: value for key, value in document.value.items() if key not in bookkeeping}
-
-
-def _effects(old: Any, new: Any, keys: tuple[Any, ...]) -> Iterator[Effect]:
-    """Yield the effect of each difference between two values. keys: those that lead to them."""
-    if isinstance(old, dict) and isinstance(new, dict):
-        for key in old.keys() | new.keys():
-            if key in old and key in new:
-                yield from _effects(old[key], new[key], (*keys, key))
-            else:
-                yield Effect.OTHER
-    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
-        for old_item, new_item in zip(old, new, strict=True):
-            yield from _effects(old_item, new_item, keys)
-    elif old != new and not _is_version_label(keys):
-        yield Effect.IMAGE_PATCHES if _is_image_patch(old, new, keys) else Effect.OTHER
-
-
-def _is_version_label(keys: tuple[Any, ...]) -> bool:
-    is_label = keys[-3:-1] == ("metadata", "labels")
-    return is_label and keys[-1] in profiles.names("verdict", "version_label")
-
-
-def _is_image_patch(old: Any, new: Any, keys: tuple[Any, ...]) -> bool:
-    if not (isinstance(old, str) and isinstance(new, str)):
-        return False
-    if keys == ("images", "newTag"):
-        return is_patch_step(old, new)
-    (old_prefix, before), (new_prefix, after) = (
-        ("", text) if keys[-1:] == ("image",) else split_prefixed_image(text) for text in (old, new)
-    )
-    old_image, new_image = parse_image(before), parse_image(after)
-    if not (old_image and new_image):
-        return False
-    is_same_image = old_prefix == new_prefix and old_image.name == new_image.name
-    return is_same_image and is_patch_step(old_image.tag[1:], new_image.tag[1:])
+        for difference in document_differences(earlier, later):
+            if (effect := effect_of(later.group, later.kind, difference)) is not Effect.NONE:
+                yield effect
 
 
 def _images_that_run(tree: Tree) -> Iterator[ImageRef | None]:

@@ -30,9 +30,13 @@ def findings_of_changes(
     result: Callable[[], Tree],
     *,
     is_strict: bool,
+    needs_proof: bool = False,
     steps: Sequence[VersionStep] = (),
 ) -> list[MergeWarning]:
-    """Return what file changes do to the resources, whichever strategy or function made them."""
+    """Return what file changes do to the resources, whichever strategy or function made them.
+
+    needs_proof: also report every change that is not known to be routine.
+    """
     findings = privileges_of_changes(changes, result)
     findings += _new_exec_functions(changes)
     findings += _undeployed_by_changes(changes, result)
@@ -48,6 +52,10 @@ def findings_of_changes(
             if is_kustomization(path) and not (before and after):
                 message = f"the update {'adds' if after else 'removes'} this kustomization"
                 findings.append(review_finding(ReasonName.STRUCTURAL_CHANGE, message, path))
+    if needs_proof:
+        from pkgupdate.package.checks.routine.files import files_not_routine
+
+        findings += files_not_routine(changes, result, tuple(findings))
     return findings
 
 

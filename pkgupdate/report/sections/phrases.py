@@ -91,7 +91,7 @@ def routine_category(entry: Entry) -> str:
         return "checksums" if "checksum" in str(decision.path[-1]) else "annotations"
     if "labels" in decision.path:
         return "labels"
-    return "descriptions" if "description" in decision.path else "long texts"
+    return "descriptions" if "description" in decision.path else "layout"
 
 
 def _tls_label(decision: Decision) -> str:

@@ -1,0 +1,118 @@
+"""The conditions that rows of `profiles/routine.toml` name in `if`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Final
+
+from pkgupdate.document.values import MISSING, NULL, MaybeValue, Value
+from pkgupdate.field_paths import Keyed
+from pkgupdate.merge.match.cli_flags import is_flag
+from pkgupdate.package.checks.routine.differences import Difference
+from pkgupdate.references.image_fields import without_image_versions
+from pkgupdate.references.image_ref import parse_image, split_prefixed_image
+from pkgupdate.util.lines import without_comment_lines
+from pkgupdate.verdict.versions import is_patch_step
+
+
+def _strings(difference: Difference) -> tuple[str, str] | None:
+    old, new = difference.old, difference.new
+    return (old, new) if isinstance(old, str) and isinstance(new, str) else None
+
+
+def _is_image_patch(difference: Difference) -> bool:
+    if not (sides := _strings(difference)):
+        return False
+    is_image_field = difference.path[-1:] == ("image",)
+    (old_prefix, before), (new_prefix, after) = (
+        ("", text) if is_image_field else split_prefixed_image(text) for text in sides
+    )
+    old, new = parse_image(before), parse_image(after)
+    if not (old and new):
+        return False
+    is_same_image = old_prefix == new_prefix and old.name == new.name
+    return is_same_image and is_patch_step(old.tag[1:], new.tag[1:])
+
+
+def _is_tag_patch(difference: Difference) -> bool:
+    sides = _strings(difference)
+    return bool(sides and is_patch_step(*sides))
+
+
+def _is_same_image(difference: Difference) -> bool:
+    old, new = parse_image(difference.old), parse_image(difference.new)
+    return bool(old and new and old.name == new.name and any(new.version))
+
+
+def _is_beside_image_name(difference: Difference) -> bool:
+    """`tag` and `version` mean many things. Beside an image's name, they are its version."""
+    parent = difference.new_parent
+    is_in_image = difference.path[-2:-1] == ("image",)
+    return is_in_image or (
+        isinstance(parent, dict) and parse_image(parent.get("image")) is not None
+    )
+
+
+def _has_only_new_versions_or_comments(difference: Difference) -> bool:
+    if not (sides := _strings(difference)):
+        return False
+    old, new = (
+        without_image_versions(without_comment_lines(text) if "\n" in text else text)
+        for text in sides
+    )
+    return old == new
+
+
+def _is_empty(difference: Difference) -> bool:
+    empty: tuple[MaybeValue, ...] = (MISSING, NULL, {}, [])
+    return difference.old in empty and difference.new in empty
+
+
+def _has_unique_name(difference: Difference) -> bool:
+    """A second variable of one name replaces the first."""
+    return isinstance(difference.path[-1], Keyed)
+
+
+def _is_map_key(difference: Difference) -> bool:
+    return isinstance(difference.path[-1], str)
+
+
+def _is_new_flag(difference: Difference) -> bool:
+    """Accept a flag that the list did not have, and the value that follows it."""
+    old, new, index = difference.old_parent, difference.new_parent, difference.path[-1]
+    # The first arguments replace those that the image has by default.
+    if not (old and isinstance(old, list) and isinstance(new, list) and isinstance(index, int)):
+        return False
+    known = set(map(_flag_name, old))
+    previous = new[index - 1] if index else ""
+    if not is_flag(new[index]):
+        return _may_take_value(previous) and _flag_name(previous) not in known
+    following = new[index + 1 : index + 2]
+    precedes_old_value = any(not is_flag(item) and item in old for item in following)
+    # The flag would take that value, or separate it from its own flag.
+    takes_place = precedes_old_value and (_may_take_value(new[index]) or _may_take_value(previous))
+    return _flag_name(new[index]) not in known and not takes_place
+
+
+def _flag_name(item: Value) -> str:
+    """`--no-tls` sets the same option as `--tls`."""
+    if not is_flag(item):
+        return ""
+    return item.partition("=")[0].split()[0].lstrip("-").removeprefix("no-")
+
+
+def _may_take_value(item: Value) -> bool:
+    return is_flag(item) and "=" not in item
+
+
+CONDITIONS: Final[Mapping[str, Callable[[Difference], bool]]] = {
+    "image-patch": _is_image_patch,
+    "tag-patch": _is_tag_patch,
+    "same-image": _is_same_image,
+    "beside-image-name": _is_beside_image_name,
+    "only-image-versions-or-comments": _has_only_new_versions_or_comments,
+    "empty": _is_empty,
+    "unique-name": _has_unique_name,
+    "map-key": _is_map_key,
+    "new-flag": _is_new_flag,
+}

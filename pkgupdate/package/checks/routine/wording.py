@@ -1,0 +1,64 @@
+"""Say in a few words what a difference is. No value that may be secret is named."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from pkgupdate.document.values import MaybeValue, Missing, key_text
+from pkgupdate.field_paths import Keyed, Path, format_path
+from pkgupdate.merge.match.cli_flags import is_flag
+from pkgupdate.package.checks.routine.differences import Action, Difference
+from pkgupdate.references.index import Manifest
+from pkgupdate.secrets.documents import hide_secrets, secret_locations_of_kind
+from pkgupdate.util.regex import regex
+
+_SHORT_VALUE: Final = regex(r"[\w.:/@=,+-]{1,80}")
+_VERBS: Final = {
+    Action.ADDED: "is added",
+    Action.CHANGED: "changes",
+    Action.REMOVED: "is removed",
+    Action.REORDERED: "is reordered",
+}
+_OWN_FIELDS: Final = 3
+"""How many segments identify a field that is not in a named item."""
+
+
+def describe_difference(resource: Manifest, difference: Difference) -> str:
+    """For example: `replicas` changes from `1` to `0`."""
+    path, action = difference.path, difference.action
+    if not path:
+        return "its content changes"
+    old, new = (_shown_value(resource, difference, side) for side in difference[1:3])
+    if action is Action.CHANGED and old and new and old != new:
+        return f"{_field(path)} changes from `{old}` to `{new}`"
+    if action in (Action.ADDED, Action.REMOVED) and (value := old or new):
+        if isinstance(path[-1], int):
+            return f"{_field(path)} {'gains' if new else 'loses'} `{value}`"
+        return f"{_field(path)} {f'is set to `{new}`' if new else _VERBS[action]}"
+    place = f"an item of {_field(path)}" if isinstance(path[-1], int) else _field(path)
+    return f"{place} {_VERBS[action]}"
+
+
+def _field(path: Path) -> str:
+    """Name a field from its innermost named item, such as a container or a variable."""
+    if isinstance(path[-1], int):
+        path = path[:-1]
+    named = [index for index, segment in enumerate(path) if isinstance(segment, Keyed)]
+    end = path[max(named[-1] - 1, 0) :] if named else path[-_OWN_FIELDS:]
+    while end[1:] and end[0] in ("spec", "template", "metadata"):
+        end = end[1:]
+    return f"`{format_path(end)}`" if end else "the document"
+
+
+def _shown_value(resource: Manifest, difference: Difference, value: MaybeValue) -> str:
+    if isinstance(value, Missing | dict | list):
+        return ""
+    text = key_text(value)
+    is_in_list = isinstance(difference.path[-1], int)
+    # Only its context shows that a value is secret: the flag before it, or the generator above it.
+    has_context = resource.name and (is_flag(value) or not is_in_list)
+    places = secret_locations_of_kind(resource.kind)
+    is_plain = has_context and hide_secrets(value, difference.path, places) is value
+    if is_plain and _SHORT_VALUE.fullmatch(text):
+        return text
+    return text.partition("=")[0].split()[0] if is_in_list and is_flag(value) else ""

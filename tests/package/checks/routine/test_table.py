@@ -1,0 +1,191 @@
+"""What the table calls routine, and its nearest neighbours that are not."""
+
+import json
+
+import pytest
+
+from pkgupdate import profiles
+from pkgupdate.document.document import Document
+from pkgupdate.package.checks.routine import table
+from pkgupdate.package.checks.routine.differences import differences
+from tests.package.checks.routine.support import findings, not_routine
+from tests.package.support import resource
+from tests.support.styles import WRITERS, restyled
+
+
+def pod(spec=(), **container):
+    containers = [{"name": "web", "image": "shop/web:1.0.0", **container}]
+    return resource(
+        "web", f"spec: {json.dumps({'containers': containers, **dict(spec)})}\n", kind="Pod"
+    )
+
+
+def config(**data):
+    return resource(
+        "web", f"data: {json.dumps({k.replace('_', '.'): v for k, v in data.items()})}\n"
+    )
+
+
+def with_metadata(text, kind="Service", version="v1"):
+    return resource("web", f"  {text}\n", kind=kind, version=version)
+
+
+def env(*pairs):
+    return pod(env=[{"name": name, "value": value} for name, value in pairs])
+
+
+@pytest.mark.parametrize("row", profiles.rows("routine", "change"), ids=lambda row: row["source"])
+def test_each_row_alone_covers_its_example(row, monkeypatch):
+    changes = list(differences(*(Document(text).data for text in row["example"])))
+    kind = row.get("kinds", ["Widget"])[0]
+    monkeypatch.setattr(table, "_rows_of_kind", lambda name, *_: [row] if name == "change" else [])
+    assert changes and all(table.is_routine("", kind, change) for change in changes)
+
+
+ROUTINE = {
+    "a tag": (pod(), pod(image="shop/web:1.1.0")),
+    "a digest": (pod(), pod(image=f"shop/web:1.0.0@sha256:{'a' * 64}")),
+    "a tag in a flag, beside a new one": (
+        pod(args=["--helper=shop/b:v1.0"]),
+        pod(args=["--helper=shop/b:v1.1", "--new"]),
+    ),
+    "a tag in a variable": (env(("A", "shop/b:v1.0")), env(("A", "shop/b:v1.1"))),
+    "a tag in a text": (config(a="x\nrun shop/b:v1.0\n"), config(a="x\nrun shop/b:v1.1\n")),
+    "a comment in a text": (config(a="# old\nx\n"), config(a="# new\nx\n")),
+    "a new flag with its value": (pod(args=["--a=1"]), pod(args=["--b", "2", "--a=1"])),
+    "a new variable": (env(("A", "1")), env(("B", "2"), ("A", "1"))),
+    "a new key in a file": (config(a_ini="[s]\na=1\n"), config(a_ini="[s]\na=1\nb=2\n")),
+    "a new account": ("", resource("a", "", kind="ServiceAccount")),
+    "a new file name": ({"a.yaml": pod()}, {"b.yaml": pod()}),
+    "documentation": ({}, {"README.md": "new"}),
+    "a Job's version": tuple(
+        resource(f"migrate-1-0-{n}", f"spec: {{image: 'web:1.0.{n}'}}\n", kind="Job")
+        for n in (0, 1)
+    ),
+}
+NOT_ROUTINE = {
+    "a selector": (pod(), pod({"nodeSelector": {"a": "b"}})),
+    "a limit": (pod(), pod(resources={"limits": {"memory": "16Mi"}})),
+    "another image": (pod(), pod(image="other/web:1.0.0")),
+    "a removed flag": (pod(args=["--a", "--b"]), pod(args=["--a"])),
+    "a changed flag": (pod(args=["--a=1"]), pod(args=["--a=2"])),
+    "a repeated flag": (pod(args=["--a=1"]), pod(args=["--a=1", "--a=2"])),
+    "a negated flag": (pod(args=["--tls"]), pod(args=["--tls", "--no-tls"])),
+    "a value for an old flag": (pod(args=["--a"]), pod(args=["--a", "false"])),
+    "a flag before a value": (pod(args=["--a", "1"]), pod(args=["--a", "--b=2", "1"])),
+    "the first arguments": (pod(), pod(args=["--a"])),
+    "a subcommand": (pod(args=["--a=1"]), pod(args=["--a=1", "reset"])),
+    "a port in a variable": (env(("A", "db.shop:5432")), env(("A", "db.shop:5433"))),
+    "an address in a variable": (env(("A", "http://a.b/c:1")), env(("A", "http://a.b/c:2"))),
+    "a repeated variable": (env(("A", "1")), env(("A", "1"), ("A", "2"))),
+    "reordered variables": (env(("A", "1"), ("B", "$(A)")), env(("B", "$(A)"), ("A", "1"))),
+    "a value in a file": (config(a_yaml="a: 1\n"), config(a_yaml="a: 2\n")),
+    "an item in a file": (config(a_yaml="a: [1]\n"), config(a_yaml="a: [1, 2]\n")),
+    "an interpreter": (config(a="#!/bin/sh\nx\n"), config(a="#!/bin/bash\nx\n")),
+    "a schema in a text": tuple(
+        resource("a", f"data:\n  a: |\n    openAPIV3Schema:\n      type: {n}\n") for n in "ab"
+    ),
+    "an unknown label": (with_metadata("labels: {}"), with_metadata("labels: {inject: enabled}")),
+    "an annotation that says version": tuple(
+        with_metadata(f"annotations: {{a.io/proxy-http-version: '{n}'}}") for n in (1, 2)
+    ),
+    "a custom resource": ("", resource("a", "", kind="Widget", version="a.io/v1")),
+    "a custom Role": ("", resource("a", "", kind="Role", version="iam.a.io/v1")),
+    "a new folder": ({"a.yaml": pod()}, {"sub/a.yaml": pod()}),
+    "a script": ({"run.sh": "a"}, {"run.sh": "b"}),
+    "a template": ({"a.yaml": "{{ if a }}\nb: [\n"}, {"a.yaml": "{{ if c }}\nb: [\n"}),
+    "code in a comment": ({"a.yaml": "a: 1 #@ x\n"}, {"a.yaml": "a: 1 #@ y\n"}),
+    "a kustomization": tuple({"kustomization.yaml": f"namespace: {n}\n"} for n in "ab"),
+}
+
+
+@pytest.mark.parametrize("name", ROUTINE)
+def test_a_routine_change_needs_no_review(name):
+    assert findings(*ROUTINE[name]) == []
+
+
+@pytest.mark.parametrize("name", NOT_ROUTINE)
+def test_any_other_change_needs_one(name):
+    assert not_routine(*NOT_ROUTINE[name])
+
+
+@pytest.mark.parametrize("style", WRITERS)
+def test_layout_is_routine(style):
+    text = pod({"replicas": 1}, args=["--a"])
+    assert findings(text, restyled(text, style)) == []
+
+
+def test_a_finding_names_the_change():
+    assert not_routine(
+        pod({"replicas": 1}, args=["--a", "--b"]), pod({"replicas": 0}, args=["--a"])
+    ) == [
+        "`containers[name=web].args` loses `--b`",
+        "`replicas` changes from `1` to `0`",
+    ]
+
+
+@pytest.mark.parametrize(
+    "document",
+    [
+        lambda secret: resource("a", f"stringData: {{a: {secret}}}\n", kind="Secret"),
+        lambda secret: env(("DB_PASSWORD", secret)),
+        lambda secret: pod(args=["--password", secret]),
+        lambda secret: pod(args=[f"--password={secret}"]),
+        lambda secret: {"kustomization.yaml": f"secretGenerator: [{{literals: [a={secret}]}}]\n"},
+    ],
+)
+def test_a_finding_names_no_secret(document):
+    (message,) = not_routine(document("Invented1"), document("Invented2"))
+    assert "Invented" not in message
+
+
+@pytest.mark.parametrize(
+    ("change", "reason"),
+    [
+        ({"ports": [{"containerPort": 80}]}, "structural-change"),
+        ({"securityContext": {"privileged": True}}, "new-privileges"),
+    ],
+)
+def test_another_reason_covers_only_its_own_change(change, reason):
+    assert [finding.check for finding in findings(pod(), pod(**change))] == [reason]
+    assert not_routine(pod(), pod({"priority": 0}, **change)) == ["`priority` is set to `0`"]
+
+
+def crd(spec, status=(), **version):
+    fields = {"spec": {"type": "object", **spec}, "status": {"type": "object", **dict(status)}}
+    schema = {"openAPIV3Schema": {"type": "object", "properties": fields}}
+    versions = [{"name": "v1", "served": True, "schema": schema, **version}]
+    body = f"spec: {json.dumps({'versions': versions})}\n"
+    return resource(
+        "a.b.io", body, kind="CustomResourceDefinition", version="apiextensions.k8s.io/v1"
+    )
+
+
+def fields(*names, **more):
+    return {"properties": {name: {"type": "string"} for name in names}, **more}
+
+
+def in_list(schema):
+    return {"properties": {"list": {"type": "array", "items": schema}, "z": {"type": "string"}}}
+
+
+@pytest.mark.parametrize("style", WRITERS)
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        (crd(fields("a")), crd(fields("a", "b", description="New")), []),
+        (crd(fields("a", required=["a"])), crd(fields("a")), []),
+        (crd({}), crd({"properties": {"new": fields("b", required=["b"])}}), []),
+        (crd({}, fields("a", "b")), crd({}, fields("a")), []),
+        (crd(fields("a", "b")), crd(fields("a")), ["the field `spec.b` is removed"]),
+        (crd(fields("required")), crd({}), ["the field `spec.required` is removed"]),
+        (
+            crd(in_list(fields("a", "b"))),
+            crd(in_list(fields("a", "b", required=["b"]))),
+            ["the field `spec.list.b` becomes required"],
+        ),
+        (crd({}), crd({}, deprecated=True), ["`versions[name=v1].deprecated` is set to `true`"]),
+    ],
+)
+def test_a_schema_is_routine_unless_its_spec_loses_or_requires_a_field(old, new, expected, style):
+    assert not_routine(restyled(old, style), restyled(new, style)) == expected
