@@ -8,12 +8,12 @@ from typing import Final
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.checks.routine.files import (
+from pkgupdate.package.checks.routine.documents import (
+    document_differences,
     has_changed_directives,
     is_never_deployed,
     read_documents,
 )
-from pkgupdate.package.checks.routine.resources import document_differences
 from pkgupdate.package.checks.routine.table import effect_of
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.images import images_that_run

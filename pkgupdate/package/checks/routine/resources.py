@@ -8,14 +8,12 @@ from collections.abc import Collection, Iterable, Iterator
 from itertools import islice
 from typing import Final
 
-from pkgupdate import profiles
-from pkgupdate.document.values import Value
 from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.routine.crd_schemas import CutCrd, breaking_schema_changes
-from pkgupdate.package.checks.routine.differences import Difference, differences
+from pkgupdate.package.checks.routine.documents import document_differences
 from pkgupdate.package.checks.routine.table import is_routine, is_routine_addition
 from pkgupdate.package.checks.routine.wording import describe_difference
 from pkgupdate.package.checks.structure import with_versioned_jobs_matched
@@ -81,21 +79,6 @@ def moves_not_routine(
         earlier = folders.get(new.cluster_key)
         if earlier and posixpath.dirname(new.file) not in earlier:
             yield _finding(new, "it moves to a different folder")
-
-
-def document_differences(old: Manifest, new: Manifest) -> Iterator[Difference]:
-    """Compare by value. What cannot be parsed, such as a template, is one string."""
-    if old.data is None or new.data is None:
-        return differences(old.text, new.text)
-    return differences(_significant(old), _significant(new))
-
-
-def _significant(document: Manifest) -> Value:
-    """Unlike plain data, the canonical value distinguishes `on` from `"on"`, and keeps tags."""
-    if not is_kptfile(document.file) or not isinstance(document.value, dict):
-        return document.value
-    bookkeeping = profiles.names("routine", "kptfile_bookkeeping")
-    return {key: value for key, value in document.value.items() if key not in bookkeeping}
 
 
 def _finding(document: Manifest, message: str, path: Path = ()) -> MergeWarning:

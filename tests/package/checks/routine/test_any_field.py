@@ -57,6 +57,8 @@ def may_be_routine(document, action, path):
     if kind == "CustomResourceDefinition" and "openAPIV3Schema" in path:
         is_field = path[-2] == "properties" and "spec" in path[path.index("openAPIV3Schema") :]
         return not (is_field and action == "remove")
+    if "additionalPrinterColumns" in path:
+        return True
     if action == "add":
         return kind == "ConfigMap" and path == ("data",)
     if action == "remove" and path == ("metadata", "annotations"):
