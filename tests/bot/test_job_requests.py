@@ -220,7 +220,7 @@ def test_a_waiting_minor_update_can_still_be_merged_after_a_patch(runner, host):
 
 
 def test_a_strict_package_takes_one_minor_version_at_a_time_and_still_gets_patches(runner, host):
-    set_policy(runner, "verdict: strict\n")
+    set_policy(runner, "verdict: strict\nwarnings: [{check: not-routine, then: ignore}]\n")
     runner.push({"../README.md": ""})
     for version in ("v1.0.1", "v1.1.0", "v1.1.1", "v1.2.0"):
         runner.publish(version)
