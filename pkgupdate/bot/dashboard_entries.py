@@ -13,9 +13,16 @@ from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
 from pkgupdate.report.reason_words import plain_words
 from pkgupdate.report.verdict import decide_verdict
+from pkgupdate.sources.host_tokens import GITHUB_COM_TOKEN
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.notes import UNREAD_NOTES_CAUSE
 
 _LISTED: Final = 4
+_UNREAD_NOTES_STEP: Final = (
+    f"the next run tries again; for github.com's rate limit, give the job `{GITHUB_COM_TOKEN}`; "
+    "if the notes stay unreadable, read them yourself and merge, "
+    f"or waive `not-checked/{UNREAD_NOTES_CAUSE}`"
+)
 
 
 class Need(StrEnum):
@@ -68,7 +75,10 @@ def _entry_for_update(outcome: Outcome) -> Entry:
     cause = (
         f"it needs a review: {plain_words(verdict.reasons)}" if verdict.reasons else "it is clean"
     )
-    cause = "; ".join(filter(None, (cause, outcome.reason)))
+    unread = [reason.text for reason in verdict.reasons if reason.cause == UNREAD_NOTES_CAUSE]
+    cause = "; ".join(filter(None, (cause, *unread, outcome.reason)))
+    if unread and len(unread) == len(verdict.reasons):
+        return Entry(Need.REVIEW, cause, _UNREAD_NOTES_STEP)
     if outcome.state is UpdateState.IN_REVIEW:
         return Entry(Need.REVIEW, cause, "merge the pull request, or close it to decline")
     if outcome.state is UpdateState.PUSHED:

@@ -14,11 +14,7 @@ from pkgupdate.bot.dashboard import Dashboard
 from pkgupdate.bot.faults import error_without_message
 from pkgupdate.bot.hosts.host import PullRequest
 from pkgupdate.bot.job_requests import PATCH_SUFFIX, JobRequests, UpdateBranch
-from pkgupdate.bot.records import (
-    declining_request,
-    with_earlier_notes,
-    with_revert_noted,
-)
+from pkgupdate.bot.records import declining_request, with_revert_noted
 from pkgupdate.bot.runner import host_of_job, job_url
 from pkgupdate.bot.selection import Selection
 from pkgupdate.bot.states import UpdateState
@@ -216,7 +212,6 @@ class Job:
         except Exception as unexpected:  # a bug in one package must not stop the others
             report, error = None, error_without_message(unexpected)
         if report and report.changes:
-            report = with_earlier_notes(history, report)
             outcome.report = self._with_job_facts(with_revert_noted(history, report))
         if error:
             self._fail(outcome.folder, [outcome], error)

@@ -1,10 +1,10 @@
 """What we record in the hidden lines of a pull request's description.
 
-    <!-- pkgupdate-state: v=2 status=merging holds=label job=… packages=… from=… stop=… notes=… -->
+    <!-- pkgupdate-state: v=2 status=merging holds=label job=… packages=… from=… stop=… -->
     <!-- pkgupdate-versions: KEY KEY -->
 
 The host is the only store. Releases before 0.5 wrote only the second line. Names and versions are
-hashed, so that none of them can end the comment.
+hashed, so that none of them can end the comment. 0.6 also wrote `notes=…`, which is ignored.
 """
 
 from __future__ import annotations
@@ -12,7 +12,6 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
 from enum import StrEnum
 from posixpath import join, normpath
 from typing import Final, NamedTuple
@@ -21,7 +20,6 @@ from pkgupdate.bot.hosts.host import LABELS, PullRequest
 from pkgupdate.git.commit import known_titles
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.report.report import Report, with_reason
-from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.upstream.versions import higher_version
 from pkgupdate.verdict.decide import CLEAN, REVIEW
 from pkgupdate.verdict.reasons import ReasonName
@@ -30,7 +28,7 @@ RETRY: Final = "[retry]"
 """In the title of a closed pull request, asks for its update again."""
 _FORMAT: Final = "1"
 _EXTENDED_FORMAT: Final = "2"
-"""Written only if `stop` or `notes` is set, so that 0.5 still reads all other pull requests."""
+"""Written only if `stop` is set, so that 0.5 still reads all other pull requests."""
 _VERSIONS: Final = re.compile(r"^<!-- pkgupdate-versions: ([0-9a-f ]+) -->\s*$", re.MULTILINE)
 _STATE: Final = re.compile(r"^<!-- pkgupdate-state: ([\w=, -]+) -->\s*$", re.MULTILINE)
 _REVERTED: Final = "an update from this version was merged before, and then reverted"
@@ -78,7 +76,6 @@ class Record(NamedTuple):
     packages: the key of each package. versions: the key of each package's update.
     starts: the key of each version that the update leaves, including those of subpackages.
     own_stop: the key of the last cancellation of auto-merge that was no hold.
-    noted: those of `starts` whose step needs a review for its release notes.
     """
 
     status: Status = Status.UNKNOWN
@@ -88,7 +85,6 @@ class Record(NamedTuple):
     starts: tuple[str, ...] = ()
     versions: tuple[str, ...] = ()
     own_stop: str = ""
-    noted: tuple[str, ...] = ()
 
 
 def key_of(*words: str) -> str:
@@ -108,7 +104,6 @@ def record_of(reports: Sequence[Report], job: str = "") -> Record:
         packages=tuple(folder_key(report.directory) for report in reports),
         starts=tuple(key for report in reports for key in _start_keys(report)),
         versions=tuple(_update_key(report, _moved_subpackages(report)) for report in reports),
-        noted=tuple(key for report in reports for key in _noted_keys(report)),
     )
 
 
@@ -133,7 +128,6 @@ def read_record(request: PullRequest) -> Record:
         starts=values("from"),
         versions=versions,
         own_stop=fields.get("stop", ""),
-        noted=values("notes"),
     )
 
 
@@ -146,14 +140,13 @@ def _status_without_record(request: PullRequest) -> Status:
 def with_record(text: str, record: Record) -> str:
     """Append the hidden lines to a description."""
     fields = {
-        "v": _EXTENDED_FORMAT if record.own_stop or record.noted else _FORMAT,
+        "v": _EXTENDED_FORMAT if record.own_stop else _FORMAT,
         "status": record.status.value,
         "holds": ",".join(sorted(record.holds)),
         "job": record.job,
         "packages": ",".join(record.packages),
         "from": ",".join(record.starts),
         "stop": record.own_stop,
-        "notes": ",".join(record.noted),
     }
     state = " ".join(f"{name}={value}" for name, value in fields.items() if value)
     versions = f"<!-- pkgupdate-versions: {' '.join(record.versions)} -->\n"
@@ -177,21 +170,6 @@ def declining_request(requests: Iterable[PullRequest], report: Report) -> PullRe
         if request.state == "closed" and not is_closed_by_us and RETRY not in request.title:
             return request
     return None
-
-
-def with_earlier_notes(requests: Iterable[PullRequest], report: Report) -> Report:
-    """Keep a stop for release notes that an earlier run read, and this one cannot.
-
-    Otherwise the first run that meets an outage or a rate limit would merge the update.
-    """
-    noted = {key for request in requests for key in read_record(request).noted}
-    packages = tuple(
-        line._replace(has_breaking_section=True)
-        if line.unread_notes and _start_key(report, line) in noted
-        else line
-        for line in report.packages
-    )
-    return replace(report, packages=packages)
 
 
 def with_revert_noted(requests: Iterable[PullRequest], report: Report) -> Report:
@@ -259,12 +237,6 @@ def _update_key(report: Report, subpackages: Iterable[PackageRecord]) -> str:
 
 def _start_keys(report: Report) -> list[str]:
     return [_start_key(report, line) for line in filter(_moves, report.packages)]
-
-
-def _noted_keys(report: Report) -> list[str]:
-    reasons = decide_verdict(report).reasons
-    stopped = {reason.package for reason in reasons if reason.name == ReasonName.RELEASE_NOTES}
-    return [_start_key(report, line) for line in report.packages if line.directory in stopped]
 
 
 def _start_key(report: Report, line: PackageRecord) -> str:

@@ -17,7 +17,6 @@ from pkgupdate.bot.reconcile import Drop, Goal, LeaveToPerson, Pause, Propose, W
 from pkgupdate.bot.records import (
     declining_request,
     record_of,
-    with_earlier_notes,
     with_revert_noted,
 )
 from pkgupdate.bot.states import UpdateState
@@ -112,7 +111,6 @@ class _HostedRepository:
             outcome = replace(update.outcome, state=UpdateState.DECLINED, answer=declining.url)
             return goals_for_branches(order.others, pause) | {branch: pause}, outcome
         report = with_revert_noted([*history, *self._merged], update.report)
-        report = with_earlier_notes(history, report)
         verdict = decide_verdict(report)
         self._pushed[branch] = order.present.commit if order.present else ""
         stays = is_unchanged and not any(r.must_be_rebased for r in history if r.state == "open")

@@ -50,6 +50,8 @@ from pkgupdate.settings.policy_file import (
     read_policy_file,
 )
 from pkgupdate.settings.table import BY_KEY, validate_flag
+from pkgupdate.sources.host_tokens import GITHUB_COM_TOKEN
+from pkgupdate.upstream.hosts import GITHUB
 
 POLICY_SETTINGS: Final = {"verdict": "strict", "minimumReleaseAge": "3d", "preferNewer": "true"}
 """`preferNewer`: a team or its Renovate often raises a sidecar's tag ahead of upstream."""
@@ -135,6 +137,11 @@ def set_up(options: SetupOptions) -> SetupResult:
     notes += (f"commit {path}, so that the jobs see it" for path in sorted(kptfiles & uncommitted))
     if jobs.texts and not is_pinned(requirement):
         notes.append("CI installs the newest commit of pkgupdate; add @TAG to --install-from")
+    if jobs.texts and host != GITHUB.name:
+        notes.append(
+            f"store a github.com token without permissions as the CI secret {GITHUB_COM_TOKEN}; "
+            "otherwise patches wait whenever GitHub's rate limit hides their release pages"
+        )
     options.show_task("checking the packages")
     problems = check_packages(folders_containing((KPTFILE,), _TOP), _TOP)
     options.show_task("reading the host's settings")

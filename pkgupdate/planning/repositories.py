@@ -87,6 +87,7 @@ class Repositories:
         )
         upstream.identify_resources = _identify_resources
         upstream.publication_time = partial(self.lookup.publication_time, upstream.repo)
+        upstream.is_marked_prerelease = partial(self.lookup.is_marked_prerelease, upstream.repo)
         if self._parent:
             upstream.git.never_prompt()
         return self._stack.enter_context(upstream)

@@ -65,7 +65,18 @@ def open_version_list(repo: str, repositories: _Repositories) -> Upstream:
                 return lookup.release_time(releases[0])
         return 0
 
-    return VersionList(repo, lambda: adapter().versions(), date_of)
+    def is_marked_prerelease(version: str, is_needed: bool) -> bool:
+        """Only an asset names its tag. A chart would have to be downloaded for it."""
+        if address.type != "url" or not lookup.is_wanted(is_strict=is_needed):
+            return False
+        return any(
+            lookup.is_marked_prerelease(release.repos[0], release.tag, is_needed)
+            for release in adapter().releases(version)
+        )
+
+    versions = VersionList(repo, lambda: adapter().versions(), date_of)
+    versions.is_marked_prerelease = is_marked_prerelease
+    return versions
 
 
 def releases_of_version(

@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 import os
+from typing import Final
 from urllib.parse import urlsplit
 
 from pkgupdate.upstream.hosts import GITEA, GITHUB
+
+GITHUB_COM_TOKEN: Final = "GH_COM_TOKEN"
+"""For jobs on other hosts. Gitea and GitHub refuse secrets whose names start with `GITHUB_`."""
 
 
 def token_for(server: str) -> str:
@@ -14,6 +18,8 @@ def token_for(server: str) -> str:
     In a job, `GH_TOKEN` belongs to the server that runs it, which may be a Gitea. A fleet's
     `GITLAB_TOKEN` and `GITEA_TOKEN` do not say whose they are, and are never used.
     """
+    if server == GITHUB.public_server and (token := _first_set(GITHUB_COM_TOKEN)):
+        return token
     if server == _server_in("CI_API_V4_URL"):
         return _first_set("PUSH_TOKEN")
     if server == os.environ.get("GH_HOST") and (token := _first_set("GH_ENTERPRISE_TOKEN")):

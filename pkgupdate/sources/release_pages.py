@@ -6,6 +6,7 @@ docs/security.md states the limits. Callers decide which repositories may be ask
 from __future__ import annotations
 
 import json
+import socket
 import ssl
 import threading
 from concurrent.futures import Future
@@ -23,8 +24,8 @@ from pkgupdate.upstream.hosts import HOSTS, PUBLIC_SERVERS, HostKind, host_named
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.upstream.web_pages import HostedRepository, hosted_repository
 
-MAX_REQUESTS: Final = 30
-"""For each repository in one run."""
+MAX_REQUESTS: Final = 1000
+"""For each repository in one run. Only an upstream that floods us with tags should reach it."""
 MAX_BYTES: Final = 2 << 20
 MAX_SECONDS: Final = 10.0
 _MAX_REDIRECTS: Final = 3
@@ -37,10 +38,19 @@ class ReleasePage(NamedTuple):
     text: str
     published: int
     url: str
+    is_prerelease: bool = False
 
 
 class PagesUnavailable(Exception):
     """A page may exist, but cannot be read. The message says why, and has no text of the host."""
+
+
+class _ServerFailed(PagesUnavailable):
+    """The server gave no answer that shows whether it has an API."""
+
+
+class _NoWebServer(_ServerFailed):
+    """The name is unknown, or nothing listens for HTTPS."""
 
 
 class _Site(NamedTuple):
@@ -49,6 +59,7 @@ class _Site(NamedTuple):
     server: str
     path: str
     kind: str
+    is_cloned_by_ssh: bool = False
 
 
 class ReleasePages:
@@ -58,13 +69,16 @@ class ReleasePages:
         self._seconds = min(timeout or MAX_SECONDS, MAX_SECONDS)
         self._answers: dict[str, Any] = {}
         self._requests: dict[_Site, int] = {}
-        self._failures: dict[str, str] = {}
+        self._failures: dict[str, _ServerFailed] = {}
         self._refused_tokens: set[str] = set()
 
     def has_api(self, repo: str) -> bool:
-        """Return whether a repository is on GitHub, GitLab or Gitea. This may ask its server."""
+        """Return whether a repository may be on GitHub, GitLab or Gitea. This may ask it."""
         site = _site_of(repo)
-        return bool(site and self._host_of(site))
+        try:
+            return bool(site and self._host_of(site))
+        except PagesUnavailable:
+            return True  # `read` reports the failure
 
     def read(self, repo: str, tag: str) -> ReleasePage | None:
         """Return a tag's page; None if it has none. Raises PagesUnavailable."""
@@ -84,26 +98,32 @@ class ReleasePages:
         text = data.get(api.text)
         published = max(_unix_time(data.get(field)) for field in api.dates)
         hosted = HostedRepository(host.pages, f"https://{site.server}/{quote(site.path)}")
-        return ReleasePage(
-            text if isinstance(text, str) else "", published, hosted.release_url(tag)
-        )
+        text = text if isinstance(text, str) else ""
+        return ReleasePage(text, published, hosted.release_url(tag), data.get("prerelease") is True)
 
     def _host_of(self, site: _Site) -> HostKind | None:
-        """A server with any other name may be a plain Git server, so no answer is no failure."""
+        """Return None for a plain Git server. Raises PagesUnavailable if that stays unknown."""
         if site.kind:
             return HOSTS[site.kind]
         for host in reversed(HOSTS.values()):  # Gitea is the likeliest under any name
-            with suppress(PagesUnavailable):
+            try:
                 newest = self._get(site, f"{_releases_url(site, host)}?per_page=1&limit=1")
-                if isinstance(newest, list):
-                    return host
+            except _ServerFailed as failure:
+                # An SSH server needs no web server, and its name may be only an alias.
+                if site.is_cloned_by_ssh and isinstance(failure, _NoWebServer):
+                    return None
+                raise
+            except PagesUnavailable:
+                continue  # a plain server may refuse, redirect or show a page at any path
+            if isinstance(newest, list):
+                return host
         return None
 
     def _get(self, site: _Site, url: str) -> Any:
         """Return an answer's JSON; None for "not found"."""
         if url not in self._answers:
             if site.server in self._failures:
-                raise PagesUnavailable(self._failures[site.server])
+                raise self._failures[site.server]
             self._requests[site] = self._requests.get(site, 0) + 1
             if self._requests[site] > MAX_REQUESTS:
                 raise PagesUnavailable(f"at most {MAX_REQUESTS} are read")
@@ -117,6 +137,7 @@ class ReleasePages:
 
     def _request(self, server: str, url: str) -> Any:
         token = "" if server in self._refused_tokens else token_for(server)
+        failure = _ServerFailed
         try:
             return json.loads(_download_in_time(url, token, self._seconds))
         except HTTPError as error:
@@ -132,12 +153,15 @@ class ReleasePages:
         except TimeoutError:
             why = f"there was no answer in {self._seconds:g} seconds"
         except (OSError, HTTPException) as error:
-            is_untrusted = isinstance(getattr(error, "reason", None), ssl.SSLCertVerificationError)
+            cause = getattr(error, "reason", None)
+            if isinstance(cause, ConnectionRefusedError | socket.gaierror):
+                failure = _NoWebServer
+            is_untrusted = isinstance(cause, ssl.SSLCertVerificationError)
             why = "its certificate is not trusted" if is_untrusted else "the host cannot be reached"
         except (ValueError, RecursionError):
             raise PagesUnavailable("the answer is not a release") from None
-        self._failures[server] = why
-        raise PagesUnavailable(why)
+        self._failures[server] = failure(why)
+        raise self._failures[server]
 
 
 def _site_of(repo: str) -> _Site | None:
@@ -150,7 +174,8 @@ def _site_of(repo: str) -> _Site | None:
         return _Site(remote.hostname, remote.web_path, host.name)
     if remote.scheme not in ("https", "ssh") or "/" not in remote.web_path:
         return None
-    return _Site(remote.web_server, remote.web_path, host.name if host else "")
+    kind = host.name if host else ""
+    return _Site(remote.web_server, remote.web_path, kind, remote.scheme == "ssh")
 
 
 def _releases_url(site: _Site, host: HostKind) -> str:

@@ -46,6 +46,8 @@ class Upstream(CommitGraph):
     _asked: frozenset[str] = frozenset()
     identify_resources: Callable[[bytes], Set[Hashable]] = staticmethod(lambda _: frozenset())
     """Returns the kinds and names in a YAML file. Callers set it: this layer reads no YAML."""
+    is_marked_prerelease: Callable[[str, bool], bool] = staticmethod(lambda tag, is_needed: False)
+    """See `ReleaseLookup.is_marked_prerelease`."""
     publication_time: Callable[[str], int] = staticmethod(lambda tag: 0)
     """Returns the time of a tag's release page, or 0. Callers set it: this layer uses only Git."""
 

@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.secrets.printable import printable
-from pkgupdate.verdict.notes import BUILD_CAUSE
+from pkgupdate.verdict.notes import BUILD_CAUSE, UNREAD_NOTES_CAUSE
 from pkgupdate.verdict.reasons import ReasonName
 from pkgupdate.verdict.rules import VerdictRules
 from pkgupdate.verdict.tool_files import steered_by
@@ -204,11 +204,22 @@ def _version_reasons(record: UpdateRecord, rules: VerdictRules) -> Iterator[Reas
     with_breaking_notes = {p.directory for p in record.packages if p.has_breaking_section}
     for step in record.version_steps():
         reasons = list(_number_reasons(step, record.effect))
+        message = f"the notes of {step.new} list breaking changes or required actions"
+        breaking = Reason(ReasonName.RELEASE_NOTES.value, message, step.package)
         if step.package in with_breaking_notes:
-            message = f"the notes of {step.new} list breaking changes or required actions"
-            reasons.append(Reason(ReasonName.RELEASE_NOTES.value, message, step.package))
+            reasons.append(breaking)
+        # Unread notes matter only if what they might say would count.
+        if _counts(breaking, rules):
+            reasons += _unread_notes_reasons(record, step.package)
         # A strict verdict still asks if only major steps are waived.
         yield from islice((reason for reason in reasons if _counts(reason, rules)), 1)
+
+
+def _unread_notes_reasons(record: UpdateRecord, directory: str) -> Iterator[Reason]:
+    for package in record.packages:
+        for what, why, _ in package.unread_notes if package.directory == directory else ():
+            message = f"could not read {what}: {why}"
+            yield Reason(ReasonName.NOT_CHECKED.value, message, directory, cause=UNREAD_NOTES_CAUSE)
 
 
 def _number_reasons(step: VersionStep, effect: str) -> Iterator[Reason]:

@@ -104,7 +104,8 @@ class Note(Enum):
 
 
 BUILD_CAUSE: Final = "build"
-CAUSES: Final = (BUILD_CAUSE, *(note.cause for note in Note if note.cause))
+UNREAD_NOTES_CAUSE: Final = "release-notes-unread"
+CAUSES: Final = (BUILD_CAUSE, UNREAD_NOTES_CAUSE, *(note.cause for note in Note if note.cause))
 """What can give the reason `not-checked`. Policies name them, as in `not-checked/build`."""
 WAIVER_NAMES: Final = (*WAIVABLE, *(f"{ReasonName.NOT_CHECKED}/{cause}" for cause in CAUSES))
 

@@ -2,6 +2,7 @@
 
 import json
 import re
+import socket
 import threading
 import time
 import urllib.request
@@ -159,6 +160,7 @@ def test_a_token_is_sent_to_its_host_only_and_dropped_if_refused(hosts, monkeypa
         ({"GITHUB_SERVER_URL": "https://git.example.com"}, {"git.example.com": "gh"}),
         ({"GH_HOST": "git.example.com"}, {"git.example.com": "gh"}),
         ({"GITEA_ACTIONS": "true"}, {}),
+        ({"GITEA_ACTIONS": "true", "GH_COM_TOKEN": "com"}, {"github.com": "com"}),
         ({"CI_API_V4_URL": "https://gitlab.com/api/v4"}, {"github.com": "gh", "gitlab.com": "gl"}),
     ],
 )
@@ -167,3 +169,26 @@ def test_a_token_belongs_to_the_server_of_the_job(monkeypatch, variables, owners
     monkeypatch.setattr("os.environ", tokens | variables)
     servers = ("github.com", "gitlab.com", "git.example.com", "git.example.com:8443")
     assert {server: token_for(server) for server in servers if token_for(server)} == owners
+
+
+@pytest.mark.parametrize("status", [429, 503])
+def test_a_server_of_unknown_kind_that_fails_may_have_pages(hosts, status):
+    hosts.otherwise, pages = (status, {}, b""), ReleasePages()
+    assert pages.has_api("https://git.example.com/o/r")
+    with pytest.raises(PagesUnavailable):
+        pages.read("https://git.example.com/o/r", "a")
+
+
+@pytest.mark.parametrize("answer", [(403, {}, b""), (200, {}, b"<html>")])
+def test_a_server_of_unknown_kind_that_answers_otherwise_has_no_pages(hosts, answer):
+    hosts.otherwise = answer
+    assert ReleasePages().read("https://git.example.com/o/r", "a") is None
+
+
+def test_only_an_ssh_server_may_lack_a_web_server(hosts, monkeypatch):
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        monkeypatch.setenv("https_proxy", f"http://127.0.0.1:{closed.getsockname()[1]}")
+        assert ReleasePages().read("git@git.example.com:o/r.git", "a") is None
+        with pytest.raises(PagesUnavailable, match="cannot be reached"):
+            ReleasePages().read("https://git.example.com/o/r", "a")

@@ -19,3 +19,4 @@ jobs:
       - run: pkgupdate bot --branch package-updates --requests each --auto-merge squash --dashboard
         env:
           GH_TOKEN: ${{ secrets.UPDATE_TOKEN }}
+          GH_COM_TOKEN: ${{ secrets.GH_COM_TOKEN }}

@@ -19,7 +19,7 @@ from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.upstream.web_pages import release_url
 
 if TYPE_CHECKING:
-    from pkgupdate.sources.release_pages import ReleasePages
+    from pkgupdate.sources.release_pages import ReleasePage, ReleasePages
     from pkgupdate.upstream.repository import Upstream
 
 GIT_SECONDS: Final = 60.0
@@ -95,14 +95,26 @@ class ReleaseLookup:
 
     def publication_time(self, repo: str, tag: str) -> int:
         """Return the Unix time of a tag's release page; 0 if it is unknown."""
+        page = self._page_if_readable(repo, tag)
+        return page.published if page else 0
+
+    def is_marked_prerelease(self, repo: str, tag: str, is_needed: bool) -> bool:
+        """Return whether a tag's page calls it a pre-release.
+
+        is_needed: the package's settings ask for pages, also in a plain update.
+        """
+        page = self._page_if_readable(repo, tag) if self.is_wanted(is_strict=is_needed) else None
+        return bool(page and page.is_prerelease)
+
+    def _page_if_readable(self, repo: str, tag: str) -> ReleasePage | None:
+        """A failure is remembered, so the update's notes report it."""
         if not self.may_have_pages(repo):
-            return 0
+            return None
         from pkgupdate.sources.release_pages import PagesUnavailable
 
         with suppress(PagesUnavailable):
-            if page := self.pages.read(repo, tag):
-                return page.published
-        return 0
+            return self.pages.read(repo, tag)
+        return None
 
     def release_time(self, release: Release) -> int:
         """Return the time that a package from the Git repository would get; 0 if it is unknown."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError
@@ -33,6 +32,8 @@ if TYPE_CHECKING:
 
 
 _MAX_PAGES: Final = 20
+_MAX_PAGES_OF_PATCHES: Final = 100
+"""A patch needs all of its pages to be clean. A larger step must not use up the rate limit."""
 
 
 class UpdateNotes:
@@ -153,17 +154,22 @@ class UpdateNotes:
         from pkgupdate.sources.release_pages import PagesUnavailable
 
         tags: Iterable[str] = (project.new,)
-        with suppress(PkgUpdateError), self._lookup.repository(project.repo) as upstream:
-            tags = upstream.refs().tags
+        try:
+            with self._lookup.repository(project.repo) as upstream:
+                tags = upstream.refs().tags
+        except PkgUpdateError as error:  # the releases in between stay unknown
+            self._unread.append(unread_repository(project.repo, error))
         versions = tags_of_step(old_version, project.new, tags)
         is_extra = {v.tag: v.is_candidate and v.tag != project.new for v in versions}
         # If there are too many, those of a minor release matter more than those of a patch.
         versions.sort(key=lambda v: (is_extra[v.tag], v.tag != project.new and any(v.numbers[2:])))
         pages, failed = [], dict[str, list[str]]()
-        failed[f"at most {_MAX_PAGES} are read"] = [
-            version.tag for version in versions[_MAX_PAGES:] if not is_extra[version.tag]
-        ]
-        for version in versions[:_MAX_PAGES]:
+        releases = [version for version in versions if not is_extra[version.tag]]
+        limit = _MAX_PAGES
+        if len({version.numbers[:2] for version in releases}) == 1:
+            limit = max(limit, min(len(releases), _MAX_PAGES_OF_PATCHES))
+        failed[f"at most {limit} are read"] = [version.tag for version in releases[limit:]]
+        for version in versions[:limit]:
             try:
                 if page := self._lookup.pages.read(project.repo, version.tag):
                     name = f"release {version.tag}"

@@ -180,3 +180,45 @@ def test_the_look_up_costs_nothing_without_a_release_and_never_needs_history(pro
     assert "CHANGELOG.md" in project.preview("--minimum-release-age=3d")
     assert {words[0] for words in fetches} == {"--depth=1"}
     assert project.pages_read() == [f"{API}/v1.0.1"]
+
+
+def causes(project):
+    verdict = json.loads(project.preview("--format=json"))["verdict"]
+    return [reason.get("cause", reason["name"]) for reason in verdict["reasons"]]
+
+
+@without_charts
+def test_an_unread_page_stops_a_strict_patch_and_a_missing_one_does_not(project):
+    project.release("1.0.1")
+    project.hosts.answers[f"{API}/v1.0.1"] = (503, {}, b"")
+    assert causes(project) == ["release-notes-unread"]
+    del project.hosts.answers[f"{API}/v1.0.1"]
+    assert causes(project) == []
+
+
+@pytest.mark.parametrize("project", ["git"], indirect=True)
+@pytest.mark.parametrize(
+    "setting",
+    [
+        "verdict: standard",
+        "verdict: strict\nwarnings: [{check: release-notes, then: ignore}]",
+        "verdict: strict\nwarnings: [{check: not-checked/release-notes-unread, then: ignore}]",
+    ],
+)
+def test_an_unread_page_is_no_reason_if_notes_do_not_count(project, monkeypatch, setting):
+    monkeypatch.delenv("PKGUPDATE_VERDICT")
+    monkeypatch.setenv("PKGUPDATE_LOOK_UP_RELEASES", "true")
+    header = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\n"
+    project.fork.edit({"../pkgupdate.policy": f"{header}{setting}\n"})
+    project.release("1.0.1")
+    project.hosts.answers[f"{API}/v1.0.1"] = (503, {}, b"")
+    assert causes(project) == []
+
+
+@pytest.mark.parametrize("project", ["git"], indirect=True)
+def test_our_own_limits_do_not_stop_a_long_run_of_patches(project):
+    project.release("1.0.1")
+    for patch in range(2, 36):
+        git(project.fork.upstream, "tag", f"v1.0.{patch}")
+    assert causes(project) == []
+    assert len(project.pages_read()) == 35
