@@ -378,9 +378,11 @@ def merge_warnings(
     return check_result(sides, result, config_after_merge(root, fail).policy())
 
 
-def config_after_merge(root: Path, fail: bool | None = None) -> Config:
+def config_after_merge(
+    root: Path, fail: bool | None = None, *, build: bool | None = None
+) -> Config:
     """Return the settings of a package after a merge."""
-    flags = {"fail_on_warning": fail}
+    flags = {"fail_on_warning": fail, "build": build}
     try:
         return load_config(root, flags)
     except PkgUpdateError:  # a half-merged policy file must not keep the findings from the user

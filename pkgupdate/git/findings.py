@@ -29,6 +29,7 @@ class Code(StrEnum):
     INVALID_PIPELINE = "invalid-pipeline"
     LEFTOVER = "merge-leftover"
     INVALID_POLICY = "invalid-policy"
+    BUILD = "build-failed"
 
 
 _DESCRIPTIONS: Final = {
@@ -42,6 +43,7 @@ _DESCRIPTIONS: Final = {
     Code.INVALID_PIPELINE: "kpt rejects the Kptfile or its pipeline.",
     Code.LEFTOVER: "A merge kept changes of a version that the lock does not record.",
     Code.INVALID_POLICY: "A policy file cannot be used, so the package cannot be updated.",
+    Code.BUILD: "A kustomization builds on the target branch, but not on this one.",
     Code.CONFIG: "A function has more than one kind of configuration.",
 }
 

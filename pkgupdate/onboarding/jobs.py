@@ -13,6 +13,7 @@ from typing import Any, Final, NamedTuple
 import yaml
 
 from pkgupdate.onboarding.generated import has_mark, marked, split_around_block
+from pkgupdate.onboarding.requirement import is_pinned, pinned_version
 from pkgupdate.upstream.hosts import GITLAB, GITLAB_FILE, HOSTS
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.regex import regex
@@ -39,6 +40,7 @@ _WORKFLOWS: Final = (
     ("package-updates.yml", "actions-updates.yml", _RUNS_BOT),
     ("package-check.yml", "actions-check.yml", _RUNS_CHECK),
 )
+_BUILD_OPTION: Final = " --build"
 _MERGE_REQUEST_RULE: Final = '  rules:\n    - if: $CI_PIPELINE_SOURCE == "merge_request_event"'
 _MERGE_REQUESTS: Final = regex(r"(?i)merge_request_event|merge_requests|MergeRequest-Pipelines")
 
@@ -58,7 +60,11 @@ class _Template(Template):
 def render_template(name: str, requirement: str, programs: Sequence[str], **more: str) -> str:
     """Fill in a file of `templates/`. A line that ends up empty is dropped."""
     tools = [PROGRAMS[program] for program in programs]
+    builders = [PROGRAMS[program] for program in programs if program == "kustomize"]
     values = {
+        "build_step": "\n".join(f"      - uses: {tool.action}" for tool in builders),
+        "check_packages": " ".join(["python=3.13", "pip", *(t.conda_package for t in builders)]),
+        "build_option": _BUILD_OPTION,
         "requirement": requirement,
         "program_steps": "\n".join(f"      - uses: {tool.action}" for tool in tools),
         "conda_packages": " ".join(["python=3.13", "pip", *(t.conda_package for t in tools)]),
@@ -89,8 +95,9 @@ def plan_jobs(
 ) -> JobPlan:
     """Plan the files. Jobs that a person wrote or edited stay as they are."""
     existing, plan = existing_jobs(top, host), JobPlan()
+    option = _build_option(requirement, "".join(existing.values()))
     if host == GITLAB.name:
-        _plan_gitlab(plan, existing, requirement, programs)
+        _plan_gitlab(plan, existing, requirement, programs, option)
     else:
         folder = _workflow_folder(top, host)
         for name, template, runs_command in _WORKFLOWS:
@@ -104,10 +111,24 @@ def plan_jobs(
                 plan.notes.append(f"{path} does not run pkgupdate; rename it, and run setup again")
             else:
                 branch = json.dumps(default_branch)
-                body = render_template(template, requirement, programs, default_branch=branch)
+                body = render_template(
+                    template, requirement, programs, default_branch=branch, build_option=option
+                )
                 plan.texts[path] = _with_block(around or ("", ""), body, existing.get(path, ""))
     plan.texts = {path: text for path, text in plan.texts.items() if text != existing.get(path)}
+    if plan.texts and not option and "kustomize" in programs:
+        plan.notes.append(
+            "the check cannot test builds with this pkgupdate; give --install-from a newer one"
+        )
     return plan
+
+
+def _build_option(requirement: str, jobs: str) -> str:
+    """The jobs keep their pin, and 0.6 would fail on `check --build`."""
+    if version := pinned_version(requirement):
+        return _BUILD_OPTION if version >= (0, 7) else ""
+    is_earlier_pin = is_pinned(requirement) and requirement in jobs
+    return "" if is_earlier_pin and f"check{_BUILD_OPTION}" not in jobs else _BUILD_OPTION
 
 
 def _workflow_folder(top: Path, host: str) -> str:
@@ -135,7 +156,11 @@ def _kept_job_notes(
 
 
 def _plan_gitlab(
-    plan: JobPlan, existing: Mapping[str, str], requirement: str, programs: Sequence[str]
+    plan: JobPlan,
+    existing: Mapping[str, str],
+    requirement: str,
+    programs: Sequence[str],
+    build_option: str,
 ) -> None:
     """Append to the file, which leaves every byte of it as it is."""
     old = existing.get(GITLAB_FILE, "")
@@ -160,6 +185,7 @@ def _plan_gitlab(
         requirement,
         programs,
         stage=_stage([pipeline or {}, *included]),
+        build_option=build_option,
         check_rules="" if has_own_kind else _MERGE_REQUEST_RULE,
     )
     text = _with_block(around, body, old)

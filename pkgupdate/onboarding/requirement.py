@@ -23,6 +23,7 @@ _NAMED: Final = regex(r"pkgupdate(?:\[[\w, ]*\])? *@ *")
 _ADDRESS: Final = regex(r"(?:https?|git\+(?:https?|ssh))://[A-Za-z0-9_.~:/@+=&#%-]+")
 """These characters mean nothing to YAML, to an Actions expression or to a shell's double quotes."""
 _IN_JOB: Final = regex(rf'pip install .*"{_NAMED.pattern}(?P<address>{_ADDRESS.pattern})"')
+_VERSION: Final = regex(r"(?:@v?|/pkgupdate-)(\d+)\.(\d+)\.\d+[^/]*$")
 _EXAMPLE: Final = "git+https://git.example.com/tools/pkgupdate.git@TAG"
 
 
@@ -44,6 +45,12 @@ def is_pinned(requirement: str) -> bool:
     """A Git address without a ref installs whatever its default branch has that day."""
     address = requirement.removeprefix(f"{_NAME} @ ")
     return not address.startswith("git+") or "@" in urlsplit(address).path
+
+
+def pinned_version(requirement: str) -> tuple[int, ...]:
+    """Return the first two numbers in a tag or an archive's name; empty for a commit or branch."""
+    version = _VERSION.search(requirement)
+    return tuple(map(int, version.groups())) if version else ()
 
 
 def _checked_address(text: str) -> str:

@@ -6,6 +6,7 @@ import pytest
 
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.onboarding.generated import marked
 from pkgupdate.onboarding.jobs import plan_jobs
 from pkgupdate.onboarding.requirement import choose_requirement
 from tests.adoption.test_generated_copies import charts, crd, documents  # noqa: F401
@@ -70,3 +71,23 @@ def test_a_charts_stored_output_limits_what_an_update_adds(
     fork.edit({})
     fork.ok("update", "p@1.1.0")
     assert {name for _, name in documents(fork.read("all.yaml"))} - {"a"} == added
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "builds"),
+    [
+        ("v0.6.0", "v0.6.0", False),
+        ("v0.6.0", "v0.7.0", True),
+        ("3f2a91c", "3f2a91c", False),
+        ("3f2a91c", "77b01de", True),
+    ],
+)
+def test_the_check_builds_only_with_a_release_that_can(tmp_path, old, new, builds):
+    address = "pkgupdate[rules] @ git+https://git.example.com/p.git@"
+    job = f'- run: pip install "{address}{old}"\n- run: pkgupdate check\n'
+    (tmp_path / CHECK).parent.mkdir(parents=True)
+    (tmp_path / CHECK).write_text(marked(job))
+    text = plan_jobs(tmp_path, "github", address + new, ["kustomize"]).texts[CHECK]
+    assert ("check --build" in text) == builds
+    (tmp_path / CHECK).write_text(text)
+    assert CHECK not in plan_jobs(tmp_path, "github", address + new, ["kustomize"]).texts

@@ -39,6 +39,9 @@ def check(
     fix: Annotated[
         bool, typer.Option("--fix", help="First make files and base match the lock after a merge.")
     ] = False,
+    build: Annotated[
+        bool, typer.Option("--build", help="Also fail if this branch breaks a kustomize build.")
+    ] = False,
 ) -> int:
     """Check for conflict markers, invalid YAML, duplicate resources and inconsistent Kptfiles.
 
@@ -73,6 +76,13 @@ def check(
         for w in package_warnings(root, start, fail_on_warning)
         if w.file not in broken
     ]
+    if build and roots:
+        from pkgupdate.git.branch_builds import broken_builds
+
+        failures, notes = broken_builds(roots, start)
+        found += failures
+        for note in notes:
+            console.print_note(note)
     write = {
         CheckFormat.TEXT: findings.render_text,
         CheckFormat.JSON: findings.render_json,

@@ -9,5 +9,6 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/setup-python@v6
         with: {python-version: "3.13"}
+%{build_step}
       - run: pip install --quiet "%{requirement}"
-      - run: pkgupdate check --format github
+      - run: pkgupdate check%{build_option} --format github

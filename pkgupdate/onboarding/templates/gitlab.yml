@@ -2,12 +2,14 @@ check-packages:
   stage: %{stage}
   needs: []
   inherit: {default: [tags]}
-  image: python:3.13
+  image: condaforge/miniforge3
   variables: {GIT_DEPTH: "0"}
 %{check_rules}
   script:
+    - conda create --quiet --yes --prefix /tmp/tools %{check_packages}
+    - export PATH="/tmp/tools/bin:$PATH"
     - pip install --quiet "%{requirement}"
-    - pkgupdate check
+    - pkgupdate check%{build_option}
 
 update-packages:
   stage: %{stage}
