@@ -11,6 +11,10 @@ from tests.support.memory_host import MemoryHost
 pytestmark = pytest.mark.usefixtures("processes")
 
 
+def publish_patch(runner, version):
+    runner.release({"README.md": version}, version)
+
+
 @pytest.mark.parametrize("requests", ["each", "one"])
 def test_an_outage_does_not_merge_what_the_notes_stopped(runner, monkeypatch, requests):
     host = MemoryHost()
@@ -29,11 +33,11 @@ def test_an_outage_does_not_merge_what_the_notes_stopped(runner, monkeypatch, re
         runner.job(f"--requests={requests}", "--auto-merge=squash")
         return any(request.may_auto_merge for request in host.open_requests())
 
-    runner.publish("v1.0.1")
+    publish_patch(runner, "v1.0.1")
     assert not is_merged_with(None)
     assert not is_merged_with("## Action required\n- Drain the queue.\n")
     assert not is_merged_with(None)
-    runner.publish("v1.0.2")
+    publish_patch(runner, "v1.0.2")
     assert not is_merged_with(None)
     assert is_merged_with("## Action required\nNone\n")
 
@@ -46,14 +50,14 @@ def test_the_dashboard_gives_the_remedy_for_an_unread_page(runner, host, monkeyp
     monkeypatch.delenv("PKGUPDATE_LOOK_UP_RELEASES")
     monkeypatch.setattr(ReleaseLookup, "may_have_pages", lambda *_: True)
     monkeypatch.setattr(ReleasePages, "read", read)
-    runner.publish("v1.0.1")
+    publish_patch(runner, "v1.0.1")
     runner.job("--auto-merge=squash", "--dashboard")
     shown = str(host.issues).replace("\\", "")
     assert "the rate limit is reached" in shown and "GH_COM_TOKEN" in shown
 
 
 def test_the_state_that_0_6_wrote_for_release_notes_still_opens(runner, host):
-    runner.publish("v1.0.1")
+    publish_patch(runner, "v1.0.1")
     runner.job()
     request = host.open_requests()[0]
     body = "<!-- pkgupdate-state: v=2 status=review job=ab from=cd notes=cd -->"

@@ -29,7 +29,7 @@ class Project:
         self.settings = {"maxAge": 1}
 
     def release(self, version, changelog="", page="", published="2020-01-02T00:00:00Z"):
-        manifest = config_map(**self.settings, version=version)
+        manifest = config_map(**self.settings, image=f"o/app:{version}")
         self.fork.release({"a.yaml": manifest, "../CHANGELOG.md": changelog}, f"v{version}")
         asset = f"{REPO}/releases/download/v{version}/a.yaml"
         self.hosts.answers[asset] = (200, {}, manifest.encode())
