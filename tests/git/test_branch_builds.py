@@ -32,7 +32,7 @@ def test_a_branch_that_breaks_a_build_fails_only_with_the_option(site):
     site.ok("check")
     done = site.run("check", "--build", "--format=json")
     findings = {(f["code"], f["file"]) for f in json.loads(done.out)["findings"]}
-    assert done.code == 1 and ("build-failed", "p/kustomization.yaml") in findings
+    assert done.code == 1 and ("build-failed", "prod/kustomization.yaml") in findings
 
 
 @pytest.mark.slow

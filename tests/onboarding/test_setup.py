@@ -69,7 +69,11 @@ def test_later_runs_change_nothing_until_there_is_a_new_copy(cluster, tmp_path, 
     assert state(cluster) == before
     commit_files(cluster, {"two/all.yaml": shop("v1.1.0"), "two/kustomization.yaml": "{}\n"})
     assert "Tracking 2 packages (1 new)" in cluster.ok("setup", "--host", "github")
-    assert committed(cluster) == [str(UPDATES), "two/Kptfile"]
+    assert committed(cluster) == [
+        ".github/workflows/package-check.yml",
+        str(UPDATES),
+        "two/Kptfile",
+    ]
     assert "setup-kubectl" in UPDATES.read_text() and ADDRESS in UPDATES.read_text()
 
 
