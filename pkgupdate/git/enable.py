@@ -32,19 +32,19 @@ from pkgupdate.util.user_folders import user_folder
 Scope: TypeAlias = Literal["local", "global"]
 
 _NAME = "structural merge of Kptfiles and YAML (pkgupdate)"
-# Git itself quotes what it puts in for %P and the labels, so that any path is one argument.
 _TOOL = ' git mergetool -- "$MERGED"'
-_ARGUMENTS = "%O %A %B %L %P"
-_LABELS = " %S %X %Y"
-_LABELS_SINCE = (2, 45)
 # Git treats a driver that cannot start as a conflict, leaving only our side in the file. So fall
 # back to a line merge if %A is unchanged. The driver replaces the file, which leaves the old
 # content readable on descriptor 3.
+# Git itself quotes what it puts in for %P and the labels, so that any path is one argument. An
+# older Git leaves the labels %S, %X and %Y as they are. Only the merge can find that out, because
+# an IDE may bring a different Git than the one that ran `enable`.
 _LINE = (
-    "exec 3<%A; {program} merge-driver {arguments} 3<&- && exit;"
+    "exec 3<%A; {program} merge-driver %O %A %B %L %P %S %X %Y 3<&- && exit;"
     ' test "$(git hash-object --no-filters %A)" = "$(git hash-object --stdin <&3)" || exit 1;'
     " echo 'pkgupdate did not merge this file: git merges its lines' >&2;"
-    " git merge-file -q --marker-size=%L -L {ours} -L {base} -L {theirs} %A %O %B || exit 1"
+    ' set -- %X %S %Y; test "$1" != %%X || set -- ours base theirs;'
+    ' git merge-file -q --marker-size=%L -L "$1" -L "$2" -L "$3" %A %O %B || exit 1'
 )
 
 
@@ -88,28 +88,19 @@ def enable(scope: Scope, directory: Path | None = None, *, with_hooks: bool = Tr
         _uninstall_hooks(git, scope, but=hooks_directory)
         hooks.install(hooks_directory)
     _change_attributes(attributes, add_attributes_block)
-    line = merge_driver_command(
-        _pkgupdate_command(), with_labels=_git_version(git) >= _LABELS_SINCE
-    )
+    line = merge_driver_command(_pkgupdate_command())
     _change_config(settings, lambda _: _driver_config_text(line, dict.fromkeys(made)))
     _remove_inline_settings(git, config)
     _change_config(config, lambda text: add_include(text, _include_path(settings, scope)))
     return status(scope, directory)
 
 
-def merge_driver_command(program: str, *, with_labels: bool) -> str:
+def merge_driver_command(program: str) -> str:
     """Return the driver's shell command, which falls back to `git merge-file`.
 
-    program: how to start pkgupdate, quoted for the shell. with_labels: Git knows `%S %X %Y`.
+    program: how to start pkgupdate, quoted for the shell.
     """
-    base, ours, theirs = _LABELS.split() if with_labels else ("base", "ours", "theirs")
-    return _LINE.format(
-        program=program.replace("%", "%%"),
-        arguments=_ARGUMENTS + (_LABELS if with_labels else ""),
-        base=base,
-        ours=ours,
-        theirs=theirs,
-    )
+    return _LINE.format(program=program.replace("%", "%%"))
 
 
 def program_in_driver_command(line: str) -> str:
@@ -191,11 +182,6 @@ def _pkgupdate_command() -> str:
         return shlex.quote(str(Path(found).absolute()))
     # -P prevents imports from the working directory, which is the user's repository.
     return shlex.join([sys.executable, "-P", "-m", "pkgupdate"])
-
-
-def _git_version(git: Git) -> tuple[int, ...]:
-    match = re.search(r"(\d+)\.(\d+)", git.run_checked("version").text)
-    return (int(match[1]), int(match[2])) if match else (0, 0)
 
 
 def _hooks_directory(git: Git, scope: Scope) -> Path | None:

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.git.driver import Arguments, main, parse_arguments
+from pkgupdate.git.enable import merge_driver_command
 from pkgupdate.merge.sides import Sides
 from tests.git.git_repository import Repository, use_driver
 
@@ -267,20 +268,48 @@ def test_killed_driver_never_leaves_a_partial_file(repository: Repository) -> No
     assert BOTH in seen and seen <= {OURS, by_git, BOTH}
 
 
-def test_git_treats_a_killed_driver_as_a_conflict(branches: Repository) -> None:
+@pytest.fixture
+def killed_driver(branches: Repository) -> Path:
+    """A program that is killed after it has written Git's line merge."""
     script = branches.path / ".git" / "killed.sh"
     script.write_text(
         "#!/bin/sh\n"
         f"{sys.executable} -c 'import os, signal, sys\n"
         "from pkgupdate.git import driver\n"
         "driver._merge_structurally = lambda *a: os.kill(os.getpid(), signal.SIGKILL)\n"
-        'driver.main(sys.argv[1:])\' "$@"\n'
+        'driver.main(sys.argv[2:])\' "$@"\n'
     )
     script.chmod(0o755)
-    branches.git("config", "merge.pkgupdate.driver", f"{script} %O %A %B %L %P")
-    assert branches.run("git", "merge", "theirs").returncode
-    assert branches.unmerged() == {"x.yaml": [1, 2, 3]}
-    assert branches.read("x.yaml").startswith("<<<<<<< ours\na: 2\nb: 1\n=======")
+    return script
+
+
+def assert_conflict_of_lines(repository: Repository) -> None:
+    assert repository.unmerged() == {"x.yaml": [1, 2, 3]}
+    marker, _, rest = repository.read("x.yaml").partition("\n")
+    assert marker in ("<<<<<<< ours", "<<<<<<< HEAD") and rest.startswith("a: 2\nb: 1\n=======")
+
+
+def test_git_treats_a_killed_driver_as_a_conflict(
+    branches: Repository, killed_driver: Path
+) -> None:
+    branches.git("config", "merge.pkgupdate.driver", merge_driver_command(str(killed_driver)))
+    assert branches.run("git", "merge", "theirs").returncode == 1
+    assert_conflict_of_lines(branches)
+
+
+def test_killed_driver_that_was_registered_by_hand_loses_nothing(
+    branches: Repository, killed_driver: Path
+) -> None:
+    """A newer Git gives up the merge at a status above 128; an older one sees a conflict."""
+    command = f"{killed_driver} merge-driver %O %A %B %L %P"
+    branches.git("config", "merge.pkgupdate.driver", command)
+    done = branches.run("git", "merge", "theirs")
+    assert done.returncode
+    if "failed to execute internal merge" in done.stderr:
+        assert branches.git("status", "--porcelain") == ""
+        assert not (branches.path / ".git" / "MERGE_HEAD").exists()
+    else:
+        assert_conflict_of_lines(branches)
 
 
 def test_driver_arguments_are_parsed() -> None:

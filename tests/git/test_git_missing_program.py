@@ -10,6 +10,7 @@ import pytest
 
 from pkgupdate.git import enable
 from tests.git.git_repository import Repository
+from tests.support import conda_programs
 
 BASE = "a: 1\nb: 1\nc: 1\nd: 1\ne: 1\n"
 OURS, THEIRS = "a: 2\nb: 1\nc: 1\nd: 1\ne: 1\n", "a: 1\nb: 2\nc: 1\nd: 1\ne: 1\n"
@@ -17,7 +18,20 @@ BOTH = "a: 2\nb: 2\nc: 1\nd: 1\ne: 1\n"
 MARKED = "<<<<<<< ours\na: 2\nb: 1\n=======\na: 1\nb: 2\n>>>>>>> theirs\nc: 1\nd: 1\ne: 1\n"
 FAR = "a: 1\nb: 1\nc: 1\nd: 1\ne: 2\n"
 FILES = ["x.yaml", "with space/it's.yaml", "$(touch pwned).yaml", "-n.yaml", "ü/%A%%.yaml"]
-BARE = {"PATH": "/usr/bin:/bin"}
+SYSTEM_PATH = "/usr/bin:/bin"
+
+
+def only(git: str) -> dict[str, str]:
+    """Return an environment with this Git and the system's programs, but without pkgupdate."""
+    return {"PATH": f"{Path(git).resolve().parent}{os.pathsep}{SYSTEM_PATH}"}
+
+
+BARE = only(shutil.which("git") or "")
+
+
+def marked(other_branch: str = "theirs") -> tuple[str, str]:
+    """Return the conflict as an older Git labels it, and as one that passes the branches' names."""
+    return MARKED, MARKED.replace("ours", "HEAD").replace("theirs", other_branch)
 
 
 @pytest.fixture
@@ -76,13 +90,38 @@ def test_missing_driver_falls_back_to_a_line_merge(
         program.chmod(0o755 if text else 0o644)
     done = repository.run("git", "merge", "--no-edit", "theirs", **BARE)
     assert done.returncode == 1 and "git merges its lines" in done.stderr
-    assert contents(repository) == dict.fromkeys(FILES, MARKED)
+    assert contents(repository) in [dict.fromkeys(FILES, text) for text in marked()]
     assert repository.unmerged() == {path: [1, 2, 3] for path in FILES}
     assert not (repository.path / "pwned").exists()
     repository.git("merge", "--abort")
     repository.git("merge", "-q", "--no-edit", "far", **BARE)
     assert contents(repository) == dict.fromkeys(FILES, FAR.replace("a: 1", "a: 2"))
     assert repository.git("status", "--porcelain") == ""
+
+
+@pytest.mark.parametrize("is_installed", [True, False])
+@pytest.mark.parametrize("newer_git", ["enables", "merges"])
+def test_markers_have_labels_when_a_different_git_merges(
+    repository: Repository,
+    program: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    newer_git: str,
+    is_installed: bool,
+) -> None:
+    newer, system = only(conda_programs.program("git")), {"PATH": SYSTEM_PATH}
+    enabling, merging = (newer, system) if newer_git == "enables" else (system, newer)
+    monkeypatch.setenv("PATH", f"{program.parent}{os.pathsep}{enabling['PATH']}")
+    fill(repository, ["x.yaml"])
+    branch = "it's$(id)"
+    repository.git("checkout", "-q", "-b", branch, "theirs")
+    repository.commit("clash", {"x.yaml": BASE.replace("a: 1", "a: 3")})
+    repository.git("checkout", "-q", "main")
+    if not is_installed:
+        program.unlink()
+    assert repository.run("git", "merge", branch, **merging).returncode == 1
+    lines = repository.read("x.yaml").splitlines()
+    labels = [line[8:] for line in lines if line.startswith(("<<<<<<<", ">>>>>>>"))]
+    assert labels == ["HEAD", branch] or (merging is system and labels == ["ours", "theirs"])
 
 
 def test_binary_file_stays_ours_when_the_driver_is_missing(
@@ -112,7 +151,7 @@ def test_missing_driver_fallback_works_in_a_linked_worktree(
     program.unlink()
     repository.git("-C", str(other), "reset", "-q", "--hard", "main")
     assert repository.run("git", "-C", str(other), "merge", "theirs", **BARE).returncode == 1
-    assert (other / FILES[1]).read_text() == MARKED
+    assert (other / FILES[1]).read_text() in marked()
 
 
 def test_missing_driver_fallback_works_in_a_submodule(
@@ -129,4 +168,4 @@ def test_missing_driver_fallback_works_in_a_submodule(
     program.unlink()
     outer.git("-C", str(module), "reset", "-q", "--hard", "origin/main")
     done = outer.run("git", "-C", str(module), "merge", "origin/theirs", **BARE)
-    assert done.returncode == 1 and (module / FILES[1]).read_text() == MARKED
+    assert done.returncode == 1 and (module / FILES[1]).read_text() in marked("origin/theirs")
