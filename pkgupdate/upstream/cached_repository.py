@@ -243,13 +243,17 @@ class CachedRepository:
         is_missing = isinstance(cause, GitFailure) and is_repository_not_found(cause)
         return is_missing and self._fetcher.use_git_suffix()
 
+    def _verify_cache(self) -> None:
+        """Check the cache's files, before Git first runs in it. Raises CacheDamaged."""
+        if not self._is_checked:
+            self._cache.verify_files()
+            self._is_checked = True
+
     def _run_with_recovery(self, work: Callable[[], _T]) -> _T:
         """Run an operation; if the cache is damaged, rebuild it and retry once."""
         self._create_cache_repository()
         try:
-            if not self._is_checked:
-                self._cache.verify_files()
-                self._is_checked = True
+            self._verify_cache()
             return work()
         except GitFailure as failure:
             if is_hash_mismatch(failure):  # a new cache is SHA-1 until the server says otherwise

@@ -84,6 +84,7 @@ class CommitNames(CachedRepository):
             if not self._cache.is_fetched(oid):
                 return oid
             with contextlib.suppress(CacheDamaged):  # reading the commit rebuilds the cache
+                self._verify_cache()
                 commit = self._reader.resolve_object_id(f"{oid}^{{commit}}") or oid
         self._expanded = {**self._expanded, oid: commit}
         return commit

@@ -329,6 +329,18 @@ def test_damaged_cache_is_rebuilt(up: Repo, cache: Path, damage: str) -> None:
         assert read_all(upstream, new, "/pkg")["1"] == b"new"
 
 
+def test_git_does_not_run_in_a_cache_before_it_is_checked(up: Repo, cache: Path) -> None:
+    """Git would wait for the pipe until the stall timeout."""
+    commit = up.commit({"pkg/1": "1"})
+    with Upstream(up.url) as upstream:
+        read_all(upstream, commit, "/pkg")
+    (repository,) = [p for p in cache.iterdir() if p.is_dir()]
+    DAMAGE["a pipe for HEAD"](repository)
+    with Upstream(up.url) as upstream:
+        upstream.cache_commits([commit], "/pkg")
+        assert upstream.git.started == []
+
+
 def test_cache_recovers_from_a_folder_in_place_of_a_ref(up: Repo, cache: Path) -> None:
     head = up.commit({"pkg/1": "1"})
     notes: list[str] = []
