@@ -13,6 +13,7 @@ import subprocess
 import sys
 import sysconfig
 import tempfile
+import threading
 from collections.abc import Callable
 from cProfile import Profile
 from pathlib import Path
@@ -57,10 +58,22 @@ Calls = Callable[[Callable[[], object]], int]
 def pytest_configure(config: pytest.Config) -> None:
     """Prepare the environment that the workers and all their processes inherit."""
     if hasattr(config, "workerinput"):
+        _fork_beside_xdists_thread(config)
         return
     _run_only_the_checkout(config)
-    if hasattr(os, "pidfd_open"):
+    if sys.platform == "linux":
         _start_fork_server(config)
+
+
+def _fork_beside_xdists_thread(config: pytest.Config) -> None:
+    """xdist reads its pipe in a thread that `threading` does not know, and that no fork needs.
+
+    If it counted, no command that a test runs in this process would use workers.
+    """
+    from pkgupdate.package import workers
+
+    workers._thread_count = threading.active_count
+    config.addinivalue_line("filterwarnings", "ignore:This process .* is multi-threaded")
 
 
 def _run_only_the_checkout(config: pytest.Config) -> None:

@@ -14,6 +14,7 @@ import gc
 import os
 import pickle
 import signal
+import sys
 import threading
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -51,9 +52,18 @@ def worker_count() -> int:
     """
     if not hasattr(os, "fork") or not hasattr(os, "sched_getaffinity"):
         return 1
-    if _is_worker or threading.active_count() > 1:
+    if _is_worker or _thread_count() > 1:
         return 1
     return min(len(os.sched_getaffinity(0)), _MAX_PROCESSES)
+
+
+def _thread_count() -> int:
+    """Count the threads that run Python code.
+
+    `threading` knows only those that it started, and a program that calls our library may have
+    others. The kernel's count would not do: it includes a thread for a while after its `join`.
+    """
+    return max(threading.active_count(), len(sys._current_frames()))
 
 
 def map_in_workers(

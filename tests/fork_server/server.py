@@ -12,6 +12,7 @@ in an ordinary process. `test_fork_server.py` compares the two.
 
 from __future__ import annotations
 
+import ctypes
 import gc
 import marshal
 import os
@@ -30,6 +31,7 @@ from contextlib import redirect_stdout, suppress
 from importlib import import_module
 
 _LATER = ("typer._adapters", "git", "yaml", "ruamel.yaml", "platformdirs", "nodesemver", "mmap")
+_SYS_PIDFD_OPEN = 434
 
 
 def settings_of_python(environment: Mapping[str, str]) -> dict[str, str]:
@@ -54,6 +56,17 @@ def load() -> None:
             pkgupdate.cli.main([*command.split(), "--help"])
 
 
+def open_pidfd(pid: int) -> int:
+    """Return a descriptor that becomes readable when the process ends.
+
+    conda-forge builds Python for old kernels, and so without `os.pidfd_open`.
+    """
+    descriptor = ctypes.CDLL(None, use_errno=True).syscall(_SYS_PIDFD_OPEN, pid, 0)
+    if descriptor < 0:
+        raise OSError(ctypes.get_errno(), "pidfd_open failed")
+    return descriptor
+
+
 def serve(listener: socket.socket) -> None:
     """Serve requests until the test run closes the other end of stdin."""
     own = settings_of_python(os.environ)
@@ -68,7 +81,7 @@ def serve(listener: socket.socket) -> None:
             if descriptor == listener.fileno():
                 connection = listener.accept()[0]
                 if child := start(connection, own):
-                    ended = os.pidfd_open(child)
+                    ended = open_pidfd(child)
                     for number in (connection.fileno(), ended):
                         asking[number] = (connection, child, ended)
                     poll.register(ended, select.POLLIN)

@@ -7,7 +7,6 @@ import pickle
 import signal
 import subprocess
 import sys
-import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import asdict
@@ -285,16 +284,31 @@ def test_work_without_parsing_starts_no_workers(worker_pids: list[int]) -> None:
         assert not worker_pids
 
 
-def test_no_workers_start_while_other_threads_run(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(os, "sched_getaffinity", lambda pid: range(64), raising=False)
-    monkeypatch.setattr(threading, "active_count", lambda: 1)
-    assert worker_count() == 4
-    monkeypatch.setattr(threading, "active_count", lambda: 2)
-    assert worker_count() == 1
+BESIDE_A_THREAD = """\
+import _thread, os, threading
+from pkgupdate.package.workers import worker_count
+
+os.sched_getaffinity = lambda pid: range(64)
+alone, running = worker_count(), threading.Event()
+wait = lambda: running.set() or threading.Event().wait()
+{start}
+running.wait()
+print(alone, worker_count())
+"""
+
+
+@pytest.mark.usefixtures("processes")
+@pytest.mark.parametrize(
+    "start",
+    ["threading.Thread(target=wait, daemon=True).start()", "_thread.start_new_thread(wait, ())"],
+)
+def test_no_workers_start_while_other_threads_run(start: str) -> None:
+    program = BESIDE_A_THREAD.format(start=start)
+    assert subprocess.check_output([sys.executable, "-c", program], text=True) == "4 1\n"
 
 
 def test_no_workers_start_if_the_cpu_count_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(threading, "active_count", lambda: 1)
+    monkeypatch.setattr(workers, "_thread_count", lambda: 1)
     monkeypatch.delattr(os, "sched_getaffinity", raising=False)
     assert worker_count() == 1
 

@@ -34,7 +34,7 @@ def merge_all_resources(
     if sum(_text_size(units[index]) for index in costly) >= MIN_PARALLEL_CHARACTERS:
         from pkgupdate.package.workers import map_in_workers, worker_count
 
-        if (number := worker_count()) > 1:
+        if worker_count() > 1:
             first = _first_of_custom_kinds(units, costly, schemas)
             outcomes = {index: merge_resource_at_index(index) for index in first}
             rest = sorted(
@@ -42,7 +42,8 @@ def merge_all_resources(
                 key=lambda index: _text_size(units[index]),
                 reverse=True,
             )
-            outcomes |= map_in_workers(merge_resource_at_index, rest, number)
+            # Count again: reading the CRDs from Git may have left a thread running.
+            outcomes |= map_in_workers(merge_resource_at_index, rest, worker_count())
     merged: list[Merged] = []
     reasons: dict[str, Reason] = {}
     for index, unit in enumerate(units):
