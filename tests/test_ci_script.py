@@ -72,6 +72,23 @@ def test_a_quick_test_starts_no_undeclared_process(tmp_path, decorator, paramete
 
 
 @pytest.mark.usefixtures("processes")
+def test_integration_tests_can_be_limited_to_folders(tmp_path):
+    for name in ("git", "cli"):
+        (tmp_path / name).mkdir()
+        (tmp_path / name / f"test_{name}.py").write_text(
+            "def test_quick(): ...\ndef test_integration(processes): ...\n"
+        )
+    options = ["--disable-plugin-autoload", "-p", "tests.support.integration", "--co", "-q"]
+    command = [sys.executable, "-m", "pytest", *options, "--integration-in=git"]
+    listed = subprocess.check_output(command, cwd=tmp_path, text=True)
+    assert [line for line in listed.splitlines() if "::" in line] == [
+        "cli/test_cli.py::test_quick",
+        "git/test_git.py::test_quick",
+        "git/test_git.py::test_integration",
+    ]
+
+
+@pytest.mark.usefixtures("processes")
 def test_processes_run_the_checkout(tmp_path):
     program = Path(shutil.which("pkgupdate")).resolve()
     assert program.parent == Path(sysconfig.get_path("scripts")).resolve()

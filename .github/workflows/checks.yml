@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [lint types workflows docs package, tests, slow-tests]
+        stages: [lint types workflows docs package, tests, newer-tests, slow-tests]
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:

@@ -1,6 +1,7 @@
 """Third-party programs from conda-forge that tests run.
 
 `python tests/support/conda_programs.py` installs them into the user's cache with micromamba.
+With a program's name, it prints that program's path instead.
 Tests never install them: they skip if a program is missing.
 """
 
@@ -25,6 +26,8 @@ PACKAGES = {
     "kustomize": "kustomize=5.8",
     "kube-apiserver": "kubernetes-server=1.34",
     "kubectl": "kubernetes-client=1.34",
+    "python3.11": "python=3.11",
+    "python3.13": "python=3.13",
 }
 """The conda-forge package of each program."""
 CACHE = user_cache_path("pkgupdate-tests") / "conda"
@@ -59,4 +62,7 @@ def install() -> None:
 
 
 if __name__ == "__main__":
-    install()
+    if sys.argv[1:]:
+        print(program(sys.argv[1]))
+    else:
+        install()

@@ -26,6 +26,15 @@ def processes():
     """Declare that a fixture or test starts processes."""
 
 
+def pytest_addoption(parser):
+    parser.addoption(
+        "--integration-in",
+        action="append",
+        metavar="FOLDER",
+        help="leave out the integration tests of other folders; may be repeated",
+    )
+
+
 def pytest_configure(config):
     config.addinivalue_line("markers", "integration: depends on the fixture `processes`")
     config.addinivalue_line("markers", "quick: stays in the quick tests, although it does")
@@ -33,10 +42,17 @@ def pytest_configure(config):
 
 
 @pytest.hookimpl(tryfirst=True)  # before `-m` selects
-def pytest_collection_modifyitems(items):
+def pytest_collection_modifyitems(config, items):
     for item in items:
         if "processes" in item.fixturenames and not item.get_closest_marker("quick"):
             item.add_marker("integration")
+    if names := config.getoption("--integration-in"):
+        folders = {config.rootpath / name for name in names}
+        items[:] = [
+            item
+            for item in items
+            if folders & set(item.path.parents) or not item.get_closest_marker("integration")
+        ]
 
 
 def pytest_runtest_logstart():

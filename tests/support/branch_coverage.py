@@ -1,0 +1,163 @@
+"""A pytest plugin that measures branch coverage, and fails below the floor in pyproject.toml.
+
+    scripts/test -p tests.support.branch_coverage
+
+It counts what coverage.py counts: statements, and the ways out of each `if`, loop and `match`.
+Before Python 3.14, coverage.py needs a trace function for branches, which makes our code almost
+three times as slow. Here a module gets one assignment for each statement and branch when it is
+compiled. That is no function call, so the tests that count calls see no difference.
+
+Like `--cov`, it does not see other processes. Use `--cov` to find out what is missing.
+"""
+
+import ast
+import builtins
+import sys
+import tomllib
+from functools import cache
+from importlib.machinery import PathFinder, SourceFileLoader
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[2]
+PACKAGE = "pkgupdate"
+TABLE = "__reached__"
+_HAS_DOCSTRING = ast.Module | ast.ClassDef | ast.FunctionDef | ast.AsyncFunctionDef
+
+reached: dict[str, bool] = {}
+"""For each statement and branch, whether it has run."""
+
+
+class Probes(ast.NodeTransformer):
+    """Add the assignments to a module, and enter them in a table as not reached."""
+
+    def __init__(self, path, table):
+        self._path, self._table = path, table
+        self._docstrings = set()
+
+    def _probe(self, node, what="statement"):
+        key = f"{self._path}:{node.lineno}: {what}"
+        self._table.setdefault(key, False)
+        target = ast.Subscript(ast.Name(TABLE, ast.Load()), ast.Constant(key), ast.Store())
+        probe = ast.Assign([target], ast.Constant(True))
+        for part in ast.walk(probe):
+            ast.copy_location(part, node)
+        return probe
+
+    def visit(self, node):
+        if isinstance(node, ast.expr) or _never_runs(node):
+            return node
+        if isinstance(node, ast.ImportFrom) and node.module == "__future__":
+            return [node, self._probe(node)]  # nothing may precede it
+        if isinstance(node, _HAS_DOCSTRING) and ast.get_docstring(node) is not None:
+            self._docstrings.add(node.body[0])
+        self.generic_visit(node)
+        self._add_branches(node)
+        if not isinstance(node, ast.stmt) or node in self._docstrings:
+            return node
+        return [*map(self._probe, getattr(node, "decorator_list", ())), self._probe(node), node]
+
+    def _add_branches(self, node):
+        if isinstance(node, ast.ExceptHandler):
+            node.body.insert(0, self._probe(node))
+        elif isinstance(node, ast.match_case):
+            node.body[:0] = self._probe(node.pattern), self._probe(node.pattern, "taken")
+        elif isinstance(node, ast.Match) and not _is_catch_all(node.cases[-1]):
+            node.cases.append(ast.match_case(_wildcard(node), None, [self._probe(node, "passed")]))
+        elif _has_two_ways(node):
+            node.body.insert(0, self._probe(node, "taken"))
+            node.orelse.insert(0, self._probe(node, "passed"))
+
+
+def _never_runs(node):
+    """Return whether a statement is only for the compiler or for a type checker."""
+    match node:
+        case ast.Global() | ast.Nonlocal() | ast.If(test=ast.Name("TYPE_CHECKING")):
+            return True
+        case ast.FunctionDef(body=[ast.Expr(ast.Constant(value))]):
+            return value is ...
+    return False
+
+
+def _has_two_ways(node):
+    if isinstance(node, ast.If | ast.While):
+        return not isinstance(node.test, ast.Constant)
+    return isinstance(node, ast.For | ast.AsyncFor)
+
+
+def _is_catch_all(case):
+    return isinstance(case.pattern, ast.MatchAs) and not case.pattern.pattern and not case.guard
+
+
+def _wildcard(place):
+    return ast.copy_location(ast.MatchAs(), place)
+
+
+def compile_with_probes(path, table):
+    tree = Probes(path, table).visit(ast.parse(Path(path).read_bytes()))
+    return compile(tree, path, "exec", dont_inherit=True)
+
+
+@cache
+def _code(path):
+    return compile_with_probes(path, reached)
+
+
+class _Loader(SourceFileLoader):
+    def get_code(self, name):
+        return _code(str(Path(self.path).resolve()))
+
+
+class _Finder:
+    @staticmethod
+    def find_spec(name, path=None, target=None):
+        if name.partition(".")[0] != PACKAGE:
+            return None
+        spec = PathFinder.find_spec(name, path)
+        if spec and isinstance(spec.loader, SourceFileLoader):
+            spec.loader = _Loader(name, spec.origin)
+        return spec
+
+
+@pytest.hookimpl(tryfirst=True)  # a conftest.py imports the package
+def pytest_load_initial_conftests():
+    setattr(builtins, TABLE, reached)
+    sys.meta_path.insert(0, _Finder)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_finish():
+    """Count the modules that no test imports, and let no test that counts work compile one."""
+    for path in (ROOT / PACKAGE).rglob("*.py"):
+        _code(str(path))
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_testnodedown(node):
+    for key, has_run in getattr(node, "workeroutput", {}).get(TABLE, {}).items():
+        reached[key] = has_run or reached.get(key, False)
+
+
+def _percent_and_floor():
+    settings = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["coverage"]["report"]
+    percent = 100 * sum(reached.values()) / max(len(reached), 1)
+    return round(percent, settings["precision"]), settings["fail_under"]
+
+
+def pytest_sessionfinish(session):
+    if hasattr(session.config, "workeroutput"):
+        session.config.workeroutput[TABLE] = reached
+        return
+    percent, floor = _percent_and_floor()
+    if percent < floor and session.exitstatus == pytest.ExitCode.OK:
+        session.exitstatus = pytest.ExitCode.TESTS_FAILED
+
+
+def pytest_terminal_summary(terminalreporter):
+    percent, floor = _percent_and_floor()
+    terminalreporter.section("coverage")
+    terminalreporter.line(
+        f"{percent}% of {len(reached)} statements and branches ran; the floor is {floor}%",
+        red=percent < floor,
+    )

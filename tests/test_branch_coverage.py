@@ -1,0 +1,75 @@
+"""The plugin that enforces the coverage floor counts what coverage.py counts."""
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.support.branch_coverage import TABLE, compile_with_probes
+
+pytestmark = pytest.mark.usefixtures("processes")
+
+SAMPLE = '''\
+"""A docstring."""
+from __future__ import annotations
+from functools import cache
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    import absent
+
+class Row(NamedTuple):
+    """Another one."""
+    size: absent.Size
+    """Of a field."""
+
+    def stub(self): ...
+
+@cache
+def classify(numbers):
+    global last
+    for number in numbers:
+        if number < 0:
+            break
+        elif number == 0:
+            continue
+        else:
+            last = (
+                number
+            )
+    while True:
+        try:
+            first = numbers[0]
+        except IndexError:
+            first = 0
+        while first > 5:
+            first -= 1
+        return first
+
+assert Row.__doc__ == "Another one." and Row._fields == ("size",)
+'''
+
+
+@pytest.mark.parametrize("numbers", [None, (), (0,), (7, -1), (1, 0)])
+def test_the_counts_are_those_of_coverage_py(tmp_path, numbers):
+    file = tmp_path / "sample.py"
+    file.write_text(SAMPLE + ("" if numbers is None else f"classify({numbers})\n"))
+    reached = {}
+    exec(compile_with_probes(str(file), reached), {TABLE: reached, "__name__": __name__})
+    for words in (["run", "--branch", "sample.py"], ["json", "--quiet"]):
+        subprocess.run([sys.executable, "-m", "coverage", *words], cwd=tmp_path, check=True)
+    totals = json.loads((tmp_path / "coverage.json").read_text())["totals"]
+    assert len(reached) == totals["num_statements"] + totals["num_branches"]
+    assert sum(reached.values()) == totals["covered_lines"] + totals["covered_branches"]
+
+
+@pytest.mark.slow
+def test_a_run_below_the_floor_fails_with_the_figure_of_its_workers():
+    options = ["-p", "tests.support.branch_coverage", "-n", "1", "tests/util/test_preload.py"]
+    command = [sys.executable, "-m", "pytest", "-m", "not integration", *options]
+    done = subprocess.run(command, cwd=Path(__file__).parents[1], capture_output=True, text=True)
+    (figure,) = (line for line in done.stdout.splitlines() if "the floor is" in line)
+    assert 0 < float(figure.partition("%")[0]) < 50
+    assert done.returncode == 1 and " failed" not in done.stdout
