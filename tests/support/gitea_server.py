@@ -29,6 +29,8 @@ OFFLINE_MODE = true
 DB_TYPE = sqlite3
 [security]
 INSTALL_LOCK = true
+; The password is hashed for every request, which by default takes most of the request's time.
+PASSWORD_HASH_ALGO = pbkdf2$1$50
 [repository]
 ENABLE_PUSH_CREATE_USER = true
 DEFAULT_PUSH_CREATE_PRIVATE = false
