@@ -114,6 +114,13 @@ def _start_fork_server(config: pytest.Config) -> None:
     config.add_cleanup(end)
 
 
+@pytest.hookimpl(trylast=True)  # after `-m` selects
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Begin with the files whose tests have their own timeout, lest one ends the run alone."""
+    long_files = {item.path for item in items if item.get_closest_marker("timeout")}
+    items.sort(key=lambda item: item.path not in long_files)
+
+
 def pytest_collection_finish() -> None:
     """Freeze existing objects, because scanning them for garbage takes a tenth of the run time."""
     gc.collect()
