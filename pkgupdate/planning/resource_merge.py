@@ -63,9 +63,10 @@ def merge_with_settings(
 def resource_merge(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
     """Merge resource by resource."""
     from pkgupdate.package.package_merge import merge_trees
+    from pkgupdate.planning.inventories import without_upstream_inventories
 
     return merge_trees(
-        sides,
+        without_upstream_inventories(sides),
         policy=settings.policy,
         schema_entries=settings.schema_entries,
         merge_comments=settings.merge_comments,

@@ -26,6 +26,7 @@ MODULES: Final[dict[Step, tuple[str, ...]]] = {
         "pkgupdate.package.load.resource_index",
         "pkgupdate.package.match.stage",
         "pkgupdate.package.package_merge",
+        "pkgupdate.planning.inventories",
         "pkgupdate.merge.match.lists",
         "pkgupdate.merge.walk",
         "pkgupdate.package.load.setters",

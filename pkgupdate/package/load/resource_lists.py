@@ -50,6 +50,9 @@ def align_lists(
                 continue
             if all(original.entry(p) == upstream.entry(p) for p in (path, *files)):
                 continue
+            is_new = path not in original.paths and path not in local.paths
+            if is_new and all(original.entry(p) == upstream.entry(p) for p in files):
+                continue  # upstream moved nothing into this List, so it has no edits to carry
             own = _nonempty_documents(local, path)
             if files == {path} and len(own) == 1 and _list_items(own[0]):
                 for source in (original, upstream):

@@ -62,3 +62,10 @@ def test_a_comment_on_the_list_survives_a_split(line: str) -> None:
     merged = texts(local, merge(version("list", "a", "b"), version("files", "d", "b"), local))
     assert objects(merged) == objects(version("files", "d", "c"))
     assert "# note" in "".join(merged.values())
+
+
+def test_a_new_list_arrives_whole_beside_a_local_namesake() -> None:
+    original: Files = {"cart.yaml": resource("cart")}
+    new = version("list", "a", "1")
+    local = original | {"copy.yaml": resource("cart")}
+    assert texts(local, merge(original, original | new, local)) == local | new
