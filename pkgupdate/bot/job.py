@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.bot import branches
 from pkgupdate.bot.branches import JobCheckout, Owner, RemoteBranch
+from pkgupdate.bot.ci_files import unreviewed_ci_error
 from pkgupdate.bot.dashboard import Dashboard
 from pkgupdate.bot.faults import error_without_message
 from pkgupdate.bot.hosts.host import PullRequest
@@ -213,6 +214,8 @@ class Job:
             report, error = None, error_without_message(unexpected)
         if report and report.changes:
             outcome.report = self._with_job_facts(with_revert_noted(history, report))
+            if commit and not error:
+                error = unreviewed_ci_error(report)
         if error:
             self._fail(outcome.folder, [outcome], error)
         elif outcome.report is None:

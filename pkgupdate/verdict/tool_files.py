@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 from fnmatch import fnmatchcase
+from typing import Final
 
 from pkgupdate import profiles
+
+CI: Final = "CI"
+"""What a workflow or a pipeline steers."""
 
 
 def steered_by(path: str) -> str:
