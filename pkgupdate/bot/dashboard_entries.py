@@ -11,6 +11,7 @@ from pkgupdate.bot.hosts.host import Checks
 from pkgupdate.bot.records import RETRY
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
+from pkgupdate.planning.versions.copy_notes import update_command
 from pkgupdate.report.reason_words import plain_words
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.sources.host_tokens import GITHUB_COM_TOKEN
@@ -80,7 +81,10 @@ def _entry_for_update(outcome: Outcome) -> Entry:
     if unread and len(unread) == len(verdict.reasons):
         return Entry(Need.REVIEW, cause, _UNREAD_NOTES_STEP)
     if outcome.state is UpdateState.IN_REVIEW:
-        return Entry(Need.REVIEW, cause, "merge the pull request, or close it to decline")
+        step, package = "merge the pull request, or close it to decline", outcome.report.packages[0]
+        if package.steps > 1:
+            step += f"; to jump, run `{update_command(outcome.folder, package.newest)}`"
+        return Entry(Need.REVIEW, cause, step)
     if outcome.state is UpdateState.PUSHED:
         return Entry(Need.REVIEW, cause, "merge the update branch")
     return Entry(Need.REVIEW, cause, "run `pkgupdate update`, or let the job open pull requests")

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from pathlib import Path, PurePosixPath
 from typing import Final
 
@@ -122,12 +123,15 @@ class Selection:
                     groups[repositories.open(status.upstream_section.repo)].append(outcome)
             except PkgUpdateError as error:
                 outcome.fail(error)
-        for_each_upstream(groups, self._choose_in_upstream)
+        for_each_upstream(groups, partial(self._choose_in_upstream, repositories))
         return outcomes
 
-    def _choose_in_upstream(self, upstream: Upstream, outcomes: list[Outcome]) -> None:
+    def _choose_in_upstream(
+        self, repositories: Repositories, upstream: Upstream, outcomes: list[Outcome]
+    ) -> None:
         for outcome in outcomes:
             try:
+                self._statuses[outcome.folder].examine_copy(repositories)
                 self._choose_version(outcome, upstream)
             except PkgUpdateError as error:
                 if isinstance(error, UpstreamError) and error.code == "version-unknown":
@@ -148,7 +152,9 @@ class Selection:
         outcome.choice, outcome.held_back = choice, choice.held_back
         is_at_target = bool(package.lock and choice.target.commit.startswith(package.lock.commit))
         outcome.is_moving = not is_at_target
-        if choice.is_waiting:
+        if choice.is_waiting and not choice.waiting and (mismatch := status.mismatch):
+            outcome.hold_back(mismatch.problem, mismatch.remedy)
+        elif choice.is_waiting:
             outcome.hold_back(choice.held_back, "" if choice.waiting else _NAME_A_VERSION)
         elif is_at_target and choice.held_back:
             outcome.hint = _NAME_A_VERSION if choice.target.kind == "commit" else ""

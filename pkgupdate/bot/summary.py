@@ -96,7 +96,9 @@ def version_text(outcome: Outcome) -> str:
     present = short_ref(outcome.version)
     if outcome.report is None:
         return present
-    return f"{present} → {short_ref(outcome.report.packages[0].to_ref)}"
+    package = outcome.report.packages[0]
+    way = f" (step 1 of {package.steps} to {package.newest})" if package.steps > 1 else ""
+    return f"{present} → {short_ref(package.to_ref)}{way}"
 
 
 def _cells(outcome: Outcome) -> tuple[str, ...]:

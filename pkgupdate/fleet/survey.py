@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import chain
@@ -26,10 +27,13 @@ from pkgupdate.fleet.requests import (
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, LockSection, UpstreamSection, read_kptfile
 from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.package.tree import Tree
 from pkgupdate.planning.tracking.pending_files import pending_files
 from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_files
+from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.versions.choice import Followed
+from pkgupdate.planning.versions.signs import NO_SIGNS, ScannedCopy, scan_copy
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import is_policy_file
 from pkgupdate.upstream.address import normalize_directory
@@ -69,6 +73,7 @@ class Fork:
     policies: tuple[bytes, ...] = ()
     pending_files: tuple[str, ...] = ()
     followed: Followed | None = None
+    scanned: ScannedCopy = NO_SIGNS
 
     @property
     def trailer_directory(self) -> str:
@@ -229,11 +234,18 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
             policies=tuple(map(repository.read_one, (*own, *inherited))),
             pending_files=() if error else tuple(pending_files(kptfile)),
             followed=None if error else _followed(kptfile, partial(read_file, place)),
+            scanned=_scan_fork(kptfile, CommitTree(repository, tip, f"/{place}")),
         )
 
 
 def _followed(kptfile: Kptfile, read_file: Callable[[str], bytes]) -> Followed | None:
     return Followed.from_kptfile(kptfile, kptfile.lock, read_file) if kptfile.upstream else None
+
+
+def _scan_fork(kptfile: Kptfile, tree: Tree) -> ScannedCopy:
+    with suppress(PkgUpdateError):  # the update reports it
+        return scan_copy(kptfile, tree)
+    return NO_SIGNS
 
 
 def _outermost_folders(folders: set[str]) -> list[str]:

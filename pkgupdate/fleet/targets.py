@@ -10,8 +10,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches_directory
-from pkgupdate.fleet.survey import Fork, Survey, parent_directories
-from pkgupdate.kptfile.kptfile import normalized_source
+from pkgupdate.fleet.survey import Fork, Survey, open_member_repository, parent_directories
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import normalized_source, read_kptfile
 from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.tracking.selected_files import is_earlier_commit
 from pkgupdate.planning.trees import CommitTree
@@ -19,6 +20,12 @@ from pkgupdate.planning.versions.choice import (
     VersionChoice,
     VersionRequest,
     choose_version,
+)
+from pkgupdate.planning.versions.copy_state import (
+    AS_LOCKED,
+    LocalCopy,
+    disagrees_with_lock,
+    examine_copy,
 )
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import SettingsFile, parse_policy
@@ -62,6 +69,8 @@ class Package(NamedTuple):
         """Why the target is not the newest version."""
         if self.choice is None:
             return ""
+        if self.choice.is_waiting and self.choice.copy != AS_LOCKED:
+            return self.choice.held_back
         # A package that has reached its group's own target is up to date.
         return self.choice.waiting if self.group and self.group.target else self.choice.held_back
 
@@ -126,6 +135,7 @@ def find_fleet_packages(
     choices: dict[tuple[object, ...], VersionChoice | PkgUpdateError] = {}
     targeted = []
     for package in chosen:
+        package = _with_copy_state(package, repositories)
         fork = package.fork
         if fork.followed and not package.error:
             key = (fork.followed, package.group, fork.policies)
@@ -134,6 +144,25 @@ def find_fleet_packages(
             package = _with_choice(package, choices[key], repositories)
         targeted.append(package)
     return _assign_waves(_ignore_unrelated_commits(targeted, repositories))
+
+
+def _with_copy_state(package: Package, repositories: Repositories) -> Package:
+    """Open the package's repository again only if the survey has found a sign."""
+    fork, survey = package.fork, package.survey
+    if package.error or not (fork.followed and fork.followed.lock):
+        return package
+    followed, lock = fork.followed, fork.followed.lock
+    try:
+        if not disagrees_with_lock(repositories.open(followed.follows.repo), lock, fork.scanned):
+            return package
+        with open_member_repository(survey.member, repositories.run) as repository:
+            repository.cache_commits([survey.tip], f"/{fork.directory}")
+            tree = CommitTree(repository, survey.tip, f"/{fork.directory}")
+            copy = LocalCopy(read_kptfile(tree.read(KPTFILE)), tree)
+            state = examine_copy(copy, lock, repositories)
+    except PkgUpdateError as error:
+        return package._replace(error=error)
+    return package._replace(fork=replace(fork, followed=followed._replace(copy=state)))
 
 
 def _unreadable_forks(survey: Survey) -> Iterator[Fork]:

@@ -47,6 +47,7 @@ from pkgupdate.planning.update_options import (
     SourceInput,
     UpdateRequest,
 )
+from pkgupdate.planning.versions.copy_state import AS_LOCKED
 from pkgupdate.report.report import Changelog, PackageReport, Report, report_plan
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.settings.config import load_config
@@ -150,7 +151,9 @@ def _prepare_update(
     request = UpdateRequest(order.choice.ref, choice=order.choice, source=values)
     tree = CommitTree(repository, batch.tip, f"/{order.fork.directory}")
     build = partial(check_builds_at_commit, batch, repository, order.fork.directory, settings)
-    if config["walk"] != "false" and not batch.dry_run:
+    # Each commit up to a release that already runs would be a step back.
+    may_walk = order.choice.copy == AS_LOCKED and not batch.dry_run
+    if config["walk"] != "false" and may_walk:
         in_memory = partial(plan_and_build, check_builds=build, repositories=upstreams)
         return _prepare_stepwise_update(
             batch, order, tree, settings, request, config, upstreams, in_memory

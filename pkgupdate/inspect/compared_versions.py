@@ -27,8 +27,11 @@ from pkgupdate.planning.tracking.selected_files import locked_tree
 from pkgupdate.planning.tracking.views import local_view
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
+from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
+from pkgupdate.planning.versions.copy_state import LocalCopy, examine_copy
 from pkgupdate.planning.versions.next_version import next_version
-from pkgupdate.upstream.address import check_ref, normalize_directory
+from pkgupdate.settings.config import VersionSettings
+from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef
 
 Side: TypeAlias = Literal["original", "upstream", "local"]
@@ -84,7 +87,7 @@ def open_versions(
     request: UpdateRequest,
     repositories: Repositories,
 ) -> Iterator[ComparedVersions]:
-    """Open the versions of the package at `root`. The ref defaults to the Kptfile's.
+    """Open the versions of the package at `root`. Without a ref, as `update` chooses.
 
     Raises PackageError (`kptfile-missing`, `upstream-missing`, `lock-missing`, `unreadable`, …) and
     UpstreamError.
@@ -103,7 +106,7 @@ def open_versions(
             )
         else:
             trees, target = _versions_from_git(
-                package.kptfile, kind, settings, request, repositories
+                package.kptfile, local, kind, settings, request, repositories
             )
             trees = _with_linked_files(trees, local, settings)
         trees = {
@@ -146,22 +149,42 @@ def _with_linked_files(
     return {side: linked[side] for side in trees}
 
 
+def _choose_target(
+    kptfile: Kptfile,
+    local: Tree,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    repositories: Repositories,
+) -> ResolvedRef:
+    """Choose what `update` would take. A version that was named is shown even if it must wait."""
+    package = Followed.from_kptfile(kptfile, kptfile.require_lock(), local.read)
+    if request.ref is None:
+        copy = LocalCopy(kptfile, local, request.root, request.source)
+        package = package._replace(copy=examine_copy(copy, package.lock, repositories))
+    upstream, wanted = repositories.open(package.follows.repo), VersionRequest(request.ref)
+    choice = choose_version(upstream, package, settings.versions, wanted)
+    if choice.is_named and choice.is_waiting:
+        at_once = VersionSettings(prereleases=settings.prereleases)
+        return choose_version(upstream, package, at_once, wanted).target
+    return choice.target
+
+
 def _versions_from_git(
     kptfile: Kptfile,
+    local: Tree,
     kind: DiffType,
     settings: PackageSettings,
     request: UpdateRequest,
     repositories: Repositories,
 ) -> tuple[dict[Side, Tree], ResolvedRef | None]:
-    follows, lock, ref = kptfile.require_upstream(), kptfile.require_lock(), request.ref
+    follows, lock = kptfile.require_upstream(), kptfile.require_lock()
     directory = normalize_directory(lock.directory)
     locked = repositories.open(lock.repo)
     if kind is DiffType.LOCAL:
         locked.cache_commits([lock.commit], directory)
         return {"original": locked_tree(locked, lock, kptfile)}, None
     upstream, place = repositories.open(follows.repo), normalize_directory(follows.directory)
-    name = check_ref(follows.ref if ref is None else ref)
-    target = upstream.resolve(name, place, fetched=lock, prereleases=settings.prereleases)
+    target = _choose_target(kptfile, local, settings, request, repositories)
     is_same_place = (upstream, place) == (locked, directory)
     locked.cache_commits(
         [lock.commit, target.commit] if is_same_place else [lock.commit], directory
@@ -183,6 +206,9 @@ def _versions_from_source(
 
     if kind is DiffType.LOCAL:
         return {"original": read_base_tree(local, kptfile)}, None
-    snapshot = fetch_non_git_versions(local, kptfile, request.ref, settings, request, repositories)
+    ref = request.ref
+    if kptfile.source_type != "generator":  # its version is only a label
+        ref = _choose_target(kptfile, local, settings, request, repositories).ref
+    snapshot = fetch_non_git_versions(local, kptfile, ref, settings, request, repositories)
     target = ResolvedRef(snapshot.new.content_hash, snapshot.new.version, "tag")
     return {"original": snapshot.original, "upstream": snapshot.upstream}, target

@@ -51,6 +51,8 @@ from pkgupdate.planning.versions.choice import (
     choose_version,
     has_edited_ref,
 )
+from pkgupdate.planning.versions.copy_notes import Mismatch, describe_copy
+from pkgupdate.planning.versions.copy_state import AS_LOCKED, CopyState, LocalCopy, examine_copy
 from pkgupdate.planning.versions.locks import abandoned_family_note, is_target_already_locked
 from pkgupdate.planning.versions.next_version import follows_path_of_other_release
 from pkgupdate.report.as_json import API_VERSION, error_json
@@ -103,6 +105,7 @@ class PackageStatus:
     pending_files: the files that the KRM function skipped when it advanced the lock.
     locked_commit: the commit that the lock means; kpt may lock a tag object or a branch name.
     family_note: says that upstream's releases went on under another tag prefix.
+    copy: how the files differ from the lock, other than by edits.
     """
 
     root: Path
@@ -119,6 +122,7 @@ class PackageStatus:
     pending_files: Sequence[str] = ()
     locked_commit: str = ""
     family_note: str = ""
+    copy: CopyState = AS_LOCKED
 
     @property
     def upstream_section(self) -> UpstreamSection | None:
@@ -134,9 +138,23 @@ class PackageStatus:
     def followed(self) -> Followed:
         """The package as the version chooser takes it. It must have an upstream."""
         assert self.package
-        return Followed.from_kptfile(
+        followed = Followed.from_kptfile(
             self.package.kptfile, self.lock, lambda name: (self.root / name).read_bytes()
         )
+        return followed._replace(copy=self.copy)
+
+    @property
+    def mismatch(self) -> Mismatch | None:
+        """What to say about a copy that is not what its lock says."""
+        lock = self.followed.lock if self.copy != AS_LOCKED else None
+        return describe_copy(self.copy, lock, str(self.root)) if lock else None
+
+    def examine_copy(self, repositories: Repositories) -> None:
+        """Set `copy`. The package must have an upstream."""
+        assert self.package
+        with convert_read_errors(self.root):
+            copy = LocalCopy(self.package.kptfile, Checkout(self.root).files, self.root)
+            self.copy = examine_copy(copy, self.followed.lock, repositories)
 
     @property
     def stores_base(self) -> bool:
@@ -150,8 +168,8 @@ class PackageStatus:
 
     @property
     def is_behind(self) -> bool:
-        """Whether newer upstream commits touch the package, or files are pending."""
-        return bool(self.commits_behind or self.pending_files)
+        """Whether newer commits touch the package, files are pending or the lock is wrong."""
+        return bool(self.commits_behind or self.pending_files or self.mismatch)
 
     @property
     def has_local_changes(self) -> bool:
@@ -271,8 +289,9 @@ class _StatusCollector:
             self._prefetch_likely_versions(upstream)
         for status in self._statuses:
             try:
+                status.examine_copy(self._repositories)
                 self._find_newest(upstream, status)
-            except UpstreamError as e:
+            except PkgUpdateError as e:
                 status.error = e
 
     def _find_newest(self, upstream: Upstream, status: PackageStatus) -> None:
@@ -566,6 +585,8 @@ def _detail_lines(status: PackageStatus, style: Style, verbose: bool) -> Iterato
         )
     if status.pending_files:
         yield style(_describe_pending_files(status), "warning")
+    if mismatch := status.mismatch:
+        yield style(str(mismatch), "warning")
     if status.family_note:
         yield style(status.family_note, "warning")
     if status.error:
@@ -600,6 +621,8 @@ def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
     name, lock, newest = printable(str(status.root)), status.lock, status.newest
     if status.error:
         yield f"{name}: {style(error_line(status), 'error')}"
+    elif status.copy.overwritten or status.copy.missing:
+        yield f"{name}: {status.mismatch}"
     elif status.pending_files and not status.commits_behind:
         yield f"{name}: {_describe_pending_files(status)}"
     elif status.is_behind and lock and newest:
@@ -608,6 +631,8 @@ def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
         if old == new:
             old, new = (f"{old} ({c[:_COMMIT]})" for c in (lock.commit, newest.commit))
         yield f"{style('Update', 'title')} {name} {printable(f'{old} → {new}')} ({commits})"
+        if mismatch := status.mismatch:
+            yield f"  {mismatch.problem}"
     elif status.choice and status.choice.waiting:
         yield f"{name}: {status.choice.waiting}"
     elif status.family_note:
@@ -640,7 +665,16 @@ def _status_json(status: PackageStatus) -> dict[str, Any]:
         "state": status.state.value,
         "walk": _stepwise_update_json(status.walk),
         **({"pendingFiles": [*status.pending_files]} if status.pending_files else {}),
+        **({"copy": _copy_json(status.copy)} if status.copy != AS_LOCKED else {}),
         "error": error_json(status.error),
+    }
+
+
+def _copy_json(copy: CopyState) -> dict[str, Any]:
+    return {
+        "running": copy.running.ref if copy.running else None,
+        "overwrittenWith": copy.overwritten.ref if copy.overwritten else None,
+        "movedTo": [new for _, new in copy.missing.moves] if copy.missing else None,
     }
 
 

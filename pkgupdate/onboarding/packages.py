@@ -14,8 +14,10 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.repositories import Repositories, for_each_upstream
 from pkgupdate.planning.tracking.views import tracked_files
+from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.versions.choice import (
     Followed,
@@ -23,6 +25,7 @@ from pkgupdate.planning.versions.choice import (
     VersionRequest,
     choose_version,
 )
+from pkgupdate.planning.versions.copy_state import LocalCopy, examine_copy
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import folders_containing
 from pkgupdate.upstream.repository import Upstream
@@ -37,6 +40,7 @@ class TrackedPackage:
     kptfile: Kptfile
     followed: Followed
     is_new: bool
+    tree: Tree
     choice: VersionChoice | None = None
     error: PkgUpdateError | None = None
 
@@ -55,7 +59,9 @@ def tracked_packages(adopted: Mapping[Path, Sequence[FileChange]]) -> list[Track
             kptfile = read_kptfile(read(KPTFILE), str(root / KPTFILE))
             if kptfile.upstream:
                 followed = Followed.from_kptfile(kptfile, kptfile.lock, read)
-                packages.append(TrackedPackage(root.as_posix(), kptfile, followed, root in adopted))
+                tree = changed_tree(DiskTree(root), adopted.get(root, ()))
+                is_new = root in adopted
+                packages.append(TrackedPackage(root.as_posix(), kptfile, followed, is_new, tree))
     return packages
 
 
@@ -87,13 +93,20 @@ def choose_first_updates(
                 groups[repositories.open(package.followed.follows.repo)].append((package, settings))
             except PkgUpdateError as error:
                 package.error = error
-        for_each_upstream(groups, _choose)
+        for_each_upstream(groups, partial(_choose, repositories))
 
 
-def _choose(upstream: Upstream, group: Iterable[tuple[TrackedPackage, VersionSettings]]) -> None:
+def _choose(
+    repositories: Repositories,
+    upstream: Upstream,
+    group: Iterable[tuple[TrackedPackage, VersionSettings]],
+) -> None:
     request = VersionRequest(None, LATEST, is_unattended=True, may_step=True)
     for package, settings in group:
         try:
-            package.choice = choose_version(upstream, package.followed, settings, request)
+            copy = LocalCopy(package.kptfile, package.tree, Path(package.folder))
+            state = examine_copy(copy, package.followed.lock, repositories)
+            followed = package.followed._replace(copy=state)
+            package.choice = choose_version(upstream, followed, settings, request)
         except PkgUpdateError as error:
             package.error = error

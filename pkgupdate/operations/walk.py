@@ -32,12 +32,14 @@ from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan, lock_and_recover
-from pkgupdate.planning.planner import choose_for_root
+from pkgupdate.planning.planner import choose_for_root, examined_root
 from pkgupdate.planning.refusals import check_package, collisions_error, require_clean_work_tree
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, plan_and_ask
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.planning.versions.choice import Followed, VersionChoice, VersionRequest
+from pkgupdate.planning.versions.copy_notes import describe_copy
+from pkgupdate.planning.versions.copy_state import LocalCopy
 from pkgupdate.report.display import count
 from pkgupdate.report.report import PackageReport
 from pkgupdate.secrets.printable import printable
@@ -212,6 +214,13 @@ def _choose_target(
     package = Followed.from_kptfile(
         kptfile, kptfile.require_lock(), lambda name: (root / name).read_bytes()
     )
+    copy = LocalCopy(kptfile, Checkout(root).files, root)
+    strategy = settings.strategy or package.follows.strategy
+    package = examined_root(package, copy, strategy, request, opened)
+    if mismatch := describe_copy(package.copy, kptfile.require_lock(), str(root)):
+        # Each of the commits up to the release that runs would be a step back.
+        remedy = mismatch.remedy if package.copy.missing else f"{mismatch.remedy} --no-walk"
+        raise mismatch._replace(remedy=remedy).as_error()
     return choose_for_root(upstream, package, VersionRequest(request.ref), settings, request)
 
 

@@ -34,6 +34,7 @@ from pkgupdate.planning.releases.update_notes import UpdateNotes
 from pkgupdate.planning.repositories import Repositories, public_repo
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, find_strategy
 from pkgupdate.planning.tracking.selected_files import has_per_file_merge_bases, locked_tree
+from pkgupdate.planning.tracking.views import upstream_view
 from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.planning.versions.choice import (
@@ -42,6 +43,13 @@ from pkgupdate.planning.versions.choice import (
     VersionRequest,
     choose_version,
 )
+from pkgupdate.planning.versions.copy_notes import (
+    copy_notes,
+    describe_copy,
+    describe_missing,
+    kept_program_notes,
+)
+from pkgupdate.planning.versions.copy_state import LocalCopy, examine_copy
 from pkgupdate.planning.versions.locks import (
     abandoned_family_note,
     downgrade_note,
@@ -56,6 +64,7 @@ from pkgupdate.planning.versions.locks import (
     version_of_locked_commit,
     version_of_target_commit,
 )
+from pkgupdate.planning.versions.missing_files import find_missing_files
 from pkgupdate.planning.versions.next_version import (
     NextVersion,
     follows_path_of_other_release,
@@ -109,8 +118,33 @@ def choose_for_root(
     if request.original is not None or request.accept_upstream:
         versions = versions._replace(range="")  # these repair a lock, which is not reliable
     choice = choose_version(upstream, package, versions, wanted)
+    lock, overwritten = package.lock, package.copy.overwritten
+    if lock and overwritten and choice.target.ref not in (lock.ref, overwritten.ref):
+        mismatch = describe_copy(package.copy, lock, str(request.root or "PKG"))
+        assert mismatch
+        raise mismatch.as_error()
     choice.require_named_version()
     return choice
+
+
+def examined_root(
+    package: Followed,
+    copy: LocalCopy,
+    strategy: str,
+    request: UpdateRequest,
+    repositories: Repositories,
+) -> Followed:
+    """Compare the root package with its lock, unless the front end has."""
+    if request.choice or not _relies_on_lock(strategy, request):
+        return package
+    return package._replace(copy=examine_copy(copy, package.lock, repositories))
+
+
+def _relies_on_lock(strategy: str, request: UpdateRequest) -> bool:
+    """A replay or a hook repeats a decision, and a repair or a reset replaces the merge base."""
+    is_new_decision = request.applies_limits or request.choice is not None
+    is_repair = request.original is not None or request.accept_upstream
+    return is_new_decision and not (is_repair or strategy in RESETTING)
 
 
 class Planner:
@@ -213,7 +247,7 @@ class Planner:
         sides, version = self._fetch_upstream_versions(directory, target)
         has_same_content = sides.original.entries == sides.upstream.entries
         self._note_moved_tag(plan, kptfile, target, has_same_content=has_same_content)
-        self._merger.merge_into_workspace(plan, sides, left_out)
+        self._merge_or_record(plan, choice, sides, left_out)
         self._record_git_notes(plan, target)
         if version.path != target.path:
             plan.upstream_directory = version.path
@@ -221,6 +255,48 @@ class Planner:
         self._record_version(plan, version)
         self._write_lock(directory, self.kptfile(directory), following, resolved)
         return plan
+
+    def _merge_or_record(
+        self,
+        plan: PackagePlan,
+        choice: VersionChoice | None,
+        sides: Sides[Tree],
+        left_out: Callable[[Sides[Tree]], list[str]],
+    ) -> None:
+        """Merge a version, unless someone has already put its files in place."""
+        if choice and choice.steps > 1:
+            plan.record = plan.record._replace(steps=choice.steps, newest=choice.after_step)
+        if choice and choice.is_only_recorded:
+            plan.record = plan.record._replace(is_only_recorded=True)
+            return
+        if (
+            not plan.directory
+            and plan.from_commit
+            and _relies_on_lock(plan.strategy, self._request)
+        ):
+            self._require_copy(sides.original)
+        self._merger.merge_into_workspace(plan, sides, left_out)
+        if not any(note.name is Note.PROGRAM_IS_AHEAD for note in self.notes):
+            for note in kept_program_notes(plan.decisions, plan.record):
+                self._add_note(note, plan.directory)
+
+    def _require_copy(self, original: Tree) -> None:
+        """Raise `copy-moved`, since the lock would advance without the manifests."""
+        copy = self._local_copy()
+        missing = find_missing_files(upstream_view(original, copy.kptfile.tracking), copy)
+        if missing:
+            mismatch = describe_missing(missing, self._root_name)
+            if missing.moves:
+                raise mismatch.as_error()
+            self.note(Note.COPY_IS_GONE, str(mismatch))
+
+    def _local_copy(self) -> LocalCopy:
+        request = self._request
+        return LocalCopy(self.kptfile(""), self.workspace.tree(""), request.root, request.source)
+
+    @property
+    def _root_name(self) -> str:
+        return str(self._request.root or "PKG")
 
     def _update_notes(self) -> UpdateNotes:
         lookup = self._repositories.lookup
@@ -306,7 +382,14 @@ class Planner:
         if directory:
             choice = self._choose_for_subpackage(upstream, package, wanted)
         else:
-            choice = choose_for_root(upstream, package, wanted, self._settings, self._request)
+            settings, request = self._settings, self._request
+            strategy = settings.strategy or package.follows.strategy
+            package = examined_root(
+                package, self._local_copy(), strategy, request, self._repositories
+            )
+            choice = choose_for_root(upstream, package, wanted, settings, request)
+            if package.lock:
+                self.notes += copy_notes(choice.copy, package.lock, choice.target, self._root_name)
         for note in choice.notes:
             self._add_note(note, directory)
         return choice
@@ -372,9 +455,11 @@ class Planner:
 
         local = self.workspace.tree("")
         is_generated = kptfile.source_type == "generator"  # its version is only a label
+        choice = None
         # A first fetch takes its version as written, since `latest` may be a real OCI tag.
         if kptfile.lock and not (is_generated or self._request.recorded):
-            ref = self._choose_version("", kptfile, kptfile.lock, ref).target.ref
+            choice = self._choose_version("", kptfile, kptfile.lock, ref)
+            ref = choice.target.ref
         request, repositories, snapshot = self._request, self._repositories, None
         # A person's `update` downloads anyway, and so notices a release that was replaced.
         if ref and request.choice and kptfile.lock and not is_generated:
@@ -394,9 +479,8 @@ class Planner:
         plan.warnings += snapshot.warnings
         self.workspace.rewrite_file(KPTFILE, set_tracking(kptfile, snapshot.tracking))
         if new != old or strategy in RESETTING or self._merger.has_local_work(plan, kptfile):
-            self._merger.merge_into_workspace(
-                plan, Sides(snapshot.original, snapshot.upstream, local), left_out
-            )
+            sides = Sides(snapshot.original, snapshot.upstream, local)
+            self._merge_or_record(plan, choice, sides, left_out)
         if snapshot.download and old.files and old.version != new.version:
             self._record_source_notes(plan, snapshot.download, new.source)
         rules = {CUSTOMIZED: self.kptfile("").tracking.get(CUSTOMIZED, "")}
@@ -442,7 +526,8 @@ class Planner:
 
                 original = apply_pending_bases(original, holder, lock, kptfile)
         chosen = self._request.moved
-        version = next_version(upstream, kptfile, lock, resolved, chosen, (original, local))
+        merging = None if target.choice.is_only_recorded else (original, local)
+        version = next_version(upstream, kptfile, lock, resolved, chosen, merging)
         sides = Sides(original, version.tree, local)
         commits = [tree for tree in (original, version.tree) if isinstance(tree, CommitTree)]
         if any(map(external_links, commits)):

@@ -77,6 +77,8 @@ class PackageRecord(NamedTuple):
     home_page: where a chart says that it comes from.
     breaking_items: of every version in the step; first those that name something in the copy.
     notable_items: the same for requirements, removals and defaults that are not marked as breaking.
+    is_only_recorded: the files were upgraded by hand, and the update changes only the lock.
+    steps, newest: it is the first of that many pull requests to that version.
     has_images: an updated file has a container image. Only examined for a step to a release.
     has_breaking_section: the notes have a section of breaking changes or required actions that is
         neither empty nor "none".
@@ -103,6 +105,9 @@ class PackageRecord(NamedTuple):
     unread_notes: Annotated[tuple[UnreadNotes, ...], Fact(union)] = ()
     has_images: Annotated[bool, Fact(last)] = False
     notable_items: Annotated[tuple[BreakingItem, ...], Fact(_all_breaking_items)] = ()
+    is_only_recorded: Annotated[bool, Fact(first)] = False
+    steps: Annotated[int, Fact(first)] = 1
+    newest: Annotated[str, Fact(first)] = ""
 
     @property
     def release_url(self) -> str:

@@ -68,7 +68,7 @@ def fetch_non_git_versions(
             "requireSigned is set, but only a Git upstream has signatures to verify",
             hint="add --no-require-signed, or set requireSigned only for Git packages",
         )
-    if request.original is not None:
+    if request.original not in (None, tracking.get("version")):  # only that version is stored
         upstream.require_history()
     old = _read_previous_base(local, kptfile, request)
     masker = Masker(old.salt)

@@ -8,6 +8,7 @@ from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.reasons import ReasonName
 
 PLAIN_WORDS: Final[dict[str, str]] = {
+    ReasonName.HAND_UPGRADE: "an upgrade by hand to confirm",
     ReasonName.MAJOR_VERSION: "a major release",
     ReasonName.MINOR_VERSION: "a minor release",
     ReasonName.RELEASE_NOTES: "breaking changes in the release notes",

@@ -41,6 +41,9 @@ def abbreviate_hashes(text: str) -> str:
 
 
 def _title(name: str, package: PackageRecord) -> str:
+    if package.is_only_recorded:
+        step = f"from {package.from_ref} to {package.to_ref}"
+        return printable(f"Record the upgrade of {name} {step}")
     if package.from_ref == package.to_ref:
         return printable(f"Update {name} to {package.to_ref} at {package.to_commit[:7]}")
     return printable(f"Update {name} from {package.from_ref or 'nothing'} to {package.to_ref}")

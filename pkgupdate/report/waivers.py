@@ -36,6 +36,7 @@ _COSTS: Final[dict[str, str]] = {
     ReasonName.NOT_ROUTINE: "a patch can change any setting of these resources without a review",
     ReasonName.RELEASE_NOTES: "a patch can merge although its notes ask you to act",
     ReasonName.DOWNGRADE: "a lower version can merge without a review",
+    ReasonName.HAND_UPGRADE: "nobody confirms which release the files were upgraded to",
     ReasonName.MOVED_TAG: "a release that upstream rewrote can merge without a review",
     ReasonName.GUESSED: "nobody confirms that a guessed source is the right one",
     ReasonName.NOT_APPLIED: "updates can merge although a part of the release is missing",

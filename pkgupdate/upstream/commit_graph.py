@@ -14,13 +14,15 @@ from pkgupdate.upstream.fetch import HISTORY, commit_gone_error
 from pkgupdate.upstream.gateway import GitFailure
 
 _RECENT = 1_000
-"""The history depth used to compare two branches."""
+"""The history depth at which a comparison of two branches is tried first."""
 
 
 class CommitGraph(CommitNames):
     """A cached repository that fetches as much history as a question needs."""
 
     _has_all_history = False
+    _uncut: frozenset[tuple[frozenset[str], tuple[str, ...]]] = frozenset()
+    _deepened: frozenset[str] = frozenset()
 
     def newest_commit(self, among: Iterable[str]) -> str:
         """Return the newest commit by ancestry, or by date among unrelated commits.
@@ -92,12 +94,25 @@ class CommitGraph(CommitNames):
     def _ahead_behind(self, commit: str, other: str, directory: str) -> tuple[int, int]:
         """Count the commits to a directory by which `commit` is ahead of and behind `other`."""
         new, old = self._full_id(commit), self._full_id(other)
-        if self._cache.has_marker(HISTORY):
-            self.cache_history([new, old])
-        else:
+        if not self._cache.has_marker(HISTORY):
             self._run_online(lambda: self._fetch_recent_commits([new, old]))
+        if self._cache.has_marker(HISTORY) or self._is_cut(f"{new}...{old}"):
+            self.cache_history([new, old])
         ahead, behind = (len(self._read_log(*span, directory)) for span in ((old, new), (new, old)))
         return ahead, behind
+
+    def _is_cut(self, *revisions: str) -> bool:
+        """Return whether some history reaches a commit whose parents Git hides as shallow."""
+        try:
+            boundary = frozenset((self._cache.path / "shallow").read_text().split())
+        except FileNotFoundError:
+            return False
+        if (boundary, revisions) in self._uncut:
+            return False
+        if not boundary.isdisjoint(self.run_query("rev-list", *revisions).split()):
+            return True
+        self._uncut |= {(boundary, revisions)}
+        return False
 
     def _commit_dates(self, commits: Iterable[str]) -> dict[str, int]:
         """Return each commit's Unix timestamp; 0 if upstream no longer has the commit."""
@@ -198,8 +213,12 @@ class CommitGraph(CommitNames):
         wanted = list(dict.fromkeys(self._full_id(commit) for commit in commits))
         if self._has_all_history and all(map(self._is_cached, wanted)):
             return
-        if not all(self._cache.has_marker(f"{commit}.log") for commit in wanted):
+        is_marked = all(self._cache.has_marker(f"{commit}.log") for commit in wanted)
+        # A later shallow fetch may have cut it. If fetching did not help, upstream is shallow too.
+        is_unchecked = not self._deepened.issuperset(wanted)
+        if not is_marked or (is_unchecked and self._is_cut(*wanted)):
             self._run_online(lambda: self._deepen_history(wanted))
+            self._deepened |= set(wanted)
 
     def _fetch_recent_commits(self, commits: list[str]) -> None:
         with self._lock_cache():

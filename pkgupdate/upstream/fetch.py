@@ -172,9 +172,11 @@ class Fetcher:
         self.mark_fetched(commits, output)
 
     def fetch_tag(self, tag: str) -> None:
-        """Fetch the object of an annotated tag. Raises GitFailure."""
+        """Fetch the object of an annotated tag of a cached commit. Raises GitFailure."""
         self._cache.remove_fetch_leftovers()
-        self._run_git_fetch("--depth=1", REMOTE, f"+refs/tags/{tag}:refs/pkgupdate/tags/{tag}")
+        # A depth would hide the history that the cache has below that commit.
+        depth = [] if self._cache.has_marker(HISTORY) else ["--depth=1"]
+        self._run_git_fetch(*depth, REMOTE, f"+refs/tags/{tag}:refs/pkgupdate/tags/{tag}")
 
     def fetch_blobs(self, oids: Iterable[str], trees: Iterable[str], known: Iterable[str]) -> None:
         """Fetch the missing blobs below the trees, up to the size limit.

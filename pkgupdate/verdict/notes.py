@@ -28,6 +28,14 @@ class Note(Enum):
     RELEASE_AGE_UNKNOWN = "release-age-unknown", ReasonName.NOT_CHECKED
     TAG_FAMILY_ABANDONED = "tag-family-abandoned", _INFORMATION
 
+    # Whether the copy is what its lock says
+    LOCK_IS_OUTDATED = "lock-is-outdated", _INFORMATION  # only where nothing is updated
+    HAND_UPGRADE_RECORDED = "hand-upgrade-recorded", ReasonName.HAND_UPGRADE
+    MANIFESTS_CATCH_UP = "manifests-catch-up", _INFORMATION
+    PROGRAM_IS_AHEAD = "program-is-ahead", ReasonName.DOWNGRADE
+    COPY_IS_GONE = "copy-is-gone", ReasonName.NOT_APPLIED
+    NEIGHBOUR_STAYS_BEHIND = "neighbour-stays-behind", ReasonName.NOT_APPLIED
+
     # Which of upstream's files the package follows
     MOVE_GUESSED = "move-guessed", ReasonName.GUESSED
     MOVE_GIVEN = "move-given", _INFORMATION

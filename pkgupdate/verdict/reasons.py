@@ -24,6 +24,7 @@ class ReasonName(StrEnum):
     NOT_ROUTINE = "not-routine"
     RELEASE_NOTES = "release-notes"
     DOWNGRADE = "downgrade"
+    HAND_UPGRADE = "hand-upgrade"
     MOVED_TAG = "moved-tag"
     GUESSED = "guessed"
     NOT_APPLIED = "not-applied"

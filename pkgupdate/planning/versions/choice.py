@@ -4,14 +4,24 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
+from itertools import dropwhile
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.kptfile import BASE_FILE
-from pkgupdate.kptfile.kptfile import CUSTOMIZED, Kptfile, LockSection, UpstreamSection
+from pkgupdate.kptfile.kptfile import CUSTOMIZED, GIT_FILES, Kptfile, LockSection, UpstreamSection
 from pkgupdate.planning.policy.upstream_age import enforced_minimum_age
+from pkgupdate.planning.tracking.selected_files import selected_files
+from pkgupdate.planning.versions.copy_notes import describe_copy
+from pkgupdate.planning.versions.copy_state import (
+    AS_LOCKED,
+    CopyState,
+    is_at_commit,
+    nearest_release,
+)
 from pkgupdate.planning.versions.locks import has_only_branch, is_downgrade, ref_to_record
 from pkgupdate.planning.versions.release_age import first_old_enough, has_release_date
+from pkgupdate.planning.versions.steps import minor_steps, steps_that_change_files
 from pkgupdate.planning.versions.version_range import (
     KPTFILE_REF,
     minor_version,
@@ -30,7 +40,7 @@ from pkgupdate.upstream.refs import (
     version_order,
 )
 from pkgupdate.upstream.remote import same_repo
-from pkgupdate.upstream.versions import LATEST, is_constraint, parse_version
+from pkgupdate.upstream.versions import LATEST, higher_version, is_constraint, parse_version
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
@@ -44,12 +54,15 @@ class Followed(NamedTuple):
 
     is_adopted: annotations track it, and not the Kptfile's `upstream` section.
     has_one_ref: one field is both ref and lock, so only the locked commit reveals an edit.
+    paths: what it takes from a Git upstream. copy: the answer of `examine_copy`.
     """
 
     follows: UpstreamSection
     lock: LockSection | None
     is_adopted: bool = False
     has_one_ref: bool = False
+    paths: tuple[str, ...] = ()
+    copy: CopyState = AS_LOCKED
 
     @classmethod
     def from_kptfile(
@@ -64,12 +77,21 @@ class Followed(NamedTuple):
                 lock = lock._replace(ref=base.version)
         is_adopted = bool(kptfile.tracking.keys() - {CUSTOMIZED})
         has_one_ref = "commit" in kptfile.tracking or kptfile.is_v1alpha1
-        return cls(kptfile.require_upstream(), lock, is_adopted, has_one_ref)
+        return cls(kptfile.require_upstream(), lock, is_adopted, has_one_ref, _git_paths(kptfile))
 
     @property
     def directory(self) -> str:
         """Where the package is in upstream."""
         return normalize_directory(self.follows.directory)
+
+
+def _git_paths(kptfile: Kptfile) -> tuple[str, ...]:
+    if kptfile.source_type == GIT_FILES:
+        with suppress(PkgUpdateError):  # the update reports it
+            return tuple(file.path for file in selected_files(kptfile.tracking))
+    if kptfile.stores_base or kptfile.source_type == GIT_FILES:
+        return ()
+    return (normalize_directory(kptfile.require_upstream().directory),)
 
 
 class VersionRequest(NamedTuple):
@@ -109,11 +131,19 @@ class VersionChoice(NamedTuple):
     patch: ResolvedRef | None = None
     after_step: str = ""
     """The newest version, if it is proposed only after this minor step."""
+    steps: int = 1
+    """The number of pull requests up to `after_step`, including this one."""
+    copy: CopyState = AS_LOCKED
 
     @property
     def held_back(self) -> str:
         """Why the target is not the newest version; empty if it is."""
         return self.waiting or self.out_of_range
+
+    @property
+    def is_only_recorded(self) -> bool:
+        """Whether the files are a copy of the target already."""
+        return bool(self.copy.overwritten and self.copy.overwritten.ref == self.target.ref)
 
     @property
     def notes(self) -> list[NamedNote]:
@@ -133,7 +163,9 @@ class VersionChoice(NamedTuple):
         """Return the choice for the pull request of `patch`."""
         if self.patch is None:
             return None
-        return VersionChoice(self.patch, self.patch.ref, has_unknown_age=self.has_unknown_age)
+        return VersionChoice(
+            self.patch, self.patch.ref, has_unknown_age=self.has_unknown_age, copy=self.copy
+        )
 
     def require_named_version(self) -> None:
         """Raise `release-too-young`, since doing nothing would look like success."""
@@ -146,6 +178,48 @@ def choose_version(
     upstream: Upstream, package: Followed, settings: VersionSettings, request: VersionRequest
 ) -> VersionChoice:
     """Choose a version. Raises what `Upstream.resolve` raises for a ref that was named."""
+    copy, lock = package.copy, package.lock
+    if lock and copy.missing and request.is_unattended:
+        return _stay(package, lock)
+    if copy.overwritten and (request.is_unattended or request.ref == copy.overwritten.ref):
+        # The release is in the files already, so neither a range nor a minimum age holds it back.
+        return VersionChoice(copy.overwritten, copy.overwritten.ref, copy=copy)
+    choice = _choose_update(upstream, package, settings, request)._replace(copy=copy)
+    if lock and request.is_unattended and _is_below(choice.target, copy.running):
+        if choice.target.commit.startswith(lock.commit) and choice.held_back:
+            return choice
+        return _stay(package, lock)
+    return choice
+
+
+def _stay(package: Followed, lock: LockSection) -> VersionChoice:
+    """Propose nothing, because no allowed version suits the copy."""
+    mismatch = describe_copy(package.copy, lock, "")
+    why = mismatch.problem if mismatch else "no allowed version is as new as the image"
+    target = ResolvedRef(lock.commit, lock.ref, "commit" if is_at_commit(lock) else "tag")
+    ref = package.follows.ref
+    return VersionChoice(target, ref, is_waiting=True, out_of_range=why, copy=package.copy)
+
+
+def _is_below(version: ResolvedRef, running: ResolvedRef | None) -> bool:
+    if running is None or version.kind != "tag" or version.ref == running.ref:
+        return False
+    return higher_version(version.ref, running.ref) == running.ref
+
+
+def _present_version(upstream: Upstream, package: Followed) -> str:
+    """Return the ref from which ranges and steps count: that of the program, if it is known."""
+    if package.copy.running:
+        return package.copy.running.ref
+    lock = package.lock
+    if lock and is_at_commit(lock) and same_repo(lock.repo, upstream.repo):
+        return nearest_release(upstream, lock) or lock.ref
+    return lock.ref if lock else ""
+
+
+def _choose_update(
+    upstream: Upstream, package: Followed, settings: VersionSettings, request: VersionRequest
+) -> VersionChoice:
     versions = settings.range or request.default_range
     resolve = _resolver(upstream, package, settings, request)
     own_ref = check_ref(package.follows.ref)
@@ -168,10 +242,11 @@ def choose_version(
     if lock := package.lock:
         if is_range and request.is_unattended and _is_downgrade(upstream, highest, lock):
             highest = ResolvedRef(lock.commit, lock.ref, highest.kind, highest.ref)
-        candidates = versions_up_to(upstream, lock, highest, wanted, settings.prereleases)
-        steps = request.may_step and settings.is_strict
+        candidates = _candidates(upstream, package, highest, wanted, settings.prereleases)
+        may_step = request.may_step and settings.is_strict and len(candidates) > 1
+        steps = _steps(upstream, package, candidates) if may_step else []
         age = enforced_minimum_age(upstream, lock, settings)
-        choice = _apply_waits(upstream, lock, choice, candidates, age, steps=steps)
+        choice = _apply_waits(upstream, lock, choice, candidates, age, steps)
         if request.is_unattended and (newest := newest_outside(upstream, lock, highest, wanted)):
             is_own_ref = request.ref is None and not constraint and versions == KPTFILE_REF
             limit = f"the range {versions}" if constraint or is_own_ref else f"the ref {wanted}"
@@ -215,7 +290,9 @@ def _resolver(
 
 def _range_constraint(upstream: Upstream, package: Followed, versions: str) -> str:
     """Return the range's constraint; empty if the Kptfile's ref moves by itself or was edited."""
-    constraint = range_to_constraint(versions, package.lock.ref) if package.lock else ""
+    is_relative = versions not in (LATEST, KPTFILE_REF)
+    present = _present_version(upstream, package) if is_relative else ""
+    constraint = range_to_constraint(versions, present) if package.lock else ""
     if not constraint or has_edited_ref(upstream, package):
         return ""
     return constraint if upstream.is_pinned_ref(package.follows.ref, package.directory) else ""
@@ -230,7 +307,7 @@ def _deleted_tag(upstream: Upstream, package: Followed) -> ResolvedRef | None:
 
 
 def _why_commit_stays(upstream: Upstream, package: Followed, versions: str) -> str:
-    """A range starts at the present version. A commit has none, so it would stay unnoticed."""
+    """A range starts at the present version. A commit without one would stay unnoticed."""
     lock = package.lock
     if lock is None or has_edited_ref(upstream, package):
         return ""
@@ -258,38 +335,67 @@ def _is_downgrade(upstream: Upstream, target: ResolvedRef, lock: LockSection) ->
     return is_downgrade(upstream, target, lock)
 
 
+def _candidates(
+    upstream: Upstream, package: Followed, highest: ResolvedRef, wanted: str, prereleases: bool
+) -> list[ResolvedRef]:
+    """Return `highest`, then the allowed versions down to the one that runs."""
+    lock = package.lock
+    assert lock
+    is_range = is_constraint(wanted) and wanted != highest.ref
+    if not is_range or highest.commit.startswith(lock.commit):
+        return [highest]
+    if is_at_commit(lock):
+        lock = lock._replace(ref=_present_version(upstream, package))
+    _, *lower = versions_up_to(upstream, lock, highest, wanted, prereleases)
+    return [highest, *(v for v in lower if not _is_below(v, package.copy.running))]
+
+
+def _steps(
+    upstream: Upstream, package: Followed, candidates: list[ResolvedRef]
+) -> list[ResolvedRef]:
+    """Return the target of each pull request on the way to the first candidate."""
+    lock, running = package.lock, package.copy.running
+    assert lock
+    steps = minor_steps(candidates, _present_version(upstream, package))
+    if is_at_commit(lock):  # its version is only a lower bound
+        steps = [*dropwhile(lambda step: is_downgrade(upstream, step, lock), steps)]
+    steps = steps_that_change_files(upstream, lock, steps, package.paths)
+    is_minor_ahead = running and minor_version(running.ref) > minor_version(lock.ref)
+    if running and is_minor_ahead and running in candidates and not is_at_commit(lock):
+        return [running, *(steps or candidates[:1])]
+    return steps
+
+
 def _apply_waits(
     upstream: Upstream,
     lock: LockSection,
     choice: VersionChoice,
     candidates: list[ResolvedRef],
     minimum_age: int,
-    *,
-    steps: bool,
+    steps: list[ResolvedRef],
 ) -> VersionChoice:
-    """Apply strict steps and the minimum age. candidates: the highest first."""
+    """Apply the first of the steps, and the minimum age. candidates: the highest first."""
     highest = candidates[0]
     if highest.commit.startswith(lock.commit):
         return choice._replace(target=highest)
     has_unknown_age = bool(minimum_age) and not has_release_date(upstream, highest)
     seconds = 0 if has_unknown_age else minimum_age
-    present = minor_version(lock.ref) if steps else ()
-    later = [c for c in candidates if present and minor_version(c.ref) > present]
     after_step, step_note, patch = "", "", None
-    if later:
-        next_minor = minor_version(later[-1].ref)
-        candidates = [c for c in candidates if minor_version(c.ref) <= next_minor]
+    if steps:
+        candidates = candidates[candidates.index(steps[0]) :]
         if candidates[0] != highest:
             after_step = printable(highest.ref)
             step_note = f"{after_step} follows later, one minor version at a time"
-        if patches := [c for c in candidates if minor_version(c.ref) == present]:
+        if patches := [c for c in candidates if minor_version(c.ref) == minor_version(lock.ref)]:
             patch = first_old_enough(upstream, patches, seconds).target
     target, age_note = first_old_enough(upstream, candidates, seconds)
+    is_first_step = bool(steps and target) and target != patch
     return choice._replace(
         target=target or ResolvedRef(lock.commit, lock.ref, highest.kind),
         is_waiting=target is None,
         waiting=age_note or step_note,
         after_step=after_step,
+        steps=len(steps) if is_first_step else 1,
         has_unknown_age=has_unknown_age,
         patch=None if patch == target else patch,  # no release of the next line is old enough
     )

@@ -9,6 +9,7 @@ from typing import Final
 
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.planning.record import PackageRecord
+from pkgupdate.planning.versions.copy_notes import update_command
 from pkgupdate.references.image_ref import ImageRef
 from pkgupdate.report.effects import Entry, Topic
 from pkgupdate.report.image_inventory import compare_images
@@ -35,7 +36,7 @@ def render_heading(report: Report) -> str:
     if not package.from_commit or not _moves(package):
         return f"## {escape(package_line(package, report.dry_run))}"
     title = update_title([report])
-    return f"## {escape(f'Would u{title[1:]}' if report.dry_run else title)}"
+    return f"## {escape(f'Would {title[0].lower()}{title[1:]}' if report.dry_run else title)}"
 
 
 def render_verdict(verdict: UpdateVerdict) -> str:
@@ -48,7 +49,7 @@ def render_verdict(verdict: UpdateVerdict) -> str:
 def render_summary(report: Report) -> str:
     """Render the verdict, and a line for each package that moves."""
     verdict = [render_verdict(decide_verdict(report))] if shows_verdict(report) else []
-    return "<br>".join([*verdict, *_package_lines(report.packages)])
+    return "<br>".join([*verdict, *_package_lines(report.packages), *_catch_up_line(report)])
 
 
 def render_images(report: Report, entries: Sequence[Entry]) -> tuple[str, list[Entry]]:
@@ -118,6 +119,14 @@ def _package_lines(packages: Sequence[PackageRecord]) -> Iterator[str]:
             yield " · ".join([escape(name + _version_step(package)), *_links(package)])
         elif package.directory:
             yield escape(package_line(package))
+
+
+def _catch_up_line(report: Report) -> Iterator[str]:
+    for package in report.packages[:1]:
+        if package.steps > 1:
+            jump = update_command(report.directory or ".", package.newest)
+            way = f"Step 1 of {package.steps} to {escape(package.newest)}."
+            yield f"{way} To jump there: {inline_code(jump)}"
 
 
 def _version_step(package: PackageRecord) -> str:

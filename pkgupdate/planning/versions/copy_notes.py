@@ -1,0 +1,150 @@
+"""Say how a copy differs from its lock, and what to do about it."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Iterable, Iterator
+from typing import TYPE_CHECKING, NamedTuple
+
+from pkgupdate.errors import PackageError
+from pkgupdate.merge.decisions import Decision, Rule
+from pkgupdate.planning.versions.copy_state import CopyState, is_at_commit
+from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.refs import SHORT_ID_LENGTH, ResolvedRef
+from pkgupdate.upstream.versions import higher_version
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.versions import version_of
+
+if TYPE_CHECKING:
+    from pkgupdate.kptfile.kptfile import LockSection
+    from pkgupdate.planning.record import PackageRecord
+    from pkgupdate.planning.versions.missing_files import MissingFiles
+
+
+class Mismatch(NamedTuple):
+    """A problem and its remedy."""
+
+    problem: str
+    remedy: str
+    is_moved: bool = False
+
+    def __str__(self) -> str:
+        return f"{self.problem}; {self.remedy}"
+
+    def as_error(self) -> PackageError:
+        """Return the refusal of an update."""
+        if self.is_moved:
+            return PackageError("copy-moved", self.problem, hint=self.remedy)
+        return PackageError("upgraded-by-hand", self.problem, hint=self.remedy)
+
+
+def describe_copy(state: CopyState, lock: LockSection, package: str) -> Mismatch | None:
+    """Describe a copy that does not match its lock. package: its folder, for the commands."""
+    if state.missing:
+        return describe_missing(state.missing, package)
+    locked = _name_of(lock)
+    if state.overwritten:
+        tag = printable(state.overwritten.ref)
+        return Mismatch(
+            f"the files were upgraded to {tag} by hand, but the lock still says {locked}",
+            f"record that, without changing a manifest: {update_command(package, tag)}",
+        )
+    if state.running and not is_at_commit(lock):
+        tag = printable(state.running.ref)
+        return Mismatch(
+            f"the image is at {tag}, but the manifests are still those of {locked}",
+            f"bring them up to it: {update_command(package, tag)}",
+        )
+    return None
+
+
+def describe_missing(missing: MissingFiles, package: str) -> Mismatch:
+    """Name the new place of a copy, and the command that repairs the package."""
+    if not missing.moves:
+        return Mismatch(
+            "nothing of the copy is left beside its Kptfile, so no update reaches it",
+            "move the Kptfile to where the manifests are, or stop tracking them: "
+            + _command("git", "rm", f"{package}/Kptfile"),
+            is_moved=True,
+        )
+    old, new = (abbreviate_names(list(paths)) for paths in zip(*missing.moves, strict=True))
+    if missing.new_folder:
+        command = _command("git", "mv", *missing.bookkeeping, missing.new_folder)
+        remedy = f"move the Kptfile too: {command}"
+    else:
+        commands = " && ".join(_command("git", "mv", now, before) for before, now in missing.moves)
+        remedy = f"move it back: {commands}"
+    problem = printable(f"{old} is now at {new}, where no update reaches it")
+    return Mismatch(problem, remedy, is_moved=True)
+
+
+def update_command(package: str, ref: str, *options: str) -> str:
+    """Return the command that updates a package to a version."""
+    return _command("pkgupdate", "update", f"{package}@{ref}", *options)
+
+
+def copy_notes(
+    state: CopyState, lock: LockSection, target: ResolvedRef, package: str
+) -> Iterator[NamedNote]:
+    """Yield what an update records about a copy that does not match its lock."""
+    locked, new = _name_of(lock), printable(target.ref)
+    if target.commit.startswith(lock.commit) and target.ref == lock.ref:
+        if mismatch := describe_copy(state, lock, package):
+            yield NamedNote(Note.LOCK_IS_OUTDATED, str(mismatch))
+    elif state.overwritten:
+        merge = update_command(package, new, "--original", locked)
+        text = (
+            f"the files were upgraded to {new} by hand; this records it and changes no manifest. "
+            f"Whatever differs from {new} counts as your edit from now on. "
+            f"If they are not a copy of {new}, merge it instead: {merge}"
+        )
+        yield NamedNote(Note.HAND_UPGRADE_RECORDED, text)
+    elif state.running:
+        running = printable(state.running.ref)
+        if running != new and higher_version(running, new) == running:
+            text = f"the image is at {running}, so it would run with the older manifests of {new}"
+            yield NamedNote(Note.PROGRAM_IS_AHEAD, text)
+        elif is_at_commit(lock):
+            text = f"the package is at the commit {locked}, and its image is at {running}"
+            yield NamedNote(Note.MANIFESTS_CATCH_UP, text)
+        else:
+            text = f"the image is already at {running}; this brings the manifests up from {locked}"
+            yield NamedNote(Note.MANIFESTS_CATCH_UP, text)
+
+
+def kept_program_notes(decisions: Iterable[Decision], step: PackageRecord) -> Iterator[NamedNote]:
+    """Report if `preferNewer` keeps the package's own program at a later version.
+
+    This also covers what `examine_copy` does not see: a subpackage, an update in a hook, and an
+    image whose tag names no release.
+    """
+    old = version_of(step.from_version or step.from_ref)
+    new = version_of(step.to_version or step.to_ref)
+    if new is None:
+        return
+    for decision in (place for whole in decisions for place in whole.places):
+        if decision.rule is not Rule.NEWER_VERSION or decision.result != decision.local:
+            continue
+        was_in_step = old is not None and _has_number(decision.original, old.number)
+        is_own = was_in_step or _has_number(decision.upstream, new.number)
+        if is_own and not _has_number(decision.result, new.number):
+            text = (
+                f"{decision.file} keeps a later version of the package's own program, "
+                f"which would run with the older manifests of {new.tag}"
+            )
+            yield NamedNote(Note.PROGRAM_IS_AHEAD, printable(text))
+            return
+
+
+def _has_number(value: object, number: str) -> bool:
+    return bool(re.search(rf"(?<![\d.]){re.escape(number)}(?!\.?\d)", str(value)))
+
+
+def _name_of(lock: LockSection) -> str:
+    return lock.commit[:SHORT_ID_LENGTH] if is_at_commit(lock) else printable(lock.ref)
+
+
+def _command(*words: str) -> str:
+    return printable(shlex.join(words))

@@ -1,0 +1,254 @@
+"""Find out whether a copy still is its locked version plus the team's edits.
+
+Every front end asks here before it chooses a version. Nothing is fetched or parsed unless a cheap
+sign disagrees with the lock: the files name a later release, or there are no manifests.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from functools import cached_property
+from pathlib import Path
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from pkgupdate.errors import PkgUpdateError, UpstreamError
+from pkgupdate.kptfile.kptfile import Kptfile, LockSection
+from pkgupdate.package.tree import MemoryTree, Tree
+from pkgupdate.planning.tracking.selected_files import locked_tree
+from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
+from pkgupdate.planning.tracking.views import local_view, upstream_view
+from pkgupdate.planning.update_options import SourceInput, UpdateRequest
+from pkgupdate.planning.versions.missing_files import MissingFiles, find_missing_files
+from pkgupdate.planning.versions.next_version import next_version
+from pkgupdate.planning.versions.signs import (
+    ScannedCopy,
+    Sign,
+    deployed_texts,
+    manifest_texts,
+    parse_signs,
+    scan_copy,
+)
+from pkgupdate.upstream.address import normalize_directory
+from pkgupdate.upstream.refs import ResolvedRef, is_commit_id, is_short_id, package_versions
+from pkgupdate.upstream.remote import same_repo
+from pkgupdate.upstream.versions import Version, compare_versions, parse_version
+from pkgupdate.verdict.versions import version_of
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.repositories import Repositories
+    from pkgupdate.upstream.repository import Upstream
+
+_MAX_COMPARED: Final = 12
+"""How many releases up to the running one are compared with a copy from Git."""
+_MAX_DOWNLOADED: Final = 3
+"""The same for other sources, where each release is a download or a render."""
+_MAX_LAG: Final = 2
+"""Some projects raise the image only this many releases after the one that it names."""
+
+
+class CopyState(NamedTuple):
+    """How a copy differs from its lock, other than by edits.
+
+    running: the release that the package's own program has, if it is later than the lock, or if
+        the lock is at a commit.
+    overwritten: the later release that the manifests are a copy of.
+    """
+
+    running: ResolvedRef | None = None
+    overwritten: ResolvedRef | None = None
+    missing: MissingFiles | None = None
+
+
+AS_LOCKED: Final = CopyState()
+
+
+class LocalCopy(NamedTuple):
+    """A package's folder. root: None without a work tree. source: as in `UpdateRequest`."""
+
+    kptfile: Kptfile
+    tree: Tree
+    root: Path | None = None
+    source: SourceInput | None = None
+
+
+def examine_copy(
+    copy: LocalCopy, lock: LockSection | None, repositories: Repositories
+) -> CopyState:
+    """Compare a copy with its lock. Raises UpstreamError if a sign cannot be followed up."""
+    follows = copy.kptfile.require_upstream()
+    is_comparable = lock and same_repo(lock.repo, follows.repo)
+    if not (lock and is_comparable) or copy.kptfile.source_type == "generator":
+        return AS_LOCKED
+    upstream, scanned = repositories.open(follows.repo), scan_copy(copy.kptfile, copy.tree)
+    examination = _Examination(copy, lock, upstream, repositories)
+    try:
+        if not scanned.has_manifests:
+            return CopyState(missing=find_missing_files(examination.base, copy))
+        return examination.state(_named_releases(upstream, lock, scanned))
+    except UpstreamError as error:
+        if error.code != "commit-gone":  # the update reports that, with the ways to repair it
+            raise
+        return AS_LOCKED
+
+
+def disagrees_with_lock(upstream: Upstream, lock: LockSection, scanned: ScannedCopy) -> bool:
+    """Return whether `examine_copy` would look closer, for a caller without the files at hand."""
+    return not scanned.has_manifests or bool(_named_releases(upstream, lock, scanned))
+
+
+def is_at_commit(lock: LockSection) -> bool:
+    """Return whether a lock names a commit, and neither a tag nor a branch."""
+    return is_commit_id(lock.ref) or (is_short_id(lock.ref) and lock.commit.startswith(lock.ref))
+
+
+def nearest_release(upstream: Upstream, lock: LockSection) -> str:
+    """Return the highest release at or before a locked commit; empty if none is known."""
+    with suppress(UpstreamError):
+        if releases := _releases(upstream, lock):
+            commit, tags = upstream.locked_commit(lock.commit), upstream.refs().tags
+            if tagged := [release.tag for release in releases if tags[release.tag] == commit]:
+                return tagged[-1]
+            upstream.cache_history([commit])
+            ancestors = set(upstream.run_query("rev-list", commit).split())
+            return next((r.tag for r in reversed(releases) if tags[r.tag] in ancestors), "")
+    return ""
+
+
+def _releases(upstream: Upstream, lock: LockSection) -> list[Version]:
+    directory = normalize_directory(lock.directory)
+    tag = upstream.family_tag(directory, lock) if is_at_commit(lock) else lock.ref
+    return package_versions(upstream.refs(), directory, tag)
+
+
+def _named_releases(upstream: Upstream, lock: LockSection, scanned: ScannedCopy) -> list[Version]:
+    """Return the releases after the lock whose number is in the files, highest first."""
+    locked, numbers = version_of(lock.ref), scanned.numbers
+    if locked:
+        numbers = frozenset(number for number in numbers if _is_higher(number, locked))
+    if not numbers or not (locked or is_at_commit(lock)):
+        return []
+    try:
+        if not upstream.is_pinned_ref(lock.ref, lock.directory):
+            return []
+        named = [release for release in _releases(upstream, lock) if release.number in numbers]
+    except UpstreamError as error:
+        if error.code != "offline-miss":  # `kept_program_notes` still guards the merge
+            raise
+        return []
+    # The tag `v1.6.0-rc.1` also has the number 1.6.0, which is not what runs.
+    announced = {release.numbers for release in named if release.is_candidate}
+    return [r for r in reversed(named) if r.is_candidate or r.numbers not in announced]
+
+
+def _is_higher(number: str, locked: Version) -> bool:
+    version = parse_version(number)
+    return version is not None and compare_versions(version, locked) > 0
+
+
+class _Examination:
+    """The closer look at one copy. Each release is fetched at most once."""
+
+    def __init__(
+        self, copy: LocalCopy, lock: LockSection, upstream: Upstream, repositories: Repositories
+    ) -> None:
+        self._copy, self._kptfile, self._lock = copy, copy.kptfile, lock
+        self._upstream, self._repositories = upstream, repositories
+        self._trees: dict[str, Tree | None] = {}
+
+    @cached_property
+    def base(self) -> Tree:
+        """The locked version, with the package's file names."""
+        if self._kptfile.stores_base:
+            from pkgupdate.sources.base_file import read_base_tree
+
+            return read_base_tree(self._copy.tree, self._kptfile)
+        lock = self._lock
+        self._upstream.cache_commits([lock.commit], normalize_directory(lock.directory))
+        tree = locked_tree(self._upstream, lock, self._kptfile)
+        return upstream_view(tree, self._kptfile.tracking)
+
+    def state(self, named: Sequence[Version]) -> CopyState:
+        """Follow up the releases that the files name, which are given highest first."""
+        if not named:
+            return AS_LOCKED
+        texts = deployed_texts(self._kptfile, self._copy.tree)
+        signs = parse_signs(texts, {release.number for release in named})
+        for release in named:
+            own = self._own_signs({s for s in signs if s.number == release.number}, release)
+            if own:
+                has_image = any(sign.carrier != VERSION_LABEL for sign in own)
+                overwritten = self._copied_release(release, own)
+                running = self._resolved(release) if has_image else None
+                if running or overwritten:
+                    return CopyState(running or overwritten, overwritten)
+        return AS_LOCKED
+
+    def _own_signs(self, signs: set[Sign], release: Version) -> set[Sign]:
+        """Keep the signs that follow the package's releases. A sidecar may share a number."""
+        if not signs:
+            return signs
+        if locked := version_of(self._lock.ref):
+            in_base = parse_signs(manifest_texts(self.base), {locked.number, release.number})
+            signs = signs - in_base
+            carriers = {sign.carrier for sign in in_base if sign.number == locked.number}
+            if own := {sign for sign in signs if sign.carrier in carriers}:
+                return own
+        return signs & self._signs_of(release) if signs else signs
+
+    def _signs_of(self, release: Version) -> set[Sign]:
+        tree = self._tree(release)
+        return parse_signs(manifest_texts(tree), {release.number}) if tree else set()
+
+    def _copied_release(self, named: Version, signs: set[Sign]) -> ResolvedRef | None:
+        from pkgupdate.planning.versions.copied_release import find_copied_release
+
+        releases = self._releases_to_compare(named, lags=not signs & self._signs_of(named))
+        if not self._kptfile.stores_base:
+            tags, path = self._upstream.refs().tags, normalize_directory(self._lock.directory)
+            self._upstream.ensure_all((tags[release.tag], path) for release in releases)
+        trees = {release: tree for release in releases if (tree := self._tree(release))}
+        local = local_view(self._copy.tree, self._kptfile, self.base)
+        has_label = any(sign.carrier == VERSION_LABEL for sign in signs)
+        copied = find_copied_release(local, self.base, trees, has_label=has_label)
+        return self._resolved(copied) if copied else None
+
+    def _releases_to_compare(self, named: Version, *, lags: bool) -> list[Version]:
+        """The image may have been raised again after the files were overwritten."""
+        locked = version_of(self._lock.ref)
+        releases = [
+            release
+            for release in _releases(self._upstream, self._lock)
+            if release == named or not release.is_prerelease
+        ]
+        end = releases.index(named) + 1
+        # Without a version, nothing says which of the earlier releases come after the lock.
+        earlier = [r for r in releases[:end] if locked and compare_versions(r, locked) > 0]
+        most = _MAX_DOWNLOADED if self._kptfile.stores_base else _MAX_COMPARED
+        return (earlier[-most:] or [named]) + (releases[end : end + _MAX_LAG] if lags else [])
+
+    def _tree(self, release: Version) -> Tree | None:
+        """Return a release's files; None if they are not where the package looks for them."""
+        if release.tag not in self._trees:
+            try:
+                self._trees[release.tag] = upstream_view(
+                    self._fetch(release), self._kptfile.tracking
+                )
+            except PkgUpdateError as error:
+                if error.code in ("repo-unreachable", "timeout"):
+                    raise
+                self._trees[release.tag] = None
+        return self._trees[release.tag]
+
+    def _fetch(self, release: Version) -> Tree:
+        if not self._kptfile.stores_base:
+            target = self._resolved(release)
+            return next_version(self._upstream, self._kptfile, self._lock, target, {}).tree
+        from pkgupdate.planning.source_adapters import fetch_source
+
+        request = UpdateRequest(root=self._copy.root, source=self._copy.source or SourceInput())
+        tracking = dict(self._kptfile.tracking)
+        return MemoryTree(fetch_source(tracking, release.tag, request, self._repositories).files)
+
+    def _resolved(self, release: Version) -> ResolvedRef:
+        return ResolvedRef(self._upstream.refs().tags[release.tag], release.tag, "tag")

@@ -1,0 +1,131 @@
+"""Find the manifests that have left their package, and where in the repository they are now."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+from collections.abc import Iterator, Mapping, Set
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, NamedTuple
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile import BASE_FILE, KPTFILE, is_kptfile
+from pkgupdate.kptfile.kptfile import read_package_kptfile
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.tracking.views import local_view, tracked_files
+from pkgupdate.settings.policy_file import POLICY_FILES
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.repository import find_repository
+
+if TYPE_CHECKING:
+    from pkgupdate.adoption.features import Key
+    from pkgupdate.planning.versions.copy_state import LocalCopy
+
+
+class MissingFiles(NamedTuple):
+    """A copy that no update would reach. Paths start at the working directory.
+
+    moves: each file's old and new path; empty if nothing of the copy was found.
+    new_folder: where the whole copy is now, if the `bookkeeping` files can simply follow it.
+    """
+
+    moves: tuple[tuple[str, str], ...] = ()
+    new_folder: str = ""
+    bookkeeping: tuple[str, ...] = ()
+
+
+def find_missing_files(base: Tree, copy: LocalCopy) -> MissingFiles | None:
+    """Report a copy of which nothing is left, or whose workload is now outside of the package.
+
+    Teams delete parts of a copy, and define its Namespace elsewhere. Neither is reported.
+    """
+    manifests = [path for path in base.entries if _is_manifest(path)]
+    absent = [p for p in manifests if p not in copy.tree.entries and base.entries[p].kind.is_file]
+    if not absent:
+        return None
+    from pkgupdate.adoption.features import resource_keys
+    from pkgupdate.references.image_fields import container_images
+
+    def has_image(path: str) -> bool:
+        return bool(container_images([base.read(path).decode("utf-8", "replace")]))
+
+    are_all_absent = len(absent) == len(manifests)
+    suspects = absent if are_all_absent else list(filter(has_image, absent))
+    if not suspects:
+        return None
+    local = local_view(copy.tree, copy.kptfile, base)
+    readable = [p for p, entry in local.entries.items() if entry.kind.is_file and _is_manifest(p)]
+    present = resource_keys(local, readable)
+    keys = {path: resource_keys(base, [path]) for path in suspects}
+    lost = {path: own for path, own in keys.items() if own and own.isdisjoint(present)}
+    is_gone = are_all_absent and bool(lost) and len(lost) == sum(map(bool, keys.values()))
+    places = _find_new_places(copy.root, lost) if copy.root and lost else {}
+    if not (places and copy.root):
+        return MissingFiles() if is_gone else None
+    root = copy.root
+    moves = tuple((os.path.relpath(root / old), new) for old, new in places.items())
+    new_folder = _common_new_folder(places) if is_gone else ""
+    own_files = (name for name in (KPTFILE, BASE_FILE, *POLICY_FILES) if name in copy.tree.entries)
+    return MissingFiles(moves, new_folder, tuple(os.path.relpath(root / n) for n in own_files))
+
+
+def _is_manifest(path: str) -> bool:
+    return path.endswith(MANIFEST_SUFFIXES) and not is_kustomization(path)
+
+
+def _find_new_places(root: Path, lost: Mapping[str, Set[Key]]) -> dict[str, str]:
+    """Map each lost file to an untracked one that has most of its resources."""
+    from pkgupdate.adoption.features import resource_keys_in
+
+    names = {name.encode() for keys in lost.values() for _, name in keys}
+    held = {}
+    for file in _files_of_no_package(root):
+        with suppress(OSError):
+            content = file.read_bytes()
+            if any(name in content for name in names) and not _is_patch(content):
+                held[os.path.relpath(file)] = resource_keys_in(content)
+    places = {}
+    for path, keys in lost.items():
+        holders = [file for file, own in held.items() if 2 * len(own & keys) > len(keys)]
+        namesakes = [f for f in holders if posixpath.basename(f) == posixpath.basename(path)]
+        if holders:
+            places[path] = (namesakes or holders)[0]
+    return places
+
+
+def _is_patch(content: bytes) -> bool:
+    return b"$patch" in content
+
+
+def _files_of_no_package(root: Path) -> Iterator[Path]:
+    """Another cluster's copy has the same resources, and is not where this one went."""
+    from pkgupdate.planning.checkout import Checkout
+
+    repository = find_repository(root)
+    if repository is None:
+        return
+    top = repository[0]
+    listing = Checkout(top).search_output("ls-files", "-z", "-c", "-o", "--exclude-standard")
+    paths = sorted(set(os.fsdecode(listing).split("\0")))
+    owned_folders, owned_files = set(), set[Path]()
+    for folder in ((top / path).parent for path in filter(is_kptfile, paths)):
+        with suppress(PkgUpdateError, OSError):
+            kptfile = read_package_kptfile(folder)
+            if listed := tracked_files(kptfile):
+                owned_files.update(folder / name for name in listed)
+            elif kptfile.upstream:
+                owned_folders.add(folder)
+    for file in (top / path for path in filter(_is_manifest, paths)):
+        is_owned = file in owned_files or not owned_folders.isdisjoint(file.parents)
+        if not (is_owned or file.is_symlink()):
+            yield file
+
+
+def _common_new_folder(places: Mapping[str, str]) -> str:
+    """Return the folder in which all files kept their names, unless it has a package already."""
+    if not all(f"/{new}".endswith(f"/{old}") for old, new in places.items()):
+        return ""
+    folder, *others = {new.removesuffix(old) or "./" for old, new in places.items()}
+    return "" if others or Path(folder, KPTFILE).exists() else folder

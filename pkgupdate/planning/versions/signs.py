@@ -1,0 +1,111 @@
+"""Read the versions that a copy's files name, in image tags and version labels."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from contextlib import suppress
+from typing import Final, NamedTuple
+
+from pkgupdate import profiles
+from pkgupdate.document.encoding import decode
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.sources import FilteredTree
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
+from pkgupdate.planning.tracking.views import tracked_files
+from pkgupdate.references.image_fields import tagged_images
+from pkgupdate.references.image_ref import base_name
+from pkgupdate.settings.policy_file import is_policy_file
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.regex import regex
+
+_NUMBER: Final = regex(r"v?(\d+(?:\.\d+)+)(-[\w.-]+)?")
+_VERSION_FIELD: Final = regex(r"(?:newTag|/version)[\"']?\s*:\s*[\"']?([\w.-]+)")
+
+
+class Sign(NamedTuple):
+    """A version in a manifest. carrier: an image's final path component, or the version label."""
+
+    carrier: str
+    number: str
+
+
+class ScannedCopy(NamedTuple):
+    """What a search of a copy's text finds. It only decides whether to look closer."""
+
+    numbers: frozenset[str] = frozenset()
+    has_manifests: bool = True
+
+
+NO_SIGNS: Final = ScannedCopy()
+
+
+def scan_copy(kptfile: Kptfile, tree: Tree) -> ScannedCopy:
+    """Scan a package's folder, without a parse and without its upstream."""
+    listed = tracked_files(kptfile)
+    texts = deployed_texts(kptfile, tree)
+    tags = set()
+    for text in texts.values():
+        tags.update(_VERSION_FIELD.findall(text))
+        if any(key in text for key in profiles.names("images", "reference")):
+            tags.update(image.tag.removeprefix(":") for image in tagged_images(text))
+    numbers = frozenset(number for tag in tags for number in _numbers_of(tag))
+    return ScannedCopy(numbers, has_manifests=any(not listed or path in listed for path in texts))
+
+
+def deployed_texts(kptfile: Kptfile, tree: Tree) -> dict[str, str]:
+    """Read the package's manifests, and the kustomizations beside them, which may set an image."""
+    if listed := tracked_files(kptfile):
+        tree = FilteredTree(tree, lambda path: path in listed or _is_own_kustomization(path))
+    return manifest_texts(tree)
+
+
+def manifest_texts(tree: Tree) -> dict[str, str]:
+    """Read the manifests and kustomizations of a tree, except those of its subpackages."""
+    inner = tuple(p.removesuffix("Kptfile") for p in tree.entries if p.endswith("/Kptfile"))
+    texts = {}
+    for path in tree.entries:
+        is_manifest = path.endswith(MANIFEST_SUFFIXES) or is_kustomization(path)
+        if is_manifest and not (is_policy_file(path) or path.startswith(inner)):
+            texts[path] = ""
+            with suppress(PkgUpdateError, OSError):  # the merge reports a file that it needs
+                if tree.entries[path].kind.is_file:
+                    texts[path] = decode(tree.read(path)) or ""
+    return texts
+
+
+def parse_signs(texts: Mapping[str, str], numbers: Collection[str]) -> set[Sign]:
+    """Return where manifests have one of some version numbers."""
+    from pkgupdate.package.model.images import images_with_tag
+    from pkgupdate.package.model.manifests import split_manifests
+    from pkgupdate.references.fields import value_at_path
+
+    tags = []
+    for path, text in texts.items():
+        for manifest in split_manifests(path, text) if _has_any(text, numbers) else ():
+            if manifest.is_list or not _has_any(manifest.text, numbers):  # a List's items follow
+                continue
+            tags += [(base_name(image.name), image.tag[1:]) for image in images_with_tag(manifest)]
+            labels = value_at_path(manifest.data, "metadata.labels")
+            if isinstance(labels, dict) and VERSION_LABEL in labels:
+                tags.append((VERSION_LABEL, str(labels[VERSION_LABEL])))
+    signs = (Sign(carrier, number) for carrier, tag in tags for number in _numbers_of(tag))
+    return {sign for sign in signs if sign.number in numbers}
+
+
+def _is_own_kustomization(path: str) -> bool:
+    return "/" not in path and is_kustomization(path)
+
+
+def _has_any(text: str, numbers: Iterable[str]) -> bool:
+    return any(number in text for number in numbers)
+
+
+def _numbers_of(tag: str) -> Iterator[str]:
+    """A suffix may be a prerelease, as in `-rc.1`, or a variant, as in `-arm64`."""
+    if match := _NUMBER.fullmatch(tag):
+        yield match[1]
+        if match[2]:
+            yield match[1] + match[2]

@@ -1,0 +1,305 @@
+"""The files count, not only the lock: hand upgrades, raised images, moved copies and commits."""
+
+import json
+import random
+import re
+import shlex
+
+import pytest
+
+from tests.support.example import git
+from tests.support.forks import POLICY, config_map
+
+SETUP_POLICY = POLICY + "verdict: strict\npreferNewer: true\n"
+WORDS = ("--auto-merge=squash", "--dashboard")
+DEPLOYMENT = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: ledger
+spec:
+  replicas: {replicas}
+  template:
+    spec:
+      containers:
+        - name: ledger
+          image: registry.example.com/acme/ledger:{image}
+          args:
+            - --store={store}
+        - name: proxy
+          image: registry.example.com/other/proxy:{proxy}
+"""
+
+
+def ledger(version, *, image=None, replicas=1, proxy="v0.9.0"):
+    """Each minor version has its own flag, and a patch changes only the image."""
+    store = version.rpartition(".")[0].replace(".", "-")
+    return DEPLOYMENT.format(image=image or version, store=store, replicas=replicas, proxy=proxy)
+
+
+class Team:
+    """A repository with a copy of the ledger, and the job that `setup` writes."""
+
+    def __init__(self, runner, host):
+        self.runner, self.host = runner, host
+
+    def release(self, *versions):
+        for version in versions:
+            self.runner.release({"ledger.yaml": ledger(version)}, version)
+
+    def write(self, text):
+        self.runner.push({"ledger.yaml": text})
+
+    def job(self):
+        summary = self.runner.job(*WORDS)
+        git(self.runner.local, "switch", "-q", "main")
+        return summary
+
+    @property
+    def requests(self):
+        return [request for request in self.host.requests if request.state == "open"]
+
+    def changed_files(self, request):
+        return git(self.runner.local, "diff", "--name-only", "main", request.branch).split()
+
+    def merge(self, request):
+        git(self.runner.local, "merge", "-q", "--ff-only", request.branch)
+        git(self.runner.local, "push", "-q", "origin", "main")
+        self.host.change(request.id, state="merged", commit=self.runner.pushed(request.branch))
+
+    @property
+    def locked(self):
+        return re.findall(r"ref: (\S+)", self.runner.read("Kptfile"))[-1]
+
+    def reasons(self, target):
+        report = json.loads(self.runner.ok("update", target, "--dry-run", "--format=json"))
+        return {reason["name"] for reason in report["verdict"]["reasons"]}
+
+
+@pytest.fixture
+def team(runner, host):
+    runner.release({"a.yaml": None, "ledger.yaml": ledger("v1.5.0")}, "v1.5.0")
+    runner.ok("update", "p@v1.5.0")
+    runner.push({"../pkgupdate.yaml": SETUP_POLICY})
+    return Team(runner, host)
+
+
+def test_a_hand_upgrade_is_recorded_and_updates_go_on_from_there(team):
+    team.release("v1.5.1", "v1.6.0", "v1.6.1")
+    team.write(ledger("v1.6.0", replicas=3))
+    team.job()
+    (request,) = team.requests
+    assert request.title == "Record the upgrade of p from v1.5.0 to v1.6.0"
+    assert "an upgrade by hand to confirm" in request.body and not request.may_auto_merge
+    assert team.changed_files(request) == ["p/Kptfile"]
+
+    team.merge(request)
+    team.job()
+    (request,) = team.requests
+    assert request.may_auto_merge
+    team.merge(request)
+    assert team.runner.read("ledger.yaml") == ledger("v1.6.1", replicas=3)
+
+
+def test_every_command_says_how_to_record_a_hand_upgrade(team):
+    team.release("v1.5.1", "v1.6.0", "v1.7.0")
+    team.write(ledger("v1.6.0"))
+    for words in ("status", "outdated", "update p", "update p@v1.5.1", "update p@latest --walk"):
+        done = team.runner.run(*words.split())
+        assert "pkgupdate update p@v1.6.0" in " ".join((done.out + done.err).split()), words
+    (status,) = json.loads(team.runner.run("status", "--format=json").out)["packages"]
+    assert status["copy"] == {"running": "v1.6.0", "overwrittenWith": "v1.6.0", "movedTo": None}
+    assert team.locked == "v1.5.0"
+
+    team.runner.ok("update", "p@v1.6.0")
+    assert git(team.runner.local, "diff", "--name-only").split() == ["p/Kptfile"]
+
+
+def test_an_image_that_was_raised_after_a_hand_upgrade_does_not_hide_it(team):
+    team.release("v1.6.0", "v1.7.0")
+    team.write(ledger("v1.6.0", image="v1.7.0"))
+    team.job()
+    assert [r.title for r in team.requests] == ["Record the upgrade of p from v1.5.0 to v1.6.0"]
+
+
+def test_a_file_that_a_hand_upgrade_left_out_is_merged(team):
+    team.runner.release({"ledger.yaml": ledger("v1.6.0"), "new.yaml": config_map(a=1)}, "v1.6.0")
+    team.write(ledger("v1.6.0"))
+    team.job()
+    (request,) = team.requests
+    assert team.changed_files(request) == ["p/Kptfile", "p/new.yaml"]
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"ledger.yaml": ledger("v1.5.0", image="v1.7.0")},
+        {"ledger.yaml": ledger("v1.5.0", image="v1.7.0-arm64").replace("registry.", "mirror.")},
+        {"kustomization.yaml": "images: [{name: acme/ledger, newTag: v1.7.0}]\n"},
+    ],
+)
+def test_nothing_below_a_raised_image_is_proposed(team, files):
+    team.release("v1.5.1", "v1.6.0", "v1.7.0", "v1.8.0")
+    team.runner.push(files)
+    team.job()
+    (request,) = team.requests
+    assert request.title == "Update p from v1.5.0 to v1.7.0"
+    assert "this brings the manifests up from v1.5.0" in request.body
+    assert "downgrade" in team.reasons("p@v1.5.1")
+
+
+def test_a_range_counts_from_the_raised_image_or_holds_the_package_back(team):
+    team.release("v1.5.1", "v1.6.0", "v1.6.1", "v1.7.0")
+    team.write(ledger("v1.5.0", image="v1.6.0"))
+    assert "the manifests are still those of v1.5.0" in team.runner.job("p@~1.5")
+    assert not team.requests
+    assert "v1.5.0 → v1.6.0" in team.runner.job("--range=patch")
+
+
+def test_a_newer_sidecar_needs_no_review_even_with_the_number_of_a_release(team):
+    team.runner.release({"ledger.yaml": ledger("v1.5.1", proxy="v0.9.1")}, "v1.5.1")
+    team.release("v1.6.0")
+    team.write(ledger("v1.5.0", proxy="v1.6.0"))
+    assert team.reasons("p@v1.5.1") == set()
+
+
+def test_prefer_newer_does_not_keep_the_own_program_without_a_review(team):
+    team.release("v1.5.1")
+    team.write(ledger("v1.5.0", image="v1.9.9"))  # no release has that number
+    assert team.reasons("p@v1.5.1") == {"downgrade"}
+
+
+@pytest.mark.parametrize("new_path", ["infra/ledger.yaml", "infra/renamed.yaml"])
+def test_a_moved_copy_is_named_with_a_command_that_repairs_it(team, new_path):
+    team.release("v1.5.1")
+    team.runner.push({"ledger.yaml": None, f"../{new_path}": ledger("v1.5.0")})
+    assert f"p/ledger.yaml is now at {new_path}" in team.job()
+    assert not team.requests and "git mv" in team.host.issues[0].body
+
+    done = team.runner.run("update", "p@v1.5.1")
+    assert "error[copy-moved]" in done.err
+    git(team.runner.local, *shlex.split(re.search(r"git (mv .*)", done.err)[1]))
+    team.runner.push({})
+    team.job()
+    assert [request.may_auto_merge for request in team.requests] == [True]
+
+
+def test_the_copy_of_another_cluster_is_not_where_a_deleted_one_went(team):
+    team.runner.ok("get", f"{team.runner.address}@v1.5.0", "staging")
+    team.release("v1.5.1")
+    team.write(None)
+    assert "nothing of the copy is left" in team.job()
+    assert [request.branch for request in team.requests] == ["up-staging"]
+    assert team.reasons("p@v1.5.1") == {"not-applied"}
+
+
+def test_a_moved_workload_is_noticed_although_other_files_stay(team):
+    team.release("v1.5.1")
+    moved = {"ledger.yaml": None, "../infra/ledger.yaml": ledger("v1.5.0")}
+    team.runner.push(moved | {"own.yaml": config_map(a=1)})
+    assert "is now at infra/ledger.yaml" in team.runner.job(*WORDS, code=1)
+
+
+@pytest.mark.parametrize(("image", "first"), [("main", "v1.6.0"), ("v1.6.0", "v1.7.0")])
+def test_a_commit_steps_from_its_image_or_else_from_the_nearest_tag(team, image, first):
+    commit = team.runner.release({"ledger.yaml": ledger("v1.5.0", image="main")})
+    team.runner.ok("update", f"p@{commit}")
+    team.write(ledger("v1.5.0", image=image))
+    team.release("v1.6.0", "v1.7.0", "v1.8.0")
+    team.job()
+    (request,) = team.requests
+    assert request.title.endswith(f" to {first}") and not request.may_auto_merge
+
+
+def test_catching_up_counts_the_steps_and_passes_over_empty_ones(team):
+    team.runner.release({}, "v1.6.0")
+    team.release("v1.7.0", "v1.8.0", "v2.0.0")
+    team.job()
+    (request,) = team.requests
+    assert request.title == "Update p from v1.5.0 to v1.7.0"
+    assert "Step 1 of 3 to v2.0.0. To jump there: `pkgupdate update p@v2.0.0`" in request.body
+    dashboard = team.host.issues[0].body.replace("\\", "")
+    assert "(step 1 of 3 to v2.0.0)" in dashboard and "pkgupdate update p@v2.0.0" in dashboard
+
+
+def numbers(version):
+    return tuple(map(int, version.removeprefix("v").split(".")))
+
+
+class Sequence:
+    """Random releases and edits. The test reads only the files, and knows nothing of the signs."""
+
+    def __init__(self, team, seed):
+        self.team, self.random = team, random.Random(seed)
+        self.releases, self.place = ["v1.5.0"], "ledger.yaml"
+
+    @property
+    def text(self):
+        return self.team.runner.read(self.place)
+
+    @property
+    def running(self):
+        return re.search(r"acme/ledger:(\S+)", self.text)[1]
+
+    def later_release(self):
+        later = [v for v in self.releases if numbers(v) > numbers(self.running)]
+        return self.random.choice(later) if later else self.release(is_minor=True)
+
+    def release(self, is_minor=False):
+        """A patch is for the locked or the newest minor version."""
+        newest = max(map(numbers, self.releases))[1]
+        minor = self.random.choice([numbers(self.team.locked)[1], newest])
+        minor = newest + 1 if is_minor or self.random.random() < 0.3 else minor
+        version = f"v1.{minor}.{sum(numbers(v)[1] == minor for v in self.releases)}"
+        self.team.release(version)
+        self.releases.append(version)
+        return version
+
+    def upgrade_by_hand(self):
+        self.team.runner.push({self.place: ledger(self.later_release(), replicas=3)})
+
+    def raise_image(self):
+        text = self.text.replace(f"ledger:{self.running}", f"ledger:{self.later_release()}")
+        self.team.runner.push({self.place: text})
+
+    def move(self):
+        place = "../infra/ledger.yaml" if self.place == "ledger.yaml" else "ledger.yaml"
+        self.team.runner.push({place: self.text, self.place: None})
+        self.place = place
+
+    def run_bot(self, *, reviews=False):
+        running, summary = self.running, self.team.job()
+        requests = [r for r in self.team.requests if "paused" not in r.body.partition("\n")[0]]
+        if self.place != "ledger.yaml":
+            assert "is now at infra/ledger.yaml" in summary and not requests
+        for request in requests:
+            is_record = request.title.startswith("Record")
+            assert numbers(request.title.rpartition(" ")[2]) >= numbers(running) or is_record
+            assert not is_record or self.team.changed_files(request) == ["p/Kptfile"]
+        merging = [r for r in requests if r.may_auto_merge or reviews]
+        for request in merging[:1]:
+            self.team.merge(request)
+            assert self.text == ledger(self.team.locked, image=self.running, replicas=3)
+            assert numbers(self.running) >= max(numbers(running), numbers(self.team.locked))
+            assert self.running == self.team.locked or not request.may_auto_merge
+        return bool(merging)
+
+
+@pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 5))]
+)
+def test_no_merge_is_below_what_runs_and_the_lock_never_leaves_the_copy_behind(team, seed):
+    team.write(ledger("v1.5.0", replicas=3))
+    sequence = Sequence(team, seed)
+    edits = [sequence.upgrade_by_hand, sequence.raise_image] * 2 + [sequence.move, lambda: None]
+    for _ in range(6):
+        sequence.release()
+        sequence.random.choice(edits)()
+        sequence.run_bot(reviews=sequence.random.random() < 0.5)
+    if sequence.place != "ledger.yaml":
+        sequence.move()
+    for _ in range(2 * len(sequence.releases)):
+        if not sequence.run_bot(reviews=True):
+            break
+    newest = max(sequence.releases, key=numbers)
+    assert (team.locked, sequence.text) == (newest, ledger(newest, replicas=3))
