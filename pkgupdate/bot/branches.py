@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from enum import Enum, auto
 from functools import cached_property
 from hashlib import sha256
@@ -14,7 +16,8 @@ from pkgupdate.bot.hosts.commands import last_lines, run_command
 from pkgupdate.bot.runner import branch_of_job
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.process import Git
-from pkgupdate.kptfile import is_kptfile
+from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import parse_head
 from pkgupdate.util.regex import regex
@@ -214,6 +217,22 @@ class RemoteBranch:
         return bool(self.commit) and seal.makes_same_changes(
             self._commits, self.commit, commit, self._start
         )
+
+    @cached_property
+    def has_conflicts(self) -> bool:
+        """Whether Git cannot merge it into the job's commit."""
+        if not (self.commit and self._commits.merge_base(self._start, self.commit)):
+            return False
+        # Exit code 1 is a conflict; Git before 2.38 has no such option, and gives another.
+        return Git().run("merge-tree", "--write-tree", self._start, self.commit).status == 1
+
+    def locked_ref(self, folder: str) -> str:
+        """Return the version that it has of a package; empty if that cannot be read."""
+        path = posixpath.normpath(f"{folder}/{KPTFILE}")
+        with suppress(PkgUpdateError):
+            lock = read_kptfile(Git().run_checked("show", f"{self.commit}:./{path}").stdout).lock
+            return lock.ref if lock else ""
+        return ""
 
     @cached_property
     def owner(self) -> Owner:

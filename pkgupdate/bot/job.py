@@ -254,7 +254,7 @@ class Job:
                 if remote.owner is Owner.STRANGER:
                     raise branches.foreign_branch_error(branch.name)
                 if remote.owner is Owner.REVIEWER:
-                    branch.leave_to_person()
+                    branch.leave_to_person(remote)
                     return
                 remote.push(branch.commit)
         except PkgUpdateError as error:

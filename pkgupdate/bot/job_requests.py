@@ -13,7 +13,16 @@ from pkgupdate.bot.branches import JobCheckout, Owner, RemoteBranch
 from pkgupdate.bot.description import describe, is_titled_like, verdict_of, with_paragraph
 from pkgupdate.bot.hosts.host import LABELS, Description, Host, PullRequest
 from pkgupdate.bot.publish import Published, publish
-from pkgupdate.bot.reconcile import Drop, Goal, LeaveToPerson, Pause, Propose, Target, is_held
+from pkgupdate.bot.reconcile import (
+    RESOLVE_CONFLICT,
+    Drop,
+    Goal,
+    LeaveToPerson,
+    Pause,
+    Propose,
+    Target,
+    is_held,
+)
 from pkgupdate.bot.records import (
     Hold,
     Record,
@@ -27,6 +36,7 @@ from pkgupdate.bot.runner import job_url
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.planning.versions.version_range import minor_version
 from pkgupdate.report.markdown import escape_prose
 from pkgupdate.report.report import Report, short_ref
 from pkgupdate.secrets.printable import printable
@@ -58,7 +68,7 @@ class UpdateBranch:
         """The updates that it has."""
         return [outcome.report for outcome in self.updated if outcome.report]
 
-    def leave_to_person(self, url: str = "") -> None:
+    def leave_to_person(self, remote: RemoteBranch, url: str = "") -> None:
         """Report that it has a commit that we did not make."""
         for outcome in self.updated:
             outcome.state, outcome.url = UpdateState.IN_REVIEW, url
@@ -67,6 +77,16 @@ class UpdateBranch:
             outcome.hint = "merge the branch, or delete it to get updates again"
             if url:  # the host closes a pull request whose branch is deleted
                 outcome.hint = "merge the pull request, or delete its branch to decline its version"
+            version = remote.locked_ref(outcome.folder)
+            outcome.on_branch = "" if version == outcome.version else version
+            wanted = outcome.report.packages[0].to_ref if outcome.report else version
+            if version and wanted != version:
+                outcome.reason += f"; {short_ref(wanted)} waits for it"
+            if remote.has_conflicts:
+                outcome.reason += "; it conflicts with its target branch"
+                outcome.hint = (
+                    RESOLVE_CONFLICT if url else "resolve the conflict, or delete the branch"
+                )
 
 
 Fail = Callable[[str, Sequence[Outcome], PkgUpdateError], None]
@@ -220,7 +240,7 @@ class JobRequests:
         remote = self._remote(branch.name)
         is_finished = not still_open and any(r.commit == remote.commit for r in history)
         if self._owner(branch.name, history) is not Owner.BOT:
-            return self._leave_to_person(branch.name)
+            return self._leave_to_person(branch.name, branch.outcomes)
         # A push resets reviews and checks, so an open pull request keeps its older base.
         may_stay = bool(still_open) and not any(r.must_be_rebased for r in still_open)
         stays = may_stay and remote.has_changes_of(branch.commit)
@@ -247,14 +267,22 @@ class JobRequests:
             is_replaced_held or was_held,
         )
 
-    def _leave_to_person(self, name: str) -> LeaveToPerson:
-        return LeaveToPerson(has_update=self._remote(name).owner is not Owner.STRANGER)
+    def _leave_to_person(self, name: str, outcomes: Sequence[Outcome]) -> LeaveToPerson:
+        remote = self._remote(name)
+        steps = [
+            (minor_version(o.version), minor_version(remote.locked_ref(o.folder))) for o in outcomes
+        ]
+        return LeaveToPerson(
+            has_update=remote.owner is not Owner.STRANGER,
+            has_conflicts=remote.has_conflicts,
+            is_later_minor=bool(steps) and all(present and own > present for present, own in steps),
+        )
 
     def _goal_without_update(
         self, branch: UpdateBranch, outcomes: Sequence[Outcome], versions: Set[str]
     ) -> Goal:
         if self._remote(branch.name).owner is not Owner.BOT:
-            return self._leave_to_person(branch.name)
+            return self._leave_to_person(branch.name, outcomes)
         if not outcomes:
             return Drop("its package no longer exists, or now uses a different branch")
         for outcome in outcomes:
@@ -277,7 +305,7 @@ class JobRequests:
             return
         for branch in group:
             if isinstance(goals.get(branch.name), LeaveToPerson):
-                branch.leave_to_person(result.url_of(branch.name))
+                branch.leave_to_person(self._remote(branch.name), result.url_of(branch.name))
             elif isinstance(goals.get(branch.name), Propose):
                 for outcome in branch.updated:
                     outcome.state, outcome.url = (

@@ -20,6 +20,7 @@ from typing import Final, NamedTuple, TypeAlias
 from pkgupdate.bot.description import title_for, with_notice
 from pkgupdate.bot.hosts.host import LABELS, Description, PullRequest
 from pkgupdate.bot.records import (
+    RETRY,
     Hold,
     Record,
     Status,
@@ -34,9 +35,13 @@ _HOLD_TEXTS: Final = {
     Hold.DRAFT: "it is a draft",
     Hold.LABEL: f"someone added the label `{LABELS[REVIEW]}`",
     Hold.CANCELLED: "its auto-merge was cancelled",
-    Hold.INHERITED: "someone held the pull request that it replaces",
+    Hold.INHERITED: "someone held the pull request that it replaces, or added a commit to that",
 }
 _EDITED: Final = "this branch has a reviewer's commit, so it is no longer updated or merged."
+RESOLVE_CONFLICT: Final = (
+    "resolve the conflict on the branch; or, to get the update again without that commit, "
+    f"add `{RETRY}` to the pull request's title and delete the branch"
+)
 _NEUTRAL_TITLE: Final = "Update packages"
 _NEUTRAL_TEXT: Final = (
     "The commits of this pull request are being replaced, so it has no report. "
@@ -81,9 +86,12 @@ class LeaveToPerson(NamedTuple):
     """The branch has a person's commit, which no verdict covers.
 
     has_update: one of its commits is an update. If not, it may only have the name of our branch.
+    is_later_minor: it updates to a later minor version, so the commit fixes nothing in a patch.
     """
 
     has_update: bool = True
+    has_conflicts: bool = False
+    is_later_minor: bool = False
 
 
 Goal: TypeAlias = Propose | Pause | Drop | LeaveToPerson
@@ -175,7 +183,7 @@ def _targets(goals: Wanted, requests: Sequence[PullRequest]) -> list[Target]:
     dropped = [t.request for t in others if t.request and t.record.status is Status.OBSOLETE]
     replaced = [r for r in requests if not _keeps_versions(r, goals[r.branch])]
     # A patch must not arrive without the fix that a reviewer is making to it on another branch.
-    is_edited = any(isinstance(goals[request.branch], LeaveToPerson) for request in requests)
+    is_edited = any(_may_fix_patch(goals[request.branch]) for request in requests)
     proposed = []
     for branch, goal in goals.items():
         if isinstance(goal, Propose):
@@ -188,11 +196,17 @@ def _targets(goals: Wanted, requests: Sequence[PullRequest]) -> list[Target]:
     return [*sorted(proposed, key=lambda target: target.request is not None), *others]
 
 
+def _may_fix_patch(goal: Goal) -> bool:
+    return isinstance(goal, LeaveToPerson) and not goal.is_later_minor
+
+
 def _age(request: PullRequest) -> tuple[int, str]:
     return len(request.id), request.id  # hosts count upwards
 
 
 def _keeps_versions(request: PullRequest, goal: Goal) -> bool:
+    if isinstance(goal, LeaveToPerson):
+        return goal.is_later_minor
     return isinstance(goal, Propose) and goal.record.versions == read_record(request).versions
 
 
@@ -256,6 +270,8 @@ def _target_without_update(request: PullRequest, goal: Pause | Drop | LeaveToPer
         status, notice = Status.PAUSED, f"paused: {goal.why}"
     else:
         status, notice = Status.EDITED, _EDITED
+        if goal.has_conflicts:
+            notice += f" It conflicts with its target branch: {RESOLVE_CONFLICT}."
     record = record._replace(status=status, holds=_holds(request))
     return Target(request.branch, request, record, notice)
 

@@ -40,6 +40,7 @@ class Outcome:
     is_patch: a second outcome of the package, for a patch while its minor step waits.
     is_left_to_kptfile: its range is `kptfile`, and nobody has edited its ref.
     is_moving: the choice is another version than the locked one.
+    on_branch: the version on its branch, if that is left to a person and so was not replaced.
     """
 
     folder: str
@@ -57,6 +58,7 @@ class Outcome:
     is_patch: bool = False
     is_left_to_kptfile: bool = False
     is_moving: bool = False
+    on_branch: str = ""
 
     def hold_back(self, why: str, hint: str = "") -> None:
         """Leave the package as it is, although it may not be up to date."""
@@ -94,6 +96,8 @@ def _render_table(outcomes: Sequence[Outcome]) -> str:
 def version_text(outcome: Outcome) -> str:
     """``v1.0.0``, or with an update ``v1.0.0 → v1.1.0``."""
     present = short_ref(outcome.version)
+    if outcome.on_branch:
+        return f"{present} → {short_ref(outcome.on_branch)}"
     if outcome.report is None:
         return present
     package = outcome.report.packages[0]
@@ -104,6 +108,7 @@ def version_text(outcome: Outcome) -> str:
 def _cells(outcome: Outcome) -> tuple[str, ...]:
     version = version_text(outcome)
     verdict = f"verdict: {decide_verdict(outcome.report).text}" if outcome.report else ""
+    verdict = "" if outcome.on_branch else verdict  # it is not about that branch
     result = f"[{outcome.state}](<{outcome.url}>)" if outcome.url else outcome.state.value
     reasons = "; ".join(filter(None, (outcome.reason, verdict, outcome.held_back)))
     return inline_code(outcome.folder), escape(version), result, escape_prose(reasons)

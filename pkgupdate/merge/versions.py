@@ -42,6 +42,17 @@ def compare_versions(one: MaybeValue, other: MaybeValue, path: Path = ()) -> int
     return _compare_strings(one, other, path[-1] if path and isinstance(path[-1], str) else "")
 
 
+def differs_only_in_versions(one: MaybeValue, other: MaybeValue, path: Path = ()) -> bool:
+    """Return whether two values have the same structure, and all else in them is equal."""
+    if one == other or compare_versions(one, other, path):
+        return True
+    if isinstance(one, dict) and isinstance(other, dict) and one.keys() == other.keys():
+        return all(differs_only_in_versions(one[k], other[k], (key_text(k),)) for k in one)
+    if isinstance(one, list) and isinstance(other, list) and len(one) == len(other):
+        return all(map(differs_only_in_versions, one, other))
+    return False
+
+
 def find_downgrades(decisions: Iterable[Decision]) -> Iterator[Decision]:
     """Yield collisions that lower a local version, unless its chart or image is replaced too."""
     places = [place for decision in decisions for place in decision.places]

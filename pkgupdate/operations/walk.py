@@ -219,8 +219,8 @@ def _choose_target(
     package = examined_root(package, copy, strategy, request, opened)
     if mismatch := describe_copy(package.copy, kptfile.require_lock(), str(root)):
         # Each of the commits up to the release that runs would be a step back.
-        remedy = mismatch.remedy if package.copy.missing else f"{mismatch.remedy} --no-walk"
-        raise mismatch._replace(remedy=remedy).as_error()
+        command = mismatch.command if mismatch.is_moved else f"{mismatch.command} --no-walk"
+        raise mismatch._replace(command=command).as_error()
     return choose_for_root(upstream, package, VersionRequest(request.ref), settings, request)
 
 

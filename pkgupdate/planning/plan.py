@@ -428,7 +428,7 @@ def plan_and_build(
     from pkgupdate.planning.findings.deployment import PlannedFiles
     from pkgupdate.planning.findings.object_changes import as_kustomized
 
-    planned = PlannedFiles(tree, plan.changes, originals, plan.warnings)
+    planned = PlannedFiles(tree, plan.changes, originals, plan.warnings, plan.packages[0].record)
     if report := check_builds(planned):
         from pkgupdate.planning.findings.second_reasons import with_findings_of_builds
 

@@ -303,3 +303,28 @@ def test_no_merge_is_below_what_runs_and_the_lock_never_leaves_the_copy_behind(t
             break
     newest = max(sequence.releases, key=numbers)
     assert (team.locked, sequence.text) == (newest, ledger(newest, replicas=3))
+
+
+def test_a_reviewers_commit_on_a_conflicting_branch_has_a_way_on(team):
+    runner, host = team.runner, team.host
+    team.release("v1.5.1", "v1.6.0")
+    team.job()
+    minor, patch = sorted(team.requests, key=lambda request: request.branch)
+    host.change(minor.id, url="pulls/0")
+    git(runner.local, "switch", "-q", minor.branch)
+    runner.edit({"own.yaml": config_map("own", a=1)})
+    git(runner.local, "push", "-q", "origin", minor.branch)
+    git(runner.local, "switch", "-q", "main")
+    team.merge(patch)
+
+    team.release("v1.5.2", "v1.6.1")
+    team.job()
+    dashboard = host.issues[0].body.replace("\\", "")
+    assert "v1.5.1 → v1.6.0" in dashboard and "v1.6.1 waits for it; it conflicts" in dashboard
+    assert "merge the pull request" not in dashboard and "`[retry]`" in dashboard
+    assert [request.may_auto_merge for request in team.requests] == [False, True]
+
+    git(runner.local, "push", "-q", "origin", f":{minor.branch}")
+    host.change(minor.id, state="closed", title=f"{minor.title} [retry]")
+    team.job()
+    assert "Update p from v1.5.1 to v1.6.1" in [request.title for request in team.requests]

@@ -76,6 +76,17 @@ def keep_local_deletion(node: Node, proposal: Proposal) -> Proposal | None:
     return Proposal(Outcome(Kind.KEPT, Rule.LOCAL_ONLY, "local")) if is_unedited else None
 
 
+def keep_deletion_of_version(node: Node, proposal: Proposal) -> Proposal | None:
+    """Keep a local deletion if upstream changed only version numbers."""
+    if proposal.rule is not Rule.EDIT_DELETE:
+        return None
+    from pkgupdate.merge.versions import differs_only_in_versions
+
+    if not differs_only_in_versions(node.values.original, node.values.upstream, node.path):
+        return None
+    return Proposal(Outcome(Kind.KEPT, Rule.LOCAL_ONLY, "local"))
+
+
 def apply_upstream_deletion(node: Node, proposal: Proposal) -> Proposal | None:
     """Apply upstream's deletion if all local edits are mechanical."""
     if _is_deleted_against_edit(proposal, Rule.DELETE_EDIT, node.sides.upstream) and (

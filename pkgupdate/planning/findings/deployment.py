@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.checkout import Checkout
+    from pkgupdate.planning.record import PackageRecord
     from pkgupdate.planning.update_options import PackageSettings
 
 
@@ -42,6 +43,7 @@ class PlannedFiles(NamedTuple):
     changes: list[FileChange]
     originals: Mapping[str, Tree]
     warnings: list[MergeWarning]
+    package: PackageRecord | None = None
 
 
 class RepositoryFiles(NamedTuple):
@@ -99,12 +101,13 @@ def check_in_repository(
     if not users.need_checking(package, changed, planned.warnings):
         return None
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
+    from pkgupdate.planning.versions.neighbours import neighbour_notes
 
     original = users.before
     for directory, tree in planned.originals.items():
         original = reader_with_tree(original, path_in(package, directory).rstrip("/"), tree)
     update = RepositoryUpdate(package, original, users.before, users.after, planned.before, changed)
-    return check_builds(
+    report = check_builds(
         update,
         users,
         settings.policy,
@@ -113,6 +116,9 @@ def check_in_repository(
         builds_all=settings.build_all,
         is_strict=settings.is_strict,
     )
+    if planned.package:
+        report.notes += neighbour_notes(planned.package, package, users.folders, users.after)
+    return report
 
 
 def render_warnings(

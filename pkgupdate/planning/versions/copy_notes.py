@@ -24,20 +24,27 @@ if TYPE_CHECKING:
 
 
 class Mismatch(NamedTuple):
-    """A problem and its remedy."""
+    """A problem, and the action and command that solve it."""
 
     problem: str
-    remedy: str
+    action: str
+    command: str
     is_moved: bool = False
+
+    @property
+    def remedy(self) -> str:
+        """The backticks keep Markdown from escaping the command."""
+        return f"{self.action}: `{self.command}`"
 
     def __str__(self) -> str:
         return f"{self.problem}; {self.remedy}"
 
     def as_error(self) -> PackageError:
         """Return the refusal of an update."""
+        hint = f"{self.action}: {self.command}"
         if self.is_moved:
-            return PackageError("copy-moved", self.problem, hint=self.remedy)
-        return PackageError("upgraded-by-hand", self.problem, hint=self.remedy)
+            return PackageError("copy-moved", self.problem, hint=hint)
+        return PackageError("upgraded-by-hand", self.problem, hint=hint)
 
 
 def describe_copy(state: CopyState, lock: LockSection, package: str) -> Mismatch | None:
@@ -49,13 +56,15 @@ def describe_copy(state: CopyState, lock: LockSection, package: str) -> Mismatch
         tag = printable(state.overwritten.ref)
         return Mismatch(
             f"the files were upgraded to {tag} by hand, but the lock still says {locked}",
-            f"record that, without changing a manifest: {update_command(package, tag)}",
+            "record that, without changing a manifest",
+            update_command(package, tag),
         )
     if state.running and not is_at_commit(lock):
         tag = printable(state.running.ref)
         return Mismatch(
             f"the image is at {tag}, but the manifests are still those of {locked}",
-            f"bring them up to it: {update_command(package, tag)}",
+            "bring them up to it",
+            update_command(package, tag),
         )
     return None
 
@@ -65,19 +74,19 @@ def describe_missing(missing: MissingFiles, package: str) -> Mismatch:
     if not missing.moves:
         return Mismatch(
             "nothing of the copy is left beside its Kptfile, so no update reaches it",
-            "move the Kptfile to where the manifests are, or stop tracking them: "
-            + _command("git", "rm", f"{package}/Kptfile"),
+            "move the Kptfile to where the manifests are, or stop tracking them",
+            _command("git", "rm", f"{package}/Kptfile"),
             is_moved=True,
         )
     old, new = (abbreviate_names(list(paths)) for paths in zip(*missing.moves, strict=True))
     if missing.new_folder:
         command = _command("git", "mv", *missing.bookkeeping, missing.new_folder)
-        remedy = f"move the Kptfile too: {command}"
+        action = "move the Kptfile too"
     else:
-        commands = " && ".join(_command("git", "mv", now, before) for before, now in missing.moves)
-        remedy = f"move it back: {commands}"
+        command = " && ".join(_command("git", "mv", now, before) for before, now in missing.moves)
+        action = "move it back"
     problem = printable(f"{old} is now at {new}, where no update reaches it")
-    return Mismatch(problem, remedy, is_moved=True)
+    return Mismatch(problem, action, command, is_moved=True)
 
 
 def update_command(package: str, ref: str, *options: str) -> str:
@@ -98,7 +107,7 @@ def copy_notes(
         text = (
             f"the files were upgraded to {new} by hand; this records it and changes no manifest. "
             f"Whatever differs from {new} counts as your edit from now on. "
-            f"If they are not a copy of {new}, merge it instead: {merge}"
+            f"If they are not a copy of {new}, merge it instead: `{merge}`"
         )
         yield NamedNote(Note.HAND_UPGRADE_RECORDED, text)
     elif state.running:
