@@ -39,6 +39,7 @@ nav:
   - Adopt a copy: adopt.md
   - Customise by rule: customize.md
   - Unattended updates: unattended.md
+  - Upgraded by hand: by-hand.md
   - Troubleshooting: troubleshooting.md
   - More guides:
       - Charts, URLs and OCI artifacts: sources.md

@@ -135,6 +135,7 @@ def test_a_file_that_a_hand_upgrade_left_out_is_merged(team):
     [
         {"ledger.yaml": ledger("v1.5.0", image="v1.7.0")},
         {"ledger.yaml": ledger("v1.5.0", image="v1.7.0-arm64").replace("registry.", "mirror.")},
+        {"ledger.yaml": ledger("v1.5.0", image="v1.7")},
         {"kustomization.yaml": "images: [{name: acme/ledger, newTag: v1.7.0}]\n"},
     ],
 )

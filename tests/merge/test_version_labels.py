@@ -13,3 +13,23 @@ def test_chart_label_keeps_its_spelling(local, merged, kind):
     result = merge_yaml(*(f"helm.sh/chart: {v}\n" for v in ("web-v2.6.0", "web-v2.7.0", local)))
     assert result.text == f"helm.sh/chart: {merged}\n"
     assert [decision.kind for decision in result.decisions] == [kind]
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "collides"),
+    [
+        ("{app.kubernetes.io/version: v1.5.3}", "{app.kubernetes.io/version: v1.6.0}", False),
+        ("{chart: web-1.5.3, tier: web}", "{chart: web-1.6.0, tier: web}", False),
+        ("{chart: web-1.5.3, tier: web}", "{chart: web-1.6.0, tier: db}", True),
+        ("{chart: web-1.5.3}", "{chart: shop-1.6.0}", True),
+        ("{timeout: '1.5'}", "{timeout: '2.5'}", True),
+        ("{address: 10.0.0.1}", "{address: 10.0.0.2}", True),
+    ],
+)
+@pytest.mark.parametrize("local", ["name: web\n", "name: web\nlabels: {own: mine}\n"])
+def test_a_deleted_field_collides_only_if_more_than_a_version_changes(
+    before, after, local, collides
+):
+    result = merge_yaml(*(f"name: web\nlabels: {labels}\n" for labels in (before, after)), local)
+    assert result.text == local
+    assert ("collision" in [decision.kind for decision in result.decisions]) == collides

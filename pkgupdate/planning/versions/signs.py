@@ -100,12 +100,14 @@ def _is_own_kustomization(path: str) -> bool:
 
 
 def _has_any(text: str, numbers: Iterable[str]) -> bool:
-    return any(number in text for number in numbers)
+    return any(number.removesuffix(".0") in text for number in numbers)
 
 
 def _numbers_of(tag: str) -> Iterator[str]:
     """A suffix may be a prerelease, as in `-rc.1`, or a variant, as in `-arm64`."""
     if match := _NUMBER.fullmatch(tag):
         yield match[1]
+        if match[1].count(".") == 1:  # the floating tag `v0.11` is at least v0.11.0
+            yield f"{match[1]}.0"
         if match[2]:
             yield match[1] + match[2]

@@ -1,0 +1,23 @@
+"""Whole sessions with a copy that is not what its lock says. Each script states what it expects."""
+
+import os
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+CASES = Path(__file__).parents[2] / "testdata" / "cases" / "lock-and-files"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("script", sorted(CASES.glob("*.sh")), ids=lambda script: script.stem)
+def test_the_user_gets_what_the_script_expects(script, tmp_path, processes):
+    program = tmp_path / "pkgupdate"
+    program.write_text(f'#!/bin/sh\nexec {shlex.quote(sys.executable)} -m pkgupdate "$@"\n')
+    program.chmod(0o755)
+    variables = {k: v for k, v in os.environ.items() if not k.startswith(("PKGUPDATE_", "GIT_"))}
+    variables |= {"PKG": str(program), "PKGUPDATE_LOOK_UP_RELEASES": "false"}
+    done = subprocess.run(["bash", script], env=variables, capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout + done.stderr
