@@ -156,10 +156,17 @@ def test_a_named_version_that_is_too_young_is_refused_and_a_range_says_why_it_wa
     assert "x1.1.1" in fork.read("a.yaml")
 
 
-def test_the_bot_says_that_a_range_cannot_move_a_package_at_a_commit(fork, monkeypatch):
+def test_a_range_counts_from_the_release_at_a_locked_commit(fork, monkeypatch):
     fork.get(release(fork, monkeypatch, "1.0.0"))
-    assert "held back" not in fork.ok("bot", "--range=minor")
     release(fork, monkeypatch, "1.0.1")
+    release(fork, monkeypatch, "1.1.0")
+    assert "to v1.0.1" in fork.ok("bot", "--range=patch")
+
+
+def test_the_bot_says_that_a_range_cannot_move_a_commit_before_all_releases(fork):
+    fork.get(fork.release({"a.yaml": config_map(a=0)}))
+    assert "held back" not in fork.ok("bot", "--range=minor")
+    fork.release({"a.yaml": config_map(a=1)}, "v1.0.1")
     output = fork.ok("bot", "--range=minor")
     assert "held back | v1.0.1 is outside the range minor, because the package is at a" in output
 

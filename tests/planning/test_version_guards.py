@@ -223,11 +223,9 @@ def test_a_range_does_not_replace_the_edited_version_of_a_chart(version, expecte
 
 
 def test_a_range_that_cannot_apply_holds_the_package_back_and_says_so(upstream):
-    commit = upstream.resolve("v1.0.0", "/").commit
     deleted_tag = lock_at(upstream, "v0.9.5", "v0.9.0")
-    for lock in (lock_at(upstream, commit), deleted_tag):
-        choice = choose(upstream, lock, range="patch")
-        assert choice.target.commit == lock.commit and choice.held_back
+    choice = choose(upstream, deleted_tag, range="patch")
+    assert choice.target.commit == deleted_tag.commit and choice.held_back
     choice = choose(upstream, "v1.0.0", range="<1")
     assert choice.target.ref == "v1.0.0" and "no version tag matches" in choice.held_back
 
