@@ -14,6 +14,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.bot.ci_files import unreviewed_ci_error
 from pkgupdate.bot.seal import with_trailers
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.updating import flags_for_review
@@ -172,7 +173,7 @@ def _prepare_update(
     )
     if batch.detail is Detail.DOCUMENTS:
         outcome = replace(outcome, page=_render_package_page(report, plan, tree, upstreams))
-    if refusal := _refusal_error(plan, config):
+    if refusal := _refusal_error(plan, config) or unreviewed_ci_error(report):
         return Prepared(order, replace(outcome, state=UpdateState.REFUSED, error=refusal), report)
     if batch.dry_run and not order.replaces_open_request:
         return Prepared(order, outcome, report)
@@ -267,6 +268,8 @@ def _prepare_stepwise_update(
             [item.decision for item in report.items_of_kind(Kind.COLLISION)]
         )
         return Prepared(order, replace(outcome, state=UpdateState.REFUSED, error=refusal), report)
+    if ci_error := unreviewed_ci_error(report):
+        return Prepared(order, replace(outcome, state=UpdateState.REFUSED, error=ci_error), report)
     drafts = [
         CommitDraft(
             batch.tip,
