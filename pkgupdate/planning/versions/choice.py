@@ -20,6 +20,7 @@ from pkgupdate.planning.versions.copy_state import (
     nearest_release,
 )
 from pkgupdate.planning.versions.locks import has_only_branch, is_downgrade, ref_to_record
+from pkgupdate.planning.versions.prerelease_pages import first_marked_prerelease
 from pkgupdate.planning.versions.release_age import first_old_enough, has_release_date
 from pkgupdate.planning.versions.steps import minor_steps, steps_that_change_files
 from pkgupdate.planning.versions.version_range import (
@@ -243,10 +244,18 @@ def _choose_update(
         if is_range and request.is_unattended and _is_downgrade(upstream, highest, lock):
             highest = ResolvedRef(lock.commit, lock.ref, highest.kind, highest.ref)
         candidates = _candidates(upstream, package, highest, wanted, settings.prereleases)
-        may_step = request.may_step and settings.is_strict and len(candidates) > 1
-        steps = _steps(upstream, package, candidates) if may_step else []
         age = enforced_minimum_age(upstream, lock, settings)
-        choice = _apply_waits(upstream, lock, choice, candidates, age, steps)
+
+        def choose_among(candidates: list[ResolvedRef]) -> VersionChoice:
+            may_step = request.may_step and settings.is_strict and len(candidates) > 1
+            steps = _steps(upstream, package, candidates) if may_step else []
+            return _apply_waits(upstream, lock, choice, candidates, age, steps)
+
+        if choice.is_named or settings.prereleases:
+            choice = choose_among(candidates)
+        else:
+            is_needed = settings.is_strict or bool(age)
+            choice = _choose_unmarked(upstream, lock, candidates, choose_among, is_needed=is_needed)
         if request.is_unattended and (newest := newest_outside(upstream, lock, highest, wanted)):
             is_own_ref = request.ref is None and not constraint and versions == KPTFILE_REF
             limit = f"the range {versions}" if constraint or is_own_ref else f"the ref {wanted}"
@@ -258,6 +267,31 @@ def _choose_update(
         ref=ref_to_record(wanted, choice.target, own_ref),
         out_of_range=no_match or choice.out_of_range,
     )
+
+
+def _choose_unmarked(
+    upstream: Upstream,
+    lock: LockSection,
+    candidates: list[ResolvedRef],
+    choose_among: Callable[[list[ResolvedRef]], VersionChoice],
+    *,
+    is_needed: bool,
+) -> VersionChoice:
+    """Choose again until no marked version is proposed, so that only a few pages are read.
+
+    candidates: the highest first. is_needed: as in `is_marked_prerelease`.
+    """
+    note = ""
+    while candidates:
+        choice = choose_among(candidates)
+        proposed = (candidates[0], choice.target, choice.patch)
+        marked = first_marked_prerelease(upstream, lock, proposed, is_needed=is_needed)
+        if marked is None:
+            return choice._replace(waiting="; ".join(filter(None, (choice.waiting, note))))
+        note = note or printable(f"{marked.ref} is marked as a pre-release on its release page")
+        candidates = [candidate for candidate in candidates if candidate != marked]
+    locked = ResolvedRef(lock.commit, lock.ref, "tag")
+    return choose_among([locked])._replace(is_waiting=True, waiting=note)
 
 
 def has_edited_ref(upstream: Upstream, package: Followed) -> bool:

@@ -222,3 +222,35 @@ def test_our_own_limits_do_not_stop_a_long_run_of_patches(project):
         git(project.fork.upstream, "tag", f"v1.0.{patch}")
     assert causes(project) == []
     assert len(project.pages_read()) == 35
+
+
+def mark_as_prerelease(project, version):
+    project.hosts.answers[f"{API}/v{version}"][2]["prerelease"] = True
+
+
+def chosen(project, ref="latest", *words):
+    report = project.fork.ok("update", f"p@{ref}", "--dry-run", "--format=json", *words)
+    return json.loads(report)["packages"][0]["to"]["ref"]
+
+
+@without_charts
+def test_a_range_passes_over_what_its_page_marks_as_a_prerelease(project):
+    project.release("1.0.1")
+    project.release("1.0.2")
+    mark_as_prerelease(project, "1.0.2")
+    assert chosen(project) == "v1.0.1"
+    assert chosen(project, "v1.0.2") == chosen(project, "latest", "--prereleases") == "v1.0.2"
+    mark_as_prerelease(project, "1.0.1")
+    assert "v1.0.2 is marked as a pre-release" in project.fork.ok("bot")
+    assert "v1.0.1" not in project.preview()
+    mark_as_prerelease(project, "1.0.0")
+    assert chosen(project) == "v1.0.2"
+
+
+@pytest.mark.parametrize("project", ["git"], indirect=True)
+def test_the_minimum_age_does_not_fall_back_on_a_marked_prerelease(project):
+    project.release("1.0.1")
+    project.release("1.0.2")
+    project.release("1.0.3", published=time.strftime("%FT%TZ", time.gmtime()))
+    mark_as_prerelease(project, "1.0.2")
+    assert chosen(project, "latest", "--minimum-release-age=3d") == "v1.0.1"
