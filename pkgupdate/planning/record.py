@@ -27,8 +27,7 @@ from pkgupdate.planning.facts import (
     union_with_unwritten,
     written,
 )
-from pkgupdate.releases.excerpts import ReleaseNote
-from pkgupdate.releases.project import BreakingItem, ProjectStep, UnreadNotes
+from pkgupdate.releases.project import BreakingItem, ProjectStep, ReleaseNote, UnreadNotes
 from pkgupdate.settings.policy_file import POLICY_FILE
 from pkgupdate.upstream.web_pages import comparison_url
 from pkgupdate.verdict.notes import NamedNote
@@ -59,10 +58,6 @@ def _all_breaking_items(steps: Sequence[Step[Iterable[BreakingItem]]]) -> tuple[
     return tuple(sorted(union(steps), key=lambda item: not item.used_name))
 
 
-def _in_any_step(steps: Sequence[Step[bool]]) -> bool:
-    return any(written(steps))
-
-
 class PackageRecord(NamedTuple):
     """The facts about one package.
 
@@ -80,8 +75,6 @@ class PackageRecord(NamedTuple):
     is_only_recorded: the files were upgraded by hand, and the update changes only the lock.
     steps, newest: it is the first of that many pull requests to that version.
     has_images: an updated file has a container image. Only examined for a step to a release.
-    has_breaking_section: the notes have a section of breaking changes or required actions that is
-        neither empty nor "none".
     """
 
     directory: Annotated[str, Fact(first, "directory")]
@@ -101,7 +94,6 @@ class PackageRecord(NamedTuple):
     projects: Annotated[tuple[ProjectStep, ...], Fact(_net_projects)] = ()
     home_page: Annotated[str, Fact(last)] = ""
     breaking_items: Annotated[tuple[BreakingItem, ...], Fact(_all_breaking_items)] = ()
-    has_breaking_section: Annotated[bool, Fact(_in_any_step)] = False
     unread_notes: Annotated[tuple[UnreadNotes, ...], Fact(union)] = ()
     has_images: Annotated[bool, Fact(last)] = False
     notable_items: Annotated[tuple[BreakingItem, ...], Fact(_all_breaking_items)] = ()

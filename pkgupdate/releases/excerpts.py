@@ -5,53 +5,29 @@ All of this is a heuristic, which prefers no notes to wrong ones.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
-from itertools import pairwise
+from collections.abc import Container, Iterable, Iterator, Sequence
+from itertools import groupby
 from posixpath import basename
 from typing import Final, NamedTuple
 
-from pkgupdate.releases.breaking_items import Item, items_in
+from pkgupdate.releases.blocks import Entry
+from pkgupdate.releases.conversion import as_markdown
+from pkgupdate.releases.items import Item, items_in
+from pkgupdate.releases.news import KnownEntries, repeated_entries, without_other_releases
 from pkgupdate.releases.notes_files import file_relation, is_guide, reading_order
-from pkgupdate.releases.notes_sections import (
-    Heading,
-    Section,
-    Urgency,
-    entries,
-    mentions_breaking,
-    split_sections,
-)
-from pkgupdate.releases.notes_step import (
-    LINK_TARGET,
-    NUMBERS,
-    NotesStep,
-    Numbers,
-    Relation,
-    starts_with_version,
-)
+from pkgupdate.releases.notes_sections import Heading, Section, Urgency, split_sections
+from pkgupdate.releases.notes_step import NotesStep, Numbers, Relation, starts_with_version
+from pkgupdate.releases.project import ReleaseNote
+from pkgupdate.releases.vocabulary import says
 from pkgupdate.secrets.printable import redact
 
 MAX_TEXT: Final = 12_000
 _MAX_FILES: Final = 5
 _MAX_FILE_TEXT: Final = 6_000
 _MIN_TEXT: Final = 500
-_MAX_DOCUMENT: Final = 2_000_000
-_MAX_COMPARISONS: Final = 200_000
-_REWORDED: Final = 0.7
-"""The share of common words from which an entry is an edit of an old one, and so no news."""
 CUT: Final = "[…]"
-
-
-class ReleaseNote(NamedTuple):
-    """An excerpt of a file or a release page. It is upstream's text: never print it unescaped.
-
-    path: the file, or `release TAG` for a page. url: empty on an unknown host.
-    program: the repository's name, if the notes are those of a chart's program.
-    """
-
-    path: str
-    text: str
-    url: str = ""
-    program: str = ""
+CHART_CHANGES: Final = "Chart.yaml"
+"""The path of the changes that a chart lists for Artifact Hub, under a heading that we add."""
 
 
 class NotesDocument(NamedTuple):
@@ -59,6 +35,7 @@ class NotesDocument(NamedTuple):
 
     old: the file before the step. If it is unknown, only sections with a version count.
     tag: the release, if this is its page.
+    previous: the old version's own file, page or list of changes.
     """
 
     path: str
@@ -66,25 +43,15 @@ class NotesDocument(NamedTuple):
     new: str
     url: str = ""
     tag: str = ""
+    previous: str = ""
 
 
 class Excerpt(NamedTuple):
-    """The sections of a document that are about the step, in their own order."""
+    """The sections of a document that are about the step, and the items among their news."""
 
     document: NotesDocument
     sections: Sequence[Section]
-
-    @property
-    def items(self) -> list[Item]:
-        """Its breaking changes, required actions and upgrade notes."""
-        return list(items_in(self.sections))
-
-    @property
-    def has_breaking_section(self) -> bool:
-        """Whether a section of breaking changes of this very step lists any."""
-        is_general = is_guide(self.document.path) and not self.document.tag
-        own = [s for s in self.sections if not is_general or _is_in_step(s)]
-        return any(item.urgency is Urgency.BREAKING for item in items_in(own))
+    items: Sequence[Item]
 
 
 class FoundNotes(NamedTuple):
@@ -101,10 +68,13 @@ def find_excerpts(documents: Iterable[NotesDocument], step: NotesStep) -> list[E
     """
     excerpts, seen = [], set[tuple[Numbers, str]]()
     for document in sorted(documents, key=lambda document: reading_order(document.path)):
-        sections = [s for s in _sections_of_step(document, step) if _content(s) not in seen]
+        of_step, repeated = _sections_of_step(document, step)
+        sections = [section for section in of_step if _content(section) not in seen]
         seen.update(map(_content, sections))
+        news = [_without(section, repeated) for section in sections]
         if sections:
-            excerpts.append(Excerpt(document, sections))
+            items = items_in([s for s in news if s.entries], is_guide=is_guide(document.path))
+            excerpts.append(Excerpt(document, sections, list(items)))
     if any(_is_in_step(section) for excerpt in excerpts for section in excerpt.sections):
         excerpts = [excerpt for excerpt in excerpts if not _is_general_advice(excerpt)]
     return sorted(excerpts, key=lambda excerpt: min(map(_rank, excerpt.sections)))
@@ -113,7 +83,7 @@ def find_excerpts(documents: Iterable[NotesDocument], step: NotesStep) -> list[E
 def quote_excerpts(excerpts: Sequence[Excerpt], room: int = MAX_TEXT) -> tuple[ReleaseNote, ...]:
     """Return the first excerpts, each with its breaking changes first, within a size limit."""
     notes = []
-    for document, sections in excerpts[:_MAX_FILES]:
+    for document, sections, _ in excerpts[:_MAX_FILES]:
         limit = min(_MAX_FILE_TEXT, max(room, _MIN_TEXT))
         text = _first_lines(redact(_join(sorted(sections, key=_rank))), limit)
         notes.append(ReleaseNote(document.path, text, document.url))
@@ -132,35 +102,60 @@ def _is_general_advice(excerpt: Excerpt) -> bool:
 
 
 def _rank(section: Section) -> tuple[bool, Urgency, bool]:
-    is_plain = section.heading.urgency is Urgency.NONE and not mentions_breaking(section.body)
+    paragraphs = (paragraph for entry in section.entries for paragraph in entry.paragraphs)
+    is_plain = not any(says("mark", paragraph) for paragraph in paragraphs)
     return not _is_in_step(section), section.heading.urgency, is_plain
 
 
-def _sections_of_step(document: NotesDocument, step: NotesStep) -> list[Section]:
-    around = Relation.IN_STEP if document.tag else file_relation(document.path, step)
-    name = document.tag or basename(document.path)
-    version = step.version_in(name) if around is not Relation.NONE else ()
-    every = list(split_sections(document.new[:_MAX_DOCUMENT], step, around, version))
-    # A bare heading says nothing, unless it is itself the item below "Breaking changes".
-    sections = [_with_title_as_body(s, after) for s, after in pairwise([*every, None]) if s]
-    sections = [section for section in sections if section.body]
-    if document.old is None:
-        return list(filter(_is_in_step, sections))
-    if around is Relation.NONE and not is_guide(document.path) and _is_behind(every, step):
-        sections = [s for s in sections if _is_in_step(s) or _is_unreleased(s)]
+def _without(section: Section, repeated: Container[Entry]) -> Section:
+    """A release that repeats a required action word for word may well require it again."""
+    if section.heading.urgency is Urgency.BREAKING:
+        return section
+    return section._replace(entries=tuple(e for e in section.entries if e not in repeated))
+
+
+def _sections_of_step(document: NotesDocument, step: NotesStep) -> tuple[list[Section], set[Entry]]:
+    """Also return the entries that the notes of the old version have too."""
+    path = document.path
+    around = Relation.IN_STEP if document.tag else file_relation(path, step)
+    version = step.version_in(document.tag or basename(path)) if around is not Relation.NONE else ()
+    old_text, new_text = (as_markdown(path, text) for text in (document.old or "", document.new))
+    old_text, new_text = without_other_releases(old_text, new_text, step)
+    every = list(split_sections(new_text, step, around, version))
+    before = list(split_sections(old_text, step, around, version))
+    if document.old is None or says("releases_name", basename(path)):
+        sections = list(filter(_is_in_step, every))
+    else:
+        sections = _with_unversioned_news(every, before, path, step, around)
+    previous = list(split_sections(as_markdown(path, document.previous), step, around, version))
+    of_old_version = [section for section in every if section.heading.version == step.old]
+    repeated = repeated_entries(sections, [*previous, *of_old_version], step)
+    # Some guides only change the version in their title, and some charts keep their changes.
+    versions = {section.heading.version for section in every}
+    renumbered = [section for section in before if section.heading.version not in versions]
+    stale = repeated_entries(sections, previous if path == CHART_CHANGES else renumbered, step)
+    current = (s._replace(entries=tuple(e for e in s.entries if e not in stale)) for s in sections)
+    return [section for section in current if section.entries], repeated
+
+
+def _with_unversioned_news(
+    sections: list[Section], before: list[Section], path: str, step: NotesStep, around: Relation
+) -> list[Section]:
+    """Keep the sections of the step, and what is new in those without a version."""
+    if around is Relation.NONE and not is_guide(path) and _is_behind(sections, step):
+        sections = [s for s in sections if _is_in_step(s) or says("unreleased", " ".join(s.titles))]
     # The general advice in a guide changes for many reasons besides this release.
-    skips_general = is_guide(document.path) and (step.is_patch or any(map(_is_in_step, sections)))
+    skips_general = is_guide(path) and (step.is_patch or any(map(_is_in_step, sections)))
 
     def may_have_news(section: Section) -> bool:
         if section.heading.relation is Relation.NONE:
             return not skips_general or section.heading.urgency is Urgency.BREAKING
         return section.heading.relation is Relation.SAME_MINOR
 
-    before = split_sections(document.old[:_MAX_DOCUMENT], step, around, version)
     # A guide's sections get new titles: "Upgrading to 1.27.0" becomes "Upgrading to 1.27".
-    known = _KnownEntries(before if is_guide(document.path) else filter(may_have_news, before))
-    news = (known.added_to(s) if may_have_news(s) else s for s in sections)
-    return [s for s in news if s.body and (_is_in_step(s) or may_have_news(s))]
+    known = KnownEntries(before if is_guide(path) else filter(may_have_news, before))
+    kept = (section for section in sections if _is_in_step(section) or may_have_news(section))
+    return [known.added_to(section) if may_have_news(section) else section for section in kept]
 
 
 def _is_behind(sections: Iterable[Section], step: NotesStep) -> bool:
@@ -169,52 +164,14 @@ def _is_behind(sections: Iterable[Section], step: NotesStep) -> bool:
     Its new text may then be about any release since: AWS's EBS driver added the notes of 1.63.0,
     without a heading, in 1.63.1.
     """
-    releases = [s.heading.version for s in sections if starts_with_version(s.heading.line)]
+    headings = (heading for section in sections for heading in (*section.parents, section.heading))
+    releases = [heading.version for heading in headings if starts_with_version(heading.text)]
     return bool(releases) and all(() < release < step.old for release in releases)
 
 
-def _is_unreleased(section: Section) -> bool:
-    return any("unreleased" in h.line.lower() for h in (*section.parents, section.heading))
-
-
-def _with_title_as_body(section: Section, following: Section | None) -> Section:
-    heading = section.heading
-    has_children = following is not None and following.heading.level > heading.level
-    is_item = heading.urgency is Urgency.BREAKING and not heading.is_announcing
-    if section.body or has_children or not is_item or not heading.line.startswith("#"):
-        return section
-    *parents, parent = section.parents
-    return Section(parent, f"- {heading.line.lstrip('# ')}", tuple(parents))
-
-
-class _KnownEntries:
-    """The paragraphs and list items that a document had before the step."""
-
-    def __init__(self, sections: Iterable[Section]) -> None:
-        texts = (entry for section in sections for entry in entries(section.body))
-        self._word_sets = set(map(_word_set, texts))
-        self._comparisons_left = _MAX_COMPARISONS
-
-    def added_to(self, section: Section) -> Section:
-        """Return a section with only its new entries."""
-        added = [entry for entry in entries(section.body) if not self._has(_word_set(entry))]
-        return section._replace(body="\n\n".join(added))
-
-    def _has(self, words: frozenset[str]) -> bool:
-        if words in self._word_sets:
-            return True
-        self._comparisons_left -= len(self._word_sets)
-        similar = (len(words & old) >= _REWORDED * len(words | old) for old in self._word_sets)
-        return self._comparisons_left > 0 and any(similar)
-
-
-def _word_set(text: str) -> frozenset[str]:
-    """Some guides name the newest patch in their examples, and so change with every release."""
-    return frozenset(NUMBERS.sub("", LINK_TARGET.sub("", text)).split())
-
-
 def _content(section: Section) -> tuple[Numbers, str]:
-    return (*section.heading.version, 0, 0)[:3], " ".join(section.body.split())
+    words = " ".join(entry.markdown for entry in section.entries).split()
+    return (*section.heading.version, 0, 0)[:3], " ".join(words)
 
 
 def _join(sections: Iterable[Section]) -> str:
@@ -224,12 +181,15 @@ def _join(sections: Iterable[Section]) -> str:
 def _blocks(sections: Iterable[Section]) -> Iterator[str]:
     """Repeat the headings that give a section its meaning, wherever sorting has separated them."""
     shown: tuple[Heading, ...] = ()
-    for heading, body, parents in sections:
+    for heading, entries, parents in sections:
         for parent in parents:
             is_telling = parent.is_announcing or parent.urgency is not Urgency.NONE
             if is_telling and parent not in shown:
-                yield parent.line
-        yield f"{heading.line}\n\n{body}" if heading.line else body
+                yield parent.markdown
+        if heading.text:
+            yield heading.markdown
+        for is_list, group in groupby(entries, lambda entry: entry.is_list_item):
+            yield ("\n" if is_list else "\n\n").join(entry.markdown for entry in group)
         shown = (*parents, heading)
 
 

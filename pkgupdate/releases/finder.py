@@ -11,6 +11,7 @@ from posixpath import basename
 from typing import TYPE_CHECKING, Final, NamedTuple
 from weakref import WeakKeyDictionary
 
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.releases.excerpts import Excerpt, NotesDocument, find_excerpts
 from pkgupdate.releases.notes_files import (
@@ -36,11 +37,15 @@ _CHART_DEPTH: Final = 4
 
 
 class _File(NamedTuple):
-    """A file with its blobs. old: empty if it is new, or is about the step as a whole."""
+    """A file with its blobs. old: empty if it is new, or is about the step as a whole.
+
+    previous_path: if there is a file for each version, that of the old version.
+    """
 
     path: str
     old: str
     new: str
+    previous_path: str = ""
 
 
 class NotesFinder:
@@ -56,22 +61,23 @@ class NotesFinder:
         """Return the commits and paths that `read` needs. The trees must be cached."""
         files = self._changed_files(upstream)
         places = [(self._new, file.path) for file in files]
+        places += [(self._new, file.previous_path) for file in files if file.previous_path]
         return places + [(self._old, file.path) for file in files if file.old]
 
     def read(self, upstream: Upstream) -> list[NotesDocument]:
         """Return the files. Raises PkgUpdateError, which must not stop an update."""
 
         def text_of(blob: str) -> str:
-            return upstream.read_one(blob).decode("utf-8-sig", "replace") if blob else ""
+            return decode_lenient(upstream.read_one(blob)) if blob else ""
+
+        def read_file(path: str, old: str, new: str, previous_path: str) -> NotesDocument:
+            previous = text_of(previous_path and upstream.content_id(self._new, previous_path))
+            url = file_url(upstream.repo, self._new, path)
+            return NotesDocument(path, text_of(old), text_of(new), url, previous=previous)
 
         if self._documents is None:
             upstream.ensure_all(self.places(upstream))
-            self._documents = [
-                NotesDocument(
-                    path, text_of(old), text_of(new), file_url(upstream.repo, self._new, path)
-                )
-                for path, old, new in self._changed_files(upstream)
-            ]
+            self._documents = [read_file(*file) for file in self._changed_files(upstream)]
         return self._documents
 
     def excerpts(
@@ -96,8 +102,16 @@ class NotesFinder:
             for file in sorted(files, key=lambda file: reading_order(file.path)):
                 name = basename(file.path)
                 distinct.setdefault(name if NUMBERS.search(name) else file.path, file)
-            self._files = list(distinct.values())[:_MAX_FETCHED]
+            kept = list(distinct.values())[:_MAX_FETCHED]
+            self._files = [self._with_previous_path(file, upstream) for file in kept]
         return self._files
+
+    def _with_previous_path(self, file: _File, upstream: Upstream) -> _File:
+        old = ".".join(map(str, self._step.old))
+        folder, slash, name = file.path.rpartition("/")
+        path = folder + slash + NUMBERS.sub(old, name)
+        has_previous = path != file.path and upstream.is_file(self._new, path)
+        return file._replace(previous_path=path) if has_previous else file
 
 
 _finders: WeakKeyDictionary[Upstream, dict[tuple[object, ...], NotesFinder]] = WeakKeyDictionary()

@@ -4,22 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
-from posixpath import basename, dirname
-from typing import Final, NamedTuple
+from posixpath import basename, dirname, splitext
+from typing import NamedTuple
 
 from pkgupdate.releases.notes_step import NUMBERS, NotesStep, Relation
-from pkgupdate.util.regex import regex
-
-_CHANGELOG: Final = r"change-?logs?|release[-_]?notes|breaking|^(?:changes|news|history)(?:\.\w+)?$"
-_CHANGELOG_NAME = regex(rf"(?i){_CHANGELOG}")
-_NOTES_NAME = regex(rf"(?i){_CHANGELOG}|upgrad(?:e|ing)|migrat")
-_DOCUMENT = regex(r"(?i)\.(?:md|markdown|mdx|rst|adoc|txt)$|^(?:changelog|changes|news|upgrading)$")
-_DOCS_FOLDER = regex(r"(?i)(?:docs?|documentation|website|site|content)(?:/|$)")
-_OTHER_PROJECTS = regex(r"(?:^|/)(?:\.[^/]+|vendor|node_modules|third_party|testdata|themes)/")
-_GUIDE_WORD = regex(
-    r"upgrad\w*|migrat\w*|install\w*|guides?|notes?|instructions|versions?|releases?"
-    r"|index|readme|overview|how|to|from|and|v|x|"
-)
+from pkgupdate.releases.vocabulary import says
 
 
 class NotesScope(NamedTuple):
@@ -38,16 +27,16 @@ class NotesScope(NamedTuple):
     def has_notes_of(self, owner: str) -> bool:
         """Return whether a folder's changelog counts. That of a neighbouring package does not."""
         if self.directory is None:
-            return not owner or bool(_DOCS_FOLDER.match(owner))
+            return not owner or says("docs_folder", owner)
         package = self.directory.strip("/")
         is_inside = not package or f"{owner}/".startswith(f"{package}/")
         if self.is_only_inside:
             return is_inside
-        return is_inside or self._is_above(owner) or bool(_DOCS_FOLDER.match(owner))
+        return is_inside or self._is_above(owner) or says("docs_folder", owner)
 
     def may_enter(self, folder: str) -> bool:
         """Return whether notes may be anywhere below a folder."""
-        if _OTHER_PROJECTS.search(f"{folder}/"):
+        if says("foreign_folder", f"{folder}/"):
             return False
         return self._is_above(folder) or self.has_notes_of(_owner(f"{folder}/CHANGELOG.md") or "")
 
@@ -63,28 +52,29 @@ def name_words(name: str) -> tuple[str, ...]:
 
 def is_notes_name(name: str) -> bool:
     """Return whether a file's own name says that it has release notes."""
-    return bool(_DOCUMENT.search(name) and _NOTES_NAME.search(name))
+    return says("document_name", name) and _suggests_notes(name)
 
 
 def is_guide(path: str) -> bool:
     """Return whether a file explains how to upgrade, instead of listing changes."""
-    return not any(map(_CHANGELOG_NAME.search, path.split("/")))
-
-
-def is_upgrade_guide(path: str) -> bool:
-    """Return whether quoted notes are from a guide, and not from a page or a `Chart.yaml`."""
-    return is_guide(path) and bool(_DOCUMENT.search(path))
+    parts = path.split("/")
+    is_changelog = any(says("changelog_name", part) for part in parts)
+    return says("guide_name", path) and not is_changelog
 
 
 def is_notes_file(path: str, scope: NotesScope, step: NotesStep) -> bool:
     """Return whether a file may have notes for a step."""
     name = basename(path)
-    if not _DOCUMENT.search(name) or _OTHER_PROJECTS.search(path):
+    if not says("document_name", name) or says("foreign_folder", path):
         return False
     if "template" in name_words(name):  # Flux has `release-notes-template.md`
         return False
     owner = _owner(path)
-    if owner is None or not scope.has_notes_of(owner):
+    if owner is None:
+        is_of_step = step.relation_of(name) is Relation.IN_STEP
+        is_in_docs = says("docs_folder", path) and scope.has_notes_of(dirname(path))
+        return is_of_step and is_in_docs and not _has_other_subject(name, scope.names)
+    if not scope.has_notes_of(owner):
         return False
     if is_guide(path) and _has_other_subject(name, scope.names):
         return False
@@ -104,7 +94,7 @@ def file_relation(path: str, step: NotesStep) -> Relation:
         return relation
     in_folder = step.relation_of(basename(dirname(path)))
     # A website has a copy of all its pages for each version, and these cover earlier ones too.
-    is_site_copy = in_folder is Relation.IN_STEP and _NOTES_NAME.search(name) and is_guide(path)
+    is_site_copy = in_folder is Relation.IN_STEP and _suggests_notes(name) and is_guide(path)
     return Relation.NONE if is_site_copy else in_folder
 
 
@@ -115,6 +105,10 @@ def reading_order(path: str) -> tuple[bool, bool, list[int], str]:
     return any(numbers[2:]), is_guide(path), [-number for number in numbers], path
 
 
+def _suggests_notes(name: str) -> bool:
+    return any(says(kind, name) for kind in ("changelog_name", "releases_name", "guide_name"))
+
+
 def _major_of(name: str) -> int:
     return int(name[1:].partition(".")[0])
 
@@ -122,11 +116,11 @@ def _major_of(name: str) -> int:
 def _owner(path: str) -> str | None:
     """Return the folder above the first name that suggests notes; None if no name does."""
     parts = path.split("/")
-    first = next((n for n, part in enumerate(parts) if _NOTES_NAME.search(part)), None)
+    first = next((n for n, part in enumerate(parts) if _suggests_notes(part)), None)
     return None if first is None else "/".join(parts[:first])
 
 
 def _has_other_subject(name: str, project: Collection[str]) -> bool:
     """ingress-nginx has `ginkgo_upgrade.md`, about its test library. Rook has `ceph-upgrade.md`."""
-    words = name_words(_DOCUMENT.sub("", name))
-    return not all(word in project or _GUIDE_WORD.fullmatch(word) for word in words)
+    words = name_words(splitext(name)[0])
+    return not all(word in project or says("guide_word", word) for word in words)

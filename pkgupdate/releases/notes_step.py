@@ -11,7 +11,7 @@ from pkgupdate.util.regex import regex
 Numbers = tuple[int, ...]
 
 NUMBERS = regex(r"(?<![\d.])\d{1,9}\.\d{1,9}(?:\.\d{1,9})?(?!\.?\d)")
-LINK_TARGET = regex(r"!\[[^\]\n]{0,200}\]\([^)\s]{0,500}\)|\]\([^)\s]{0,500}\)|https?://\S+")
+_LINK_TARGET = regex(r"!\[[^\]\n]{0,200}\]\([^)\s]{0,500}\)|\]\([^)\s]{0,500}\)|https?://\S+")
 _VERSION = r"(\d{1,9}(?:\.\d{1,9}){0,2})(?!\.?\d)"
 # A lone number is a version only after a `v`: "from v1 to v2", but not "up to 3 replicas".
 _DESTINATION = regex(rf"(?i)(?:\bto[ _-]|\d\.\d{{1,9}}-(?=v?\d+\.))(?:v|(?=\d+\.\d)){_VERSION}\b")
@@ -46,14 +46,14 @@ class NotesStep(NamedTuple):
         """Classify a heading or a file name by its highest version that is not in the future."""
         if version := self.version_in(title):
             return self._relation_of_version(version)
-        text = _without_links(title)
+        text = without_links(title[:_MAX_TITLE])
         is_future = _DESTINATION.search(text) or starts_with_version(text)
         # Any other high number is that of Kubernetes or of a dependency.
         return Relation.OUTSIDE if is_future or _MAJOR_ONLY.fullmatch(text) else Relation.NONE
 
     def version_in(self, title: str) -> Numbers:
         """Return the released version that a heading or a file name is about; else empty."""
-        text = _without_links(title)
+        text = without_links(title[:_MAX_TITLE])
         versions = version_numbers_in(text)
         if major := _MAJOR_ONLY.fullmatch(text):
             versions = [_numbers(major[1])]
@@ -98,8 +98,9 @@ def version_numbers_in(text: str) -> list[Numbers]:
     return [_numbers(version) for version in NUMBERS.findall(text)]
 
 
-def _without_links(title: str) -> str:
-    return LINK_TARGET.sub("", title[:_MAX_TITLE])
+def without_links(text: str) -> str:
+    """Remove images and the addresses of links, whose words and numbers mean nothing."""
+    return _LINK_TARGET.sub("", text)
 
 
 def _numbers(text: str) -> Numbers:

@@ -21,6 +21,7 @@ class Release(NamedTuple):
     tag_prefix: what precedes the version in the tags of a well-known program.
     has_version_of_program: the chart's version is also its `appVersion`.
     description: the chart's, which is no release note.
+    app_version, changes: a chart's `appVersion`, and the changes that it lists for Artifact Hub.
     """
 
     repos: tuple[str, ...]
@@ -32,6 +33,8 @@ class Release(NamedTuple):
     tag_prefix: str = ""
     has_version_of_program: bool = False
     description: str = ""
+    app_version: str = ""
+    changes: str = ""
 
 
 class ProjectStep(NamedTuple):
@@ -52,6 +55,19 @@ class ProjectStep(NamedTuple):
         """The page that compares the tags; empty without both, or on an unknown host."""
         has_tags = self.old and self.new
         return web_pages.comparison_url(self.repo, self.old, self.new) if has_tags else ""
+
+
+class ReleaseNote(NamedTuple):
+    """An excerpt of a file or a release page. It is upstream's text: never print it unescaped.
+
+    path: the file, or `release TAG` for a page. url: empty on an unknown host.
+    program: the repository's name, if the notes are those of a chart's program.
+    """
+
+    path: str
+    text: str
+    url: str = ""
+    program: str = ""
 
 
 class BreakingItem(NamedTuple):

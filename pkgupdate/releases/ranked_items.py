@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+import re
+from collections.abc import Callable, Iterable, Sequence
+from functools import cache
+from itertools import tee
 from typing import Final, NamedTuple
 
-from pkgupdate.releases.breaking_items import Item
 from pkgupdate.releases.excerpts import FoundNotes
-from pkgupdate.releases.notable_items import Subject, notable_items_in
+from pkgupdate.releases.items import Cause, Item
 from pkgupdate.releases.project import BreakingItem, LocalFiles
 from pkgupdate.releases.used_names import concerned_use, find_uses, names_in
+from pkgupdate.releases.vocabulary import says
 from pkgupdate.secrets.printable import redact
 
 Items = tuple[BreakingItem, ...]
@@ -20,12 +23,11 @@ _MAX_ITEM_TEXT: Final = 600
 
 
 class _Candidate(NamedTuple):
-    """An item and where it is from. subject: None if upstream marks it as breaking."""
+    """An item and where it is from."""
 
     item: Item
     url: str
     program: str
-    subject: Subject | None = None
 
     def as_recorded(self) -> BreakingItem:
         number = ".".join(map(str, self.item.version))
@@ -34,55 +36,58 @@ class _Candidate(NamedTuple):
 
 
 def ranked_items(
-    found: Sequence[FoundNotes], before: LocalFiles, after: LocalFiles
+    found: Sequence[FoundNotes], before: LocalFiles, after: LocalFiles, *, is_chart: bool = False
 ) -> tuple[Items, Items]:
-    """Return the breaking and the notable items, first those that name something in the copy.
+    """Return the marked and the unmarked items, first those that name something in the copy."""
+    candidates = _distinct_candidates(found)
+    after, unread = tee(after)
+    files = cache(lambda: [content for _, content in unread])
+    marked, unmarked = list[BreakingItem](), list[BreakingItem]()
+    for candidate, item in zip(candidates, _with_uses(candidates, before, after), strict=True):
+        is_deprecation = candidate.item.cause is Cause.DEPRECATION
+        needs_use = is_deprecation or _is_about_other_part(candidate.item, files, is_chart=is_chart)
+        if item.used_name or not needs_use:
+            (marked if candidate.item.cause <= Cause.MARK else unmarked).append(item)
+    return _used_first(marked), _used_first(unmarked)
 
-    No breaking item is removed for that. A deprecation is notable only if the copy is concerned.
-    """
-    by_summary: dict[str, _Candidate] = {}
-    marked = _breaking_candidates(found)
-    quoted = "\n".join(candidate.item.summary for candidate in marked)
-    unmarked = (c for c in _notable_candidates(found) if c.item.summary not in quoted)
-    for candidate in (*marked, *unmarked):
-        by_summary.setdefault(candidate.item.summary, candidate)
-    candidates = list(by_summary.values())[:_MAX_RANKED]
-    items = _with_uses(candidates, before, after) if candidates else []
-    breaking, notable = [], []
-    for candidate, item in zip(candidates, items, strict=True):
-        if candidate.subject is None:
-            breaking.append(item)
-        elif candidate.subject is not Subject.DEPRECATION or item.used_name:
-            notable.append(item)
-    return _used_first(breaking), _used_first(notable)
+
+def _is_about_other_part(item: Item, files: Callable[[], list[bytes]], *, is_chart: bool) -> bool:
+    """Return whether upstream files an item under a chart or a component that the copy lacks."""
+    for label in (item.summary, *item.titles):
+        if says("helm_chart", label):
+            return not is_chart
+        if says("other_component", label):
+            # `feat(windows): …` concerns a copy that mentions Windows.
+            name = re.findall(r"[a-z]+", re.split(r"[:\]]", label.lower())[0])[-1]
+            word = re.compile(rf"(?i)(?<![a-z]){name}(?![a-z])".encode())
+            return not any(map(word.search, files()))
+    return False
 
 
 def _used_first(items: Iterable[BreakingItem]) -> Items:
     return tuple(sorted(items, key=lambda item: not item.used_name)[:_MAX_ITEMS])
 
 
-def _breaking_candidates(found: Sequence[FoundNotes]) -> list[_Candidate]:
-    candidates = (
+def _distinct_candidates(found: Sequence[FoundNotes]) -> list[_Candidate]:
+    candidates = [
         _Candidate(item, excerpt.document.url, program)
         for excerpts, program in found
         for excerpt in excerpts
         for item in excerpt.items
-    )
-    return sorted(candidates, key=lambda candidate: candidate.item.urgency)
-
-
-def _notable_candidates(found: Sequence[FoundNotes]) -> list[_Candidate]:
-    candidates = [
-        _Candidate(item, excerpt.document.url, program, subject)
-        for excerpts, program in found
-        for excerpt in excerpts
-        for subject, item in notable_items_in(excerpt)
     ]
     # Longhorn states its Kubernetes version twice in every release. Only the latest counts.
-    required = [c for c in candidates if c.subject is Subject.KUBERNETES_VERSION]
-    latest = sorted(required, key=lambda candidate: candidate.item.version, reverse=True)[:1]
-    others = [c for c in candidates if c.subject is not Subject.KUBERNETES_VERSION]
-    return latest + sorted(others, key=lambda candidate: candidate.subject or 0)
+    required = (c for c in candidates if c.item.cause is Cause.KUBERNETES_VERSION)
+    latest = max(required, key=lambda candidate: candidate.item.version, default=None)
+    quoted = "\n".join(
+        c.item.summary[:_MAX_ITEM_TEXT] for c in candidates if c.item.cause <= Cause.MARK
+    )
+    by_summary: dict[str, _Candidate] = {}
+    for candidate in sorted(candidates, key=lambda candidate: candidate.item.cause):
+        cause, summary = candidate.item.cause, candidate.item.summary
+        is_outdated = cause is Cause.KUBERNETES_VERSION and candidate is not latest
+        if not is_outdated and (cause <= Cause.MARK or summary not in quoted):
+            by_summary.setdefault(summary, candidate)
+    return list(by_summary.values())[:_MAX_RANKED]
 
 
 def _with_uses(

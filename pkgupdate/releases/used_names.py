@@ -12,7 +12,7 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.releases.notes_step import LINK_TARGET
+from pkgupdate.releases.notes_step import without_links
 from pkgupdate.secrets.documents import hide_secrets, secret_locations
 from pkgupdate.secrets.printable import redact
 from pkgupdate.util.regex import regex
@@ -46,7 +46,7 @@ Uses = Mapping[str, Sequence[Use]]
 
 def names_in(text: str) -> list[str]:
     """List the words of a text that look like identifiers, flags first."""
-    plain = LINK_TARGET.sub("", text)
+    plain = without_links(text)
     words = [*_FLAG.findall(plain), *_QUOTED.findall(plain), *_UNQUOTED.findall(plain)]
     telling = (word for word in words if _DISTINCTIVE.search(word) and word not in _IN_EVERY_COPY)
     return list(dict.fromkeys(telling))
@@ -73,7 +73,7 @@ def concerned_use(text: str, before: Uses, after: Uses) -> Use | None:
     The update itself has dealt with a name that it removes, and one that it adds is usually the
     replacement that the item recommends.
     """
-    plain = LINK_TARGET.sub("", text)
+    plain = without_links(text)
     names = names_in(text)
     for name in names:
         if name not in before or name not in after:

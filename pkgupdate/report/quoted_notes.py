@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
-from itertools import groupby
+from collections.abc import Iterator
 from textwrap import dedent
 
-from pkgupdate.releases.notes_sections import is_fence, marked_lines
+from pkgupdate.releases.blocks import code_blocks
 from pkgupdate.report.markup import escape, escape_prose
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.regex import regex
@@ -32,31 +31,19 @@ def without_links(text: str) -> str:
 
 def quote(text: str) -> str:
     """Return a block quote in which headings, lists and code stay recognizable."""
-    return "\n".join(f"> {line}".rstrip() for line in _lines(text.expandtabs(4)))
+    return "\n".join(f"> {line}".rstrip() for line in _lines(text.replace("\r", "").expandtabs(4)))
 
 
 def _lines(text: str) -> Iterator[str]:
-    for is_code, group in groupby(_with_indented_code(text), lambda marked: marked[1]):
-        lines = [line for line, _ in group]
-        yield from _code_block(lines) if is_code else map(_prose_line, lines)
+    lines, position = text.split("\n"), 0
+    for taken, code in code_blocks(text):
+        yield from map(_prose_line, lines[position : taken.start])
+        yield from _code_block(dedent(code).strip("\n"))
+        position = taken.stop
+    yield from map(_prose_line, lines[position:])
 
 
-def _with_indented_code(text: str) -> Iterator[tuple[str, bool]]:
-    """Also mark code without a fence. In a list or a MkDocs admonition, indented text is prose."""
-    is_nested = is_indented_code = False
-    before = ""
-    for line, is_fenced in marked_lines(text):
-        if line.strip() and not is_fenced:
-            is_indented = line.startswith("    ")
-            is_indented_code = is_indented and not is_nested and (is_indented_code or not before)
-            if not line.startswith(" "):
-                is_nested = bool(_ITEM.match(line)) or line.startswith(("!!!", "???", "==="))
-        yield line, is_fenced or is_indented_code
-        before = line.strip()
-
-
-def _code_block(lines: Sequence[str]) -> Iterator[str]:
-    code = dedent("\n".join(line for line in lines if not is_fence(line))).strip("\n")
+def _code_block(code: str) -> Iterator[str]:
     longest = max(map(len, re.findall("`+", code)), default=0)
     fence = "`" * max(3, longest + 1)
     yield fence

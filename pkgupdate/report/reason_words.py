@@ -11,7 +11,7 @@ PLAIN_WORDS: Final[dict[str, str]] = {
     ReasonName.HAND_UPGRADE: "an upgrade by hand to confirm",
     ReasonName.MAJOR_VERSION: "a major release",
     ReasonName.MINOR_VERSION: "a minor release",
-    ReasonName.RELEASE_NOTES: "breaking changes in the release notes",
+    ReasonName.RELEASE_NOTES: "a warning in the release notes",
     ReasonName.DOWNGRADE: "a lower version",
     ReasonName.MOVED_TAG: "a release that upstream rewrote",
     ReasonName.REVERTED: "a version that you reverted before",

@@ -7,8 +7,11 @@ chart itself, are ever contacted.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from typing import Any, Final
 from urllib.parse import urlsplit
+
+import yaml
 
 from pkgupdate import profiles
 from pkgupdate.releases.project import Release
@@ -50,11 +53,27 @@ def chart_releases(source: str, metadata: Mapping[Any, Any]) -> tuple[Release, .
         home_page=next(iter(links), ""),
         has_version_of_program=version.removeprefix("v") == app_version.removeprefix("v"),
         description=str(metadata.get("description", "")).strip(),
+        app_version=app_version,
+        changes=_listed_changes(metadata),
     )
     if not (app_version and of_program):
         return (chart,)
     prefix = known[0].get("tags", "v") if known else ""
     return chart, Release(tuple(of_program), app_version, "", name, True, tag_prefix=prefix)
+
+
+def _listed_changes(metadata: Mapping[Any, Any]) -> str:
+    """Write Artifact Hub's changes, which are strings or have a `description`, as Markdown."""
+    annotations = metadata.get("annotations")
+    if not isinstance(annotations, dict):
+        return ""
+    changes = str(annotations.get("artifacthub.io/changes") or "")
+    with suppress(yaml.YAMLError, RecursionError, KeyError):
+        listed = yaml.load(changes, yaml.BaseLoader)
+        texts = [c["description"] if isinstance(c, dict) else c for c in listed or ()]
+        if isinstance(listed, list) and all(isinstance(text, str) for text in texts):
+            return "\n".join(f"- {text}" for text in dict.fromkeys(texts))
+    return changes
 
 
 def _plain_links(values: Sequence[object]) -> list[str]:

@@ -11,7 +11,7 @@ from typing import Any, Final
 import yaml
 
 from pkgupdate import profiles
-from pkgupdate.document.encoding import decode
+from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.releases.notes_files import is_notes_name
 from pkgupdate.sources.content import read_archive
 
@@ -57,22 +57,12 @@ def builtin_api_versions(kube_version: str) -> list[str]:
     return list(dict.fromkeys(found))
 
 
-def _as_list(changes: str) -> str:
-    """Write Artifact Hub's changes, which are strings or have a `description`, as Markdown."""
-    with suppress(yaml.YAMLError, RecursionError, KeyError):
-        listed = yaml.load(changes, yaml.BaseLoader)
-        texts = [c["description"] if isinstance(c, dict) else c for c in listed or ()]
-        if isinstance(listed, list) and all(isinstance(text, str) for text in texts):
-            return "\n".join(f"- {text}" for text in dict.fromkeys(texts))
-    return changes
-
-
 class Chart:
     """A chart archive with its subcharts, whose values are below the subchart's name."""
 
     def __init__(self, archive: bytes, name: str) -> None:
         self.metadata: dict[Any, Any] = {}
-        self._documents: dict[str, str] = {}
+        self.documents: dict[str, str] = {}
         self._defaults: list[tuple[Keys, bytes]] = []
         self._templates: list[tuple[Keys, str]] = []
         self._read_archive_files(archive, name, ())
@@ -90,16 +80,7 @@ class Chart:
             elif steps[:1] == ["templates"] and steps[-1] != "NOTES.txt":
                 self._templates.append((prefix, decode(state.content) or ""))
             elif len(steps) == 1 and not prefix and is_notes_name(steps[0]):
-                self._documents[steps[0]] = decode(state.content) or ""
-
-    @property
-    def documents(self) -> dict[str, str]:
-        """The chart's changelogs, or else the list of changes that it has for Artifact Hub."""
-        annotations = self.metadata.get("annotations")
-        changes = isinstance(annotations, dict) and annotations.get("artifacthub.io/changes")
-        if self._documents or not changes:
-            return self._documents
-        return {"Chart.yaml": f"## {self.metadata.get('version')}\n\n{_as_list(str(changes))}"}
+                self.documents[steps[0]] = decode_lenient(state.content)
 
     @cached_property
     def default_values(self) -> dict[Keys, Any]:

@@ -201,12 +201,12 @@ def _tool_file_reasons(record: UpdateRecord) -> Iterator[Reason]:
 
 def _version_reasons(record: UpdateRecord, rules: VerdictRules) -> Iterator[Reason]:
     """Yield at most one reason per step: its number, or else its release notes."""
-    with_breaking_notes = {p.directory for p in record.packages if p.has_breaking_section}
+    with_warnings = {p.directory for p in record.packages if p.breaking_items or p.notable_items}
     for step in record.version_steps():
         reasons = list(_number_reasons(step, record.effect))
-        message = f"the notes of {step.new} list breaking changes or required actions"
+        message = f"the notes of {step.new} have a warning"
         breaking = Reason(ReasonName.RELEASE_NOTES.value, message, step.package)
-        if step.package in with_breaking_notes:
+        if step.package in with_warnings:
             reasons.append(breaking)
         # Unread notes matter only if what they might say would count.
         if _counts(breaking, rules):

@@ -5,6 +5,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pkgupdate.releases.excerpts import NotesDocument, find_excerpts, quote_excerpts
+from pkgupdate.releases.items import Cause
 from pkgupdate.releases.notes_files import NotesScope, is_notes_file
 from pkgupdate.releases.notes_step import notes_step
 
@@ -40,6 +41,14 @@ def excerpt(new, step=MINOR, old="", path="CHANGELOG.md"):
         ("docs/upgrading/1.3-1.4.md", False),
         ("changelogs/CHANGELOG-1.2.md", False),
         ("docs/release-notes-template.md", False),
+        ("RELEASES.md", True),
+        ("docs/releases.md", True),
+        ("RELEASE.md", False),
+        ("Release Notes.md", True),
+        ("docs/v1.3.1.md", True),
+        ("docs/v1.2.0.md", False),
+        ("docs/envoy-1.3.1.md", False),
+        ("examples/v1.3.1.md", False),
     ],
 )
 def test_files_are_chosen_by_name_place_and_version(path, counts):
@@ -99,6 +108,10 @@ def summaries(text, **options):
     return [item.summary for item in found(text, **options).items]
 
 
+def has_breaking_section(excerpt):
+    return any(item.cause is Cause.BREAKING_SECTION for item in excerpt.items)
+
+
 @pytest.mark.parametrize(
     "heading",
     [
@@ -113,7 +126,7 @@ def summaries(text, **options):
 )
 def test_a_section_of_breaking_changes_is_recognized(heading):
     only = found(f"## 1.3.1\n\n- fix\n\n{heading}\n\n  * one\n  * two\n\n## 1.3.0\n\n- old\n")
-    assert only.has_breaking_section
+    assert has_breaking_section(only)
     assert [(item.summary, item.version) for item in only.items] == [
         ("one", (1, 3, 1)),
         ("two", (1, 3, 1)),
@@ -139,7 +152,7 @@ def test_a_section_of_breaking_changes_is_recognized(heading):
 )
 def test_an_empty_or_negated_section_has_no_breaking_changes(section):
     only = found(f"## 1.3.1\n- fix\n\n{section}\n\n## 1.3.0\n### Breaking\n- old\n")
-    assert not only.has_breaking_section and not only.items
+    assert not only.items
 
 
 @pytest.mark.parametrize(
@@ -153,7 +166,7 @@ def test_an_empty_or_negated_section_has_no_breaking_changes(section):
     ],
 )
 def test_a_sentence_that_only_starts_like_none_is_an_item(sentence):
-    assert found(f"## 1.3.1\n### Breaking\n{sentence}\n").has_breaking_section
+    assert has_breaking_section(found(f"## 1.3.1\n### Breaking\n{sentence}\n"))
 
 
 def test_subheadings_inherit_urgency_and_are_the_items():
@@ -168,7 +181,7 @@ def test_subheadings_inherit_urgency_and_are_the_items():
 def test_marked_entries_and_upgrade_notes_are_items_but_no_breaking_section():
     text = "## 1.3.1\n* feat(ports)!: nest\n* fix: typo\n\n**Upgrade Notes**\n\nApply the CRDs.\n"
     assert summaries(text) == ["feat(ports)!: nest", "Apply the CRDs."]
-    assert not found(text).has_breaking_section
+    assert not has_breaking_section(found(text))
 
 
 def test_the_mark_of_prometheus_makes_an_item():
@@ -199,7 +212,7 @@ def test_each_item_of_an_indented_list_is_judged_alone():
 def test_removals_and_a_guide_to_a_new_major_version_are_items(path, text):
     (only,) = find_excerpts([NotesDocument(path, "", text)], notes_step("v1.9.0", "v2.0.0"))
     assert [item.summary for item in only.items] == ["Tapes: gone"]
-    assert not only.has_breaking_section
+    assert not has_breaking_section(only)
 
 
 def test_a_preface_comes_after_the_subheadings_that_it_introduces():
@@ -222,7 +235,8 @@ def test_a_retitled_section_of_a_guide_is_no_news():
 
 
 def test_a_page_without_a_heading_is_quoted():
-    assert found("One fix.", path="release v1.3.1", tag="v1.3.1").sections[0].body == "One fix."
+    (note,) = quote_excerpts([found("One fix.", path="release v1.3.1", tag="v1.3.1")])
+    assert note.text == "One fix."
 
 
 def test_a_page_that_repeats_the_changelog_is_quoted_once():

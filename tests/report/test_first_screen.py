@@ -11,8 +11,7 @@ from pkgupdate.bot.records import declining_request, with_revert_noted
 from pkgupdate.git.commit import commit_title
 from pkgupdate.merge.warnings import HINTS, MergeWarning
 from pkgupdate.planning.record import PackageRecord
-from pkgupdate.releases.excerpts import ReleaseNote
-from pkgupdate.releases.project import BreakingItem, UnreadNotes
+from pkgupdate.releases.project import BreakingItem, ReleaseNote, UnreadNotes
 from pkgupdate.report.markup import count_words
 from pkgupdate.report.reason_words import PLAIN_WORDS
 from pkgupdate.report.report import make_report

@@ -234,13 +234,13 @@ def test_image_patches_do_not_excuse_a_step_from_a_commit():
 
 
 def test_breaking_notes_count_for_their_own_package():
-    record = update(package(), package(directory="db", has_breaking_section=True))
+    record = update(package(), package(directory="db", breaking_items=(BreakingItem("", "Gone."),)))
     reasons = verdict(record, is_strict=True).reasons
     assert [(reason.name, reason.package) for reason in reasons] == [("release-notes", "db")]
 
 
 def test_a_waived_minor_step_still_needs_a_review_for_its_notes():
-    record = update(package(new="v1.1.0", has_breaking_section=True))
+    record = update(package(new="v1.1.0", breaking_items=(BreakingItem("", "Gone."),)))
     assert names(record, waiver("minor-version"), is_strict=True) == ["release-notes"]
 
 
@@ -255,7 +255,7 @@ def walk(position, of_package=(), **of_update):
 @pytest.mark.parametrize("position", range(3))
 def test_a_walk_keeps_the_breaking_notes_of_every_step(position):
     items = (BreakingItem(f"v1.0.{position + 1}", "The flag --a is gone."),)
-    record = walk(position, {"has_breaking_section": True, "breaking_items": items})
+    record = walk(position, {"breaking_items": items})
     assert names(record, is_strict=True) == ["release-notes"]
     assert record.packages[0].breaking_items == items
 

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
+from functools import cache
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.releases.release_lookup import (
@@ -13,6 +16,7 @@ from pkgupdate.planning.releases.release_lookup import (
     unread_repository,
 )
 from pkgupdate.releases.excerpts import (
+    CHART_CHANGES,
     MAX_TEXT,
     FoundNotes,
     NotesDocument,
@@ -48,6 +52,7 @@ class UpdateNotes:
         self._found: list[FoundNotes] = []
         self._unread: list[UnreadNotes] = []
         self._home_page = ""
+        self._is_chart = False
 
     def add_git_step(
         self, project: ProjectStep, upstream: Upstream, finder: NotesFinder | None
@@ -80,6 +85,12 @@ class UpdateNotes:
         step, documents = notes_step(old_version, new_version), download.documents
         included = [NotesDocument(path, None, text) for path, text in (documents or {}).items()]
         own, *programs = download.releases
+        old_releases = cache(old_releases)
+        if step and own.changes and not included:
+            included = [_chart_changes(own, old_releases)]
+        if step and self._lookup and not programs:
+            programs = _well_known_programs(own, download)
+        self._is_chart = documents is not None
         self._home_page = own.home_page
         old_tag = own.tag and own.tag.removesuffix(own.version) + old_version
         old = own._replace(version=old_version, tag=old_tag)
@@ -98,13 +109,13 @@ class UpdateNotes:
 
     def _add_program(self, new: Release, old_releases: Callable[[], Sequence[Release]]) -> None:
         try:
-            old = next((release for release in old_releases() if release.is_program), None)
+            old_version = next((release.app_version for release in old_releases()), "")
         except PkgUpdateError:
             why = "the old chart, which has its earlier version, cannot be downloaded"
             self._unread.append(UnreadNotes("the program's notes", why, release_url(new.repos[0])))
             return
-        if old and (step := notes_step(old.version, new.version)):
-            self._add_tagged(new._replace(version=old.version), new, step, [])
+        if old_version and (step := notes_step(old_version, new.version)):
+            self._add_tagged(new._replace(version=old_version), new, step, [])
 
     def _add_tagged(
         self, old: Release, new: Release, step: NotesStep, included: Sequence[NotesDocument]
@@ -134,7 +145,7 @@ class UpdateNotes:
         """Prefer a changelog in the download, then the repository's files, then `Chart.yaml`."""
         assert self._lookup
         project = ProjectStep(tagged.repo, "", tagged.tag, new.is_program)
-        changelogs = [document for document in included if document.path != "Chart.yaml"]
+        changelogs = [document for document in included if document.path != CHART_CHANGES]
         try:
             with self._lookup.repository(tagged.repo) as upstream:
                 project = project._replace(old=find_tag(old, tagged.repo, upstream.refs().tags))
@@ -180,6 +191,20 @@ class UpdateNotes:
         self._unread += (
             _unread_pages(project.repo, tags, why) for why, tags in failed.items() if tags
         )
+        return self._with_previous_page(pages, project, old_version)
+
+    def _with_previous_page(
+        self, pages: list[NotesDocument], project: ProjectStep, old_version: str
+    ) -> list[NotesDocument]:
+        """Some projects repeat their warnings on every page. Unread, they count as new."""
+        from pkgupdate.sources.release_pages import PagesUnavailable
+
+        assert self._lookup
+        step = notes_step(old_version, project.new)
+        if step and project.old and any(e.items for e in find_excerpts(pages, step)):
+            with suppress(PagesUnavailable):
+                if previous := self._lookup.pages.read(project.repo, project.old):
+                    return [page._replace(previous=previous.text) for page in pages]
         return pages
 
     def added_to(
@@ -195,19 +220,38 @@ class UpdateNotes:
             for found in with_notes
             for note in quote_excerpts(found.excerpts, MAX_TEXT // len(with_notes))
         )
-        excerpts = [excerpt for found in with_notes for excerpt in found.excerpts]
         if with_notes:
             from pkgupdate.releases.ranked_items import ranked_items
 
-            breaking, notable = ranked_items(with_notes, before, after)
+            breaking, notable = ranked_items(with_notes, before, after, is_chart=self._is_chart)
             record = record._replace(breaking_items=breaking, notable_items=notable)
         return record._replace(
             release_notes=notes if self._found else None,
             projects=tuple(self._projects),
             home_page=self._home_page,
-            has_breaking_section=any(excerpt.has_breaking_section for excerpt in excerpts),
             unread_notes=tuple(dict.fromkeys(self._unread)),
         )
+
+
+def _chart_changes(chart: Release, old_releases: Callable[[], Sequence[Release]]) -> NotesDocument:
+    """Without the old chart, every change counts as new."""
+    document = NotesDocument(CHART_CHANGES, None, f"## {chart.version}\n\n{chart.changes}")
+    with suppress(PkgUpdateError):
+        return document._replace(previous=next((old.changes for old in old_releases()), ""))
+    return document
+
+
+def _well_known_programs(chart: Release, download: Download) -> list[Release]:
+    """Recognize the program of a chart that names no sources, if it runs at the `appVersion`."""
+    if not chart.app_version:
+        return []
+    from pkgupdate.adoption.well_known import recognize
+
+    texts = {path: decode_lenient(file.content) for path, file in download.files.items()}
+    version = chart.app_version.removeprefix("v")
+    known = [each.upstream for each in recognize(texts) if version in each.versions]
+    program = Release((), chart.app_version, name=chart.name, is_program=True)
+    return [program._replace(repos=(row.source,), tag_prefix=row.tags) for row in known[:1]]
 
 
 def _unread_pages(repo: str, tags: Sequence[str], why: str) -> UnreadNotes:

@@ -6,9 +6,8 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from pkgupdate.planning.record import PackageRecord
-from pkgupdate.releases.excerpts import ReleaseNote
-from pkgupdate.releases.notes_files import is_upgrade_guide
-from pkgupdate.releases.project import BreakingItem, UnreadNotes
+from pkgupdate.releases.notes_files import is_guide
+from pkgupdate.releases.project import BreakingItem, ReleaseNote, UnreadNotes
 from pkgupdate.report.breaking import shortened_items, shortened_notable_items
 from pkgupdate.report.markup import escape, fold, inline_code, join_blocks
 from pkgupdate.report.quoted_notes import plain_prose, quote
@@ -35,7 +34,7 @@ def notable_items(report: Report) -> Iterator[str]:
 def guide_items(report: Report) -> list[str]:
     """Return a list item for the first upgrade guide that has something on the update."""
     notes = (note for package in report.packages for note in package.release_notes or ())
-    guides = [note for note in notes if is_upgrade_guide(note.path)]
+    guides = [note for note in notes if is_guide(note.path)]
     return [f"- Read upstream's {_link('upgrade guide', guide.url)}." for guide in guides[:1]]
 
 

@@ -9,6 +9,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import read_file_state
 from pkgupdate.planning.findings.effect import effect_of_changes
 from pkgupdate.planning.record import PackageRecord, UpdateRecord
+from pkgupdate.releases.project import BreakingItem
 from pkgupdate.verdict.decide import decide
 from pkgupdate.verdict.rules import VerdictRules
 from tests.package.support import tree
@@ -116,7 +117,8 @@ def test_effect_of_other_files(others, new, expected):
 def test_reasons_of_a_step(new, effect, has_notes, strict, standard):
     package = PackageRecord("", "p", "", "", "", "v1.0.0", "a", new, "b")
     record = UpdateRecord(
-        packages=(package._replace(has_breaking_section=has_notes),), effect=effect
+        packages=(package._replace(notable_items=(BreakingItem("", "Gone."),) * has_notes),),
+        effect=effect,
     )
     assert decide(record, {}, VerdictRules(is_strict=True)).names == strict
     assert decide(record, {}, VerdictRules()).names == standard
