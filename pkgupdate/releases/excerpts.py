@@ -8,11 +8,12 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Iterator, Sequence
 from itertools import groupby
 from posixpath import basename
-from typing import Final, NamedTuple
+from typing import Final
 
 from pkgupdate.releases.blocks import Entry
 from pkgupdate.releases.conversion import as_markdown
-from pkgupdate.releases.items import Item, items_in
+from pkgupdate.releases.documents import CHART_CHANGES, Excerpt, NotesDocument
+from pkgupdate.releases.items import items_in
 from pkgupdate.releases.news import KnownEntries, repeated_entries, without_other_releases
 from pkgupdate.releases.notes_files import file_relation, is_guide, reading_order
 from pkgupdate.releases.notes_sections import Heading, Section, Urgency, split_sections
@@ -26,42 +27,9 @@ _MAX_FILES: Final = 5
 _MAX_FILE_TEXT: Final = 6_000
 _MIN_TEXT: Final = 500
 CUT: Final = "[…]"
-CHART_CHANGES: Final = "Chart.yaml"
-"""The path of the changes that a chart lists for Artifact Hub, under a heading that we add."""
 
 
-class NotesDocument(NamedTuple):
-    """A file or a release page.
-
-    old: the file before the step. If it is unknown, only sections with a version count.
-    tag: the release, if this is its page.
-    previous: the old version's own file, page or list of changes.
-    """
-
-    path: str
-    old: str | None
-    new: str
-    url: str = ""
-    tag: str = ""
-    previous: str = ""
-
-
-class Excerpt(NamedTuple):
-    """The sections of a document that are about the step, and the items among their news."""
-
-    document: NotesDocument
-    sections: Sequence[Section]
-    items: Sequence[Item]
-
-
-class FoundNotes(NamedTuple):
-    """The notes of one project. program: its name, if it is the program of a chart."""
-
-    excerpts: Sequence[Excerpt]
-    program: str = ""
-
-
-def find_excerpts(documents: Iterable[NotesDocument], step: NotesStep) -> list[Excerpt]:
+def select_excerpts(documents: Iterable[NotesDocument], step: NotesStep) -> list[Excerpt]:
     """Return what documents say about a step: first those that name its versions, then by urgency.
 
     A text that several of them have, such as a changelog and a release page, is kept once.

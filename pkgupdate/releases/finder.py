@@ -13,7 +13,7 @@ from weakref import WeakKeyDictionary
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.releases.excerpts import Excerpt, NotesDocument, find_excerpts
+from pkgupdate.releases.documents import Excerpt, NotesDocument, find_excerpts
 from pkgupdate.releases.notes_files import (
     NotesScope,
     file_relation,

@@ -8,7 +8,7 @@ from functools import cache
 from itertools import tee
 from typing import Final, NamedTuple
 
-from pkgupdate.releases.excerpts import FoundNotes
+from pkgupdate.releases.documents import FoundNotes
 from pkgupdate.releases.items import Cause, Item
 from pkgupdate.releases.project import BreakingItem, LocalFiles
 from pkgupdate.releases.used_names import concerned_use, find_uses, names_in

@@ -6,7 +6,7 @@ import pytest
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.releases import blocks
-from pkgupdate.releases.excerpts import CHART_CHANGES, FoundNotes, NotesDocument, find_excerpts
+from pkgupdate.releases.documents import CHART_CHANGES, FoundNotes, NotesDocument, find_excerpts
 from pkgupdate.releases.notes_step import notes_step
 from pkgupdate.releases.ranked_items import ranked_items
 

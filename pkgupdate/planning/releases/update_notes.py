@@ -15,17 +15,15 @@ from pkgupdate.planning.releases.release_lookup import (
     TaggedRelease,
     unread_repository,
 )
-from pkgupdate.releases.excerpts import (
+from pkgupdate.releases.documents import (
     CHART_CHANGES,
-    MAX_TEXT,
     FoundNotes,
     NotesDocument,
     find_excerpts,
-    quote_excerpts,
 )
 from pkgupdate.releases.finder import NotesFinder, finder_of_tags
 from pkgupdate.releases.notes_step import NotesStep, notes_step
-from pkgupdate.releases.project import LocalFiles, ProjectStep, Release, UnreadNotes
+from pkgupdate.releases.project import LocalFiles, ProjectStep, Release, ReleaseNote, UnreadNotes
 from pkgupdate.releases.project_tags import find_tag, tags_of_step
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.web_pages import release_url
@@ -215,14 +213,16 @@ class UpdateNotes:
         before, after: the copy around the merge; read only if an item names something.
         """
         with_notes = [found for found in self._found if found.excerpts]
-        notes = tuple(
-            note._replace(program=found.program)
-            for found in with_notes
-            for note in quote_excerpts(found.excerpts, MAX_TEXT // len(with_notes))
-        )
+        notes: tuple[ReleaseNote, ...] = ()
         if with_notes:
+            from pkgupdate.releases.excerpts import MAX_TEXT, quote_excerpts
             from pkgupdate.releases.ranked_items import ranked_items
 
+            notes = tuple(
+                note._replace(program=found.program)
+                for found in with_notes
+                for note in quote_excerpts(found.excerpts, MAX_TEXT // len(with_notes))
+            )
             breaking, notable = ranked_items(with_notes, before, after, is_chart=self._is_chart)
             record = record._replace(breaking_items=breaking, notable_items=notable)
         return record._replace(

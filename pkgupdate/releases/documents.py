@@ -1,0 +1,54 @@
+"""Upstream's notes before and after their selection. Most updates have none, and load no parser."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+if TYPE_CHECKING:
+    from pkgupdate.releases.items import Item
+    from pkgupdate.releases.notes_sections import Section
+    from pkgupdate.releases.notes_step import NotesStep
+
+CHART_CHANGES: Final = "Chart.yaml"
+"""The path of the changes that a chart lists for Artifact Hub, under a heading that we add."""
+
+
+class NotesDocument(NamedTuple):
+    """A file or a release page.
+
+    old: the file before the step. If it is unknown, only sections with a version count.
+    tag: the release, if this is its page.
+    previous: the old version's own file, page or list of changes.
+    """
+
+    path: str
+    old: str | None
+    new: str
+    url: str = ""
+    tag: str = ""
+    previous: str = ""
+
+
+class Excerpt(NamedTuple):
+    """The sections of a document that are about the step, and the items among their news."""
+
+    document: NotesDocument
+    sections: Sequence[Section]
+    items: Sequence[Item]
+
+
+class FoundNotes(NamedTuple):
+    """The notes of one project. program: its name, if it is the program of a chart."""
+
+    excerpts: Sequence[Excerpt]
+    program: str = ""
+
+
+def find_excerpts(documents: Sequence[NotesDocument], step: NotesStep) -> list[Excerpt]:
+    """Return what documents say about a step."""
+    if not documents:
+        return []
+    from pkgupdate.releases.excerpts import select_excerpts
+
+    return select_excerpts(documents, step)
