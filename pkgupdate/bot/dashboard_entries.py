@@ -93,6 +93,10 @@ def _entry_for_update(outcome: Outcome) -> Entry:
 def _entry_for_decline(outcome: Outcome) -> Entry:
     # GitHub cannot reopen a pull request whose branch was deleted.
     retry = f"to take it after all, add `{RETRY}` to the pull request's title"
+    if outcome.choice and outcome.choice.is_only_recorded:
+        cause = "recording the upgrade by hand was declined, and all updates wait for that"
+        merge = update_command(outcome.folder, outcome.choice.ref, "--original", outcome.version)
+        return Entry(Need.RELEASE_HOLD, cause, f"{retry}; to merge that release, run `{merge}`")
     if outcome.choice and outcome.choice.after_step:
         cause = f"it was declined, and {outcome.choice.after_step} is proposed only after it"
         step = f"{retry}; to skip it, run `pkgupdate update PKG@TAG`; to stay, set `range: patch`"

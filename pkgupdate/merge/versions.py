@@ -43,13 +43,11 @@ def compare_versions(one: MaybeValue, other: MaybeValue, path: Path = ()) -> int
 
 
 def differs_only_in_versions(one: MaybeValue, other: MaybeValue, path: Path = ()) -> bool:
-    """Return whether two values have the same structure, and all else in them is equal."""
+    """Return whether two strings or maps are equal apart from versions outside of lists."""
     if one == other or compare_versions(one, other, path):
         return True
     if isinstance(one, dict) and isinstance(other, dict) and one.keys() == other.keys():
         return all(differs_only_in_versions(one[k], other[k], (key_text(k),)) for k in one)
-    if isinstance(one, list) and isinstance(other, list) and len(one) == len(other):
-        return all(map(differs_only_in_versions, one, other))
     return False
 
 

@@ -58,6 +58,14 @@ def test_nothing_new_takes_one_listing_of_refs(runner, host, calls, command):
     assert (len(asked), count(asked, "ls-remote")) == (1, 1)
 
 
+def test_images_that_name_no_later_release_cost_no_fetch(runner, host, calls):
+    runner.push(
+        {"own.yaml": config_map("own", image="acme/app:v1.0.0", sidecarimage="redis:7.2.3")}
+    )
+    asked = calls(runner.job)
+    assert (len(asked), count(asked, "ls-remote")) == (1, 1)
+
+
 def test_a_release_with_notes_needs_no_history(runner, host, calls):
     add_copies(runner, "q")
     notes = "# v1.0.1\n- Warms the pot\n"

@@ -4,11 +4,14 @@ import json
 import random
 import re
 import shlex
+from contextlib import chdir
 
 import pytest
 
+from pkgupdate.sources.url import UrlSource
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
+from tests.support.web_server import web_server
 
 SETUP_POLICY = POLICY + "verdict: strict\npreferNewer: true\n"
 WORDS = ("--auto-merge=squash", "--dashboard")
@@ -99,6 +102,55 @@ def test_a_hand_upgrade_is_recorded_and_updates_go_on_from_there(team):
     assert request.may_auto_merge
     team.merge(request)
     assert team.runner.read("ledger.yaml") == ledger("v1.6.1", replicas=3)
+
+
+def test_declining_to_record_a_hand_upgrade_stays_on_the_first_screen(team):
+    team.release("v1.6.0", "v1.6.1")
+    team.write(ledger("v1.6.0"))
+    team.job()
+    team.host.change(0, state="closed")
+    team.job()
+    unfolded = team.host.issues[0].body.partition("<details>")[0]
+    assert "`pkgupdate update p@v1.6.0 --original v1.5.0`" in unfolded and not team.requests
+
+
+def test_a_fleet_records_a_hand_upgrade_and_holds_back_a_moved_copy(team, tmp_path):
+    runner = team.runner
+    runner.ok("get", f"{runner.address}@v1.5.0", "moved")
+    team.release("v1.5.1", "v1.6.0", "v1.7.0")
+    runner.push({"ledger.yaml": ledger("v1.6.0"), "../moved/ledger.yaml": None})
+    git(tmp_path / "origin", "symbolic-ref", "HEAD", "refs/heads/main")
+    (tmp_path / "fleet.yaml").write_text(
+        "apiVersion: pkgupdate.dev/v1alpha1\nkind: Fleet\n"
+        f"repositories: [{{url: 'file://{tmp_path}/origin'}}]\n"
+    )
+    with chdir(tmp_path):
+        output = runner.ok("fleet", "update", "--yes", "--workers=1")
+    assert "nothing of the copy is left" in " ".join(output.split())
+    (branch,) = git(
+        tmp_path / "origin", "for-each-ref", "--format=%(refname)", "refs/heads/pkgupdate"
+    ).split()
+    assert "v1.6.0" in git(tmp_path / "origin", "log", "-1", "--format=%s", branch)
+    assert git(tmp_path / "origin", "diff", "--name-only", "main", branch).split() == ["p/Kptfile"]
+
+
+def test_a_download_that_was_overwritten_gets_a_new_stored_base(team, tmp_path, monkeypatch):
+    runner, versions = team.runner, ["v1.5.0", "v1.5.1", "v1.6.0", "v1.6.1"]
+    monkeypatch.setattr(UrlSource, "versions", lambda _: versions)  # as GitHub's tags list them
+    with web_server(tmp_path / "site") as server:
+        for version in versions:
+            (server.folder / f"{version}.yaml").write_text(ledger(version))
+        runner.ok("get", f"{server.url}/{{version}}.yaml@v1.5.0", "asset")
+        (copy,) = (runner.local / "asset").glob("*.yaml")
+        copy.write_text(ledger("v1.6.0", replicas=3))
+        runner.push({})
+        assert "error[upgraded-by-hand]" in runner.run("update", "asset@v1.5.1").err
+        runner.ok("update", "asset@v1.6.0", "--original", "v1.5.0", "--dry-run")
+        assert team.reasons("asset@v1.6.0") == {"hand-upgrade"}
+        runner.ok("update", "asset@v1.6.0", "--commit")
+        assert team.reasons("asset@v1.6.1") == set()
+        runner.ok("update", "asset@v1.6.1")
+    assert copy.read_text() == ledger("v1.6.1", replicas=3)
 
 
 def test_every_command_says_how_to_record_a_hand_upgrade(team):

@@ -22,6 +22,7 @@ def test_chart_label_keeps_its_spelling(local, merged, kind):
         ("{chart: web-1.5.3, tier: web}", "{chart: web-1.6.0, tier: web}", False),
         ("{chart: web-1.5.3, tier: web}", "{chart: web-1.6.0, tier: db}", True),
         ("{chart: web-1.5.3}", "{chart: shop-1.6.0}", True),
+        ("{images: [{newTag: v1.5.3}]}", "{images: [{newTag: v1.6.0}]}", True),
         ("{timeout: '1.5'}", "{timeout: '2.5'}", True),
         ("{address: 10.0.0.1}", "{address: 10.0.0.2}", True),
     ],

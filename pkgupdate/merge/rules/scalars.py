@@ -77,8 +77,12 @@ def keep_local_deletion(node: Node, proposal: Proposal) -> Proposal | None:
 
 
 def keep_deletion_of_version(node: Node, proposal: Proposal) -> Proposal | None:
-    """Keep a local deletion if upstream changed only version numbers."""
-    if proposal.rule is not Rule.EDIT_DELETE:
+    """Keep a local deletion if upstream changed only version numbers.
+
+    List items still collide. In real merges, people took back a variable and an `images` entry.
+    """
+    is_field = bool(node.path) and isinstance(node.path[-1], str)
+    if proposal.rule is not Rule.EDIT_DELETE or not is_field:
         return None
     from pkgupdate.merge.versions import differs_only_in_versions
 
