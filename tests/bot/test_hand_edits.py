@@ -159,6 +159,7 @@ def test_every_command_says_how_to_record_a_hand_upgrade(team):
     for words in ("status", "outdated", "update p", "update p@v1.5.1", "update p@latest --walk"):
         done = team.runner.run(*words.split())
         assert "pkgupdate update p@v1.6.0" in " ".join((done.out + done.err).split()), words
+    assert "next: pkgupdate update p@v1.6.0" in team.runner.run("outdated").err
     (status,) = json.loads(team.runner.run("status", "--format=json").out)["packages"]
     assert status["copy"] == {"running": "v1.6.0", "overwrittenWith": "v1.6.0", "movedTo": None}
     assert team.locked == "v1.5.0"

@@ -99,7 +99,8 @@ def outdated(
     if text is None:
         text = console.wrap_for_terminal(render_outdated(statuses, style=console.style))
     console.print_result(text)
-    if form is StatusFormat.TEXT and (behind := [s for s in found if s.is_behind]):
+    behind = [status for status in found if status.is_behind and not status.copy.missing]
+    if form is StatusFormat.TEXT and behind:
         console.print_note(f"next: {_suggest_update_command(behind)}")
     return _exit_code(found, wanted=exit_code and any(s.is_behind for s in found))
 
@@ -109,12 +110,18 @@ def _suggest_update_command(behind: Sequence[PackageStatus]) -> str:
     from pkgupdate.operations.next_steps import FEW
 
     roots = [status.root if len(behind) <= FEW else Path("PKG") for status in behind]
-    refs = ["@latest" if status.is_fixed and not status.settings.range else "" for status in behind]
+    refs = list(map(_ref_to_suggest, behind))
     words = [
         f"{'' if ref and root == Path() else root}{ref}"
         for root, ref in zip(roots, refs, strict=True)
     ]
     return join(["pkgupdate", "update", *dict.fromkeys(words)])
+
+
+def _ref_to_suggest(status: PackageStatus) -> str:
+    if status.copy.overwritten:
+        return f"@{status.copy.overwritten.ref}"
+    return "@latest" if status.is_fixed and not status.settings.range else ""
 
 
 def _collect_statuses(

@@ -6,7 +6,6 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import Final, NamedTuple
 
-from pkgupdate import profiles
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile.kptfile import Kptfile
@@ -15,14 +14,15 @@ from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
 from pkgupdate.planning.tracking.views import tracked_files
-from pkgupdate.references.image_fields import tagged_images
 from pkgupdate.references.image_ref import base_name
 from pkgupdate.settings.policy_file import is_policy_file
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.regex import regex
 
 _NUMBER: Final = regex(r"v?(\d+(?:\.\d+)+)(-[\w.-]+)?")
-_VERSION_FIELD: Final = regex(r"(?:newTag|/version)[\"']?\s*:\s*[\"']?([\w.-]+)")
+_VALUE: Final = r"[\"']?\s*:\s*[\"']?([\w.-]+)"
+_TAGS: Final = (regex(r":(v?\d+\.\d[\w.-]*)"), regex(f"newTag{_VALUE}"), regex(f"/version{_VALUE}"))
+"""A literal prefix is much faster than an alternation, and every run searches every manifest."""
 
 
 class Sign(NamedTuple):
@@ -46,11 +46,7 @@ def scan_copy(kptfile: Kptfile, tree: Tree) -> ScannedCopy:
     """Scan a package's folder, without a parse and without its upstream."""
     listed = tracked_files(kptfile)
     texts = deployed_texts(kptfile, tree)
-    tags = set()
-    for text in texts.values():
-        tags.update(_VERSION_FIELD.findall(text))
-        if any(key in text for key in profiles.names("images", "reference")):
-            tags.update(image.tag.removeprefix(":") for image in tagged_images(text))
+    tags = {tag for text in texts.values() for pattern in _TAGS for tag in pattern.findall(text)}
     numbers = frozenset(number for tag in tags for number in _numbers_of(tag))
     return ScannedCopy(numbers, has_manifests=any(not listed or path in listed for path in texts))
 
