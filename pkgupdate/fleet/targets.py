@@ -226,7 +226,10 @@ def _choose_version(
             group.target or None, LATEST, is_unattended=True, may_step=holds_back
         )
         upstream = repositories.open(fork.followed.follows.repo)
-        return choose_version(upstream, fork.followed, settings, request)
+        followed = fork.followed
+        if not holds_back:  # a copy that has left its Kptfile is still behind
+            followed = followed._replace(copy=followed.copy._replace(missing=None))
+        return choose_version(upstream, followed, settings, request)
     except PkgUpdateError as error:
         return error
 

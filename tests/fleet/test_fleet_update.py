@@ -411,8 +411,9 @@ def test_submitting_many_updates_needs_confirmation(
 
 
 def test_a_package_may_be_in_a_hidden_folder(fleet: Fleet, run: Run) -> None:
-    kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
-    fleet.commit("team-0", "main", ".deploy/shop/Kptfile", kptfile)
+    for name in ("Kptfile", "web.yaml"):
+        content = fleet.git("team-0", "show", f"main:apps/shop/{name}")
+        fleet.commit("team-0", "main", f".deploy/shop/{name}", content)
     fleet.file.write_text(inventory([f"{BASE}/team-0.git"]) + "  packages: [.deploy/*]\n")
     assert "1 handed in" in run("update").out
     fleet.commit("team-0", "main", "README.md", "something else")
