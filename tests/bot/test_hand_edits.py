@@ -238,10 +238,11 @@ def test_a_moved_copy_is_named_with_a_command_that_repairs_it(team, new_path):
     assert [request.may_auto_merge for request in team.requests] == [True]
 
 
-def test_the_copy_of_another_cluster_is_not_where_a_deleted_one_went(team):
+@pytest.mark.parametrize("left", [None, "---\n# See the platform repository.\n"])
+def test_the_copy_of_another_cluster_is_not_where_a_deleted_one_went(team, left):
     team.runner.ok("get", f"{team.runner.address}@v1.5.0", "staging")
     team.release("v1.5.1")
-    team.write(None)
+    team.write(left)
     assert "nothing of the copy is left" in team.job()
     assert [request.branch for request in team.requests] == ["up-staging"]
     assert team.reasons("p@v1.5.1") == {"not-applied"}

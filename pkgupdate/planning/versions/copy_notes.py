@@ -83,7 +83,9 @@ def describe_missing(missing: MissingFiles, package: str) -> Mismatch:
         command = _command("git", "mv", *missing.bookkeeping, missing.new_folder)
         action = "move the Kptfile too"
     else:
-        command = " && ".join(_command("git", "mv", now, before) for before, now in missing.moves)
+        command = " && ".join(
+            _command("git", "mv", "-f", now, before) for before, now in missing.moves
+        )
         action = "move it back"
     problem = printable(f"{old} is now at {new}, where no update reaches it")
     return Mismatch(problem, action, command, is_moved=True)

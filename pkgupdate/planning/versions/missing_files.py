@@ -15,6 +15,7 @@ from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.tracking.views import local_view, tracked_files
+from pkgupdate.planning.versions.signs import has_content
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.repository import find_repository
@@ -41,8 +42,9 @@ def find_missing_files(base: Tree, copy: LocalCopy) -> MissingFiles | None:
 
     Teams delete parts of a copy, and define its Namespace elsewhere. Neither is reported.
     """
-    manifests = [path for path in base.entries if _is_manifest(path)]
-    absent = [p for p in manifests if p not in copy.tree.entries and base.entries[p].kind.is_file]
+    manifests = [p for p in base.entries if _is_manifest(p) and base.entries[p].kind.is_file]
+    are_all_absent = not any(has_content(copy.tree, path) for path in manifests)
+    absent = [path for path in manifests if are_all_absent or path not in copy.tree.entries]
     if not absent:
         return None
     from pkgupdate.adoption.features import resource_keys
@@ -51,7 +53,6 @@ def find_missing_files(base: Tree, copy: LocalCopy) -> MissingFiles | None:
     def has_image(path: str) -> bool:
         return bool(container_images([base.read(path).decode("utf-8", "replace")]))
 
-    are_all_absent = len(absent) == len(manifests)
     suspects = absent if are_all_absent else list(filter(has_image, absent))
     if not suspects:
         return None

@@ -20,6 +20,7 @@ from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.regex import regex
 
 _NUMBER: Final = regex(r"v?(\d+(?:\.\d+)+)(-[\w.-]+)?")
+_CONTENT: Final = regex(r"(?m)^[ \t-]*[^#\s-]")
 _VALUE: Final = r"[\"']?\s*:\s*[\"']?([\w.-]+)"
 _TAGS: Final = (regex(r":(v?\d+\.\d[\w.-]*)"), regex(f"newTag{_VALUE}"), regex(f"/version{_VALUE}"))
 """A literal prefix is much faster than an alternation, and every run searches every manifest."""
@@ -48,7 +49,18 @@ def scan_copy(kptfile: Kptfile, tree: Tree) -> ScannedCopy:
     texts = deployed_texts(kptfile, tree)
     tags = {tag for text in texts.values() for pattern in _TAGS for tag in pattern.findall(text)}
     numbers = frozenset(number for tag in tags for number in _numbers_of(tag))
-    return ScannedCopy(numbers, has_manifests=any(not listed or path in listed for path in texts))
+    own = (path for path in texts if not listed or path in listed)
+    return ScannedCopy(numbers, has_manifests=any(has_content(tree, path) for path in own))
+
+
+def has_content(tree: Tree, path: str) -> bool:
+    """Return whether a file exists with more than comments. One that cannot be read may have."""
+    if path not in tree.entries:
+        return False
+    with suppress(PkgUpdateError, OSError):
+        text = decode(tree.read(path)) if tree.entries[path].kind.is_file else None
+        return text is None or bool(_CONTENT.search(text))
+    return True
 
 
 def deployed_texts(kptfile: Kptfile, tree: Tree) -> dict[str, str]:
