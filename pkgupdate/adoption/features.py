@@ -23,6 +23,9 @@ from pkgupdate.package.tree import Tree
 
 _COMMENT = re.compile(r"(?:^|\s)#.*")
 _VERSION = re.compile(r"(?<=image: ).*|(?<![\d.])v?\d+(?:\.\d+)+(?:-[\w.]+)?|sha256:\w+")
+_FLOW = re.compile(r"(?:[^\s:]+: )?(?:\[|\{(?![{%])).*|.*[,\]]|\}")
+"""A line of a flow collection, but no template action."""
+_FLOW_PUNCTUATION = re.compile(r"[][{},]")
 _QUOTES = str.maketrans("", "", "\"'")
 
 Key = tuple[str, str]
@@ -46,6 +49,8 @@ class FeatureReader:
         self._parses = parses
         self._documents: dict[int, Features] = {}
         self._normalize = cache(_normalize_line)
+        self.size = 0
+        """The length of the distinct documents that were read."""
 
     def read_features(self, content: bytes) -> list[Features]:
         """Return the non-empty documents of a file; a binary file has none."""
@@ -54,6 +59,7 @@ class FeatureReader:
             key = hash(text)  # keeping the texts of all versions would take too much memory
             if key not in self._documents:
                 self._documents[key] = self._extract_features(text)
+                self.size += len(text)
             documents.append(self._documents[key])
         return [document for document in documents if document.lines]
 
@@ -64,18 +70,18 @@ class FeatureReader:
             with suppress(DocumentError):
                 data = Document(text).data
                 if isinstance(data, dict):
-                    lines = list(_flatten_to_key_paths("", data))
+                    comments = filter(None, (self._normalize(line)[1] for line in lines))
+                    lines = [*_flatten_to_key_paths("", data), *comments]
         for raw, count in Counter(lines).items():
-            line, masked, comment = self._normalize(raw)
+            items, comment = self._normalize(raw)
             if comment:
                 features.comments.add(comment)
-            if not line:
-                continue
-            # A tag identifies a version even if the image comes from a mirror.
-            pieces = line.rsplit(":", 1) if line.startswith("image: ") else (line,)
-            for piece in pieces:
-                features.lines[piece] = features.lines.get(piece, 0) + count
-            features.masked[masked] = features.masked.get(masked, 0) + count
+            for line, masked in items:
+                # A tag identifies a version even if the image comes from a mirror.
+                pieces = line.rsplit(":", 1) if line.startswith("image: ") else (line,)
+                for piece in pieces:
+                    features.lines[piece] = features.lines.get(piece, 0) + count
+                features.masked[masked] = features.masked.get(masked, 0) + count
         return features
 
 
@@ -122,11 +128,16 @@ def is_manifest(path: str) -> bool:
     return file_type(path) is Route.RESOURCES and not is_kustomization(path)
 
 
-def _normalize_line(raw: str) -> tuple[str, str, str]:
+def _normalize_line(raw: str) -> tuple[list[tuple[str, str]], str]:
+    """Return the lines that block style has for a line, each also masked, and its comment."""
     comment = _COMMENT.search(raw) if "#" in raw else None
     line = (raw[: comment.start()] if comment else raw).translate(_QUOTES)
     line = " ".join(line.lstrip(" \t-").split())
-    return line, _VERSION.sub("*", line), comment[0].strip() if comment else ""
+    pieces = _FLOW_PUNCTUATION.split(line) if _FLOW.fullmatch(line) else (line,)
+    lines = filter(None, map(str.strip, pieces))
+    return [(each, _VERSION.sub("*", each)) for each in lines], comment[
+        0
+    ].strip() if comment else ""
 
 
 def _flatten_to_key_paths(label: str, value: Value) -> Iterator[str]:

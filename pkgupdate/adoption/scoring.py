@@ -95,6 +95,9 @@ class Scorer:
         Manifests come before kustomizations. A team's own list of the copied files would otherwise
         select the later version in which upstream added one too.
         """
+        if not any(map(is_kustomization, self._local)):
+            # Leaving out upstream's list of files is no sign of a version that had none yet.
+            version = _without_kustomizations(version)
         if not by_name:
             return _feature_distance(self._pooled, _combined_features(version), OMISSION_COST)
         distance = self._distance_by_document(version)

@@ -26,8 +26,10 @@ SHORTLIST: Final = 20
 JUMPS: Final = (1, 2, 4, 8, 16, 32)
 MAX_ROUNDS: Final = 8
 SHOWN: Final = 4
+MAX_PARSED_BYTES: Final = 1 << 20
+"""Rank all versions by parsed values if their distinct documents are no larger than this."""
 REFORMATTED_GAIN: Final = 0.02
-"""Rank by parsed values if they explain this much more of the copy than lines do."""
+"""Otherwise parse a shortlist, if values explain this much more of the copy than lines do."""
 
 
 class Ranked(NamedTuple):
@@ -103,9 +105,16 @@ class BaseSearch:
 
         shortlist = list(dict.fromkeys([*sorted(versions, key=sort_key)[:SHORTLIST], *named]))
         line_share = scorer.matched_line_share(versions[shortlist[0]])
-        if value_scorer := self._scorer_if_reformatted(local, shortlist[0], line_share):
+        # A formatter may make the copy resemble a later version that upstream formatted alike.
+        is_edited = any(sort_key(shortlist[0])[:2])
+        parses_all = is_edited and self._readers[False].size <= MAX_PARSED_BYTES
+        needed = line_share + (-REFORMATTED_GAIN if parses_all else REFORMATTED_GAIN)
+        if value_scorer := self._scorer_of_values(local, shortlist[0], needed):
             scorer = value_scorer
-            versions = self._read_revision_documents(shortlist, parses=True)
+            contenders = list(versions) if parses_all else shortlist
+            versions = self._read_revision_documents(contenders, parses=True)
+            closest = sorted(contenders, key=lambda revision: sort_key(revision, scorer))
+            shortlist = list(dict.fromkeys([*closest[:SHORTLIST], *named]))
         shortlist.sort(key=lambda revision: sort_key(revision, scorer))
         is_verbatim_copy = self._ids.issuperset(shortlist[0].blobs.values())
         if releases and not is_verbatim_copy:
@@ -119,11 +128,13 @@ class BaseSearch:
             ranked.append(Ranked(other, scorer.matched_line_share(versions[other]), str(contrast)))
         return Ranking(ranked, files, scorer.has_same_resources(versions[best]))
 
-    def _scorer_if_reformatted(
-        self, paths: Iterable[str], best: Revision, line_share: float
+    def _scorer_of_values(
+        self, paths: Iterable[str], best: Revision, needed: float
     ) -> Scorer | None:
-        """Return a scorer of parsed values if the copy went through a formatter, such as `yq`."""
-        needed = line_share + REFORMATTED_GAIN
+        """Return a scorer of parsed values if they explain the `needed` share of the copy.
+
+        They explain more than lines after a formatter such as `yq`, and less against a template.
+        """
         if needed > 1:
             return None
         scorer = Scorer(self._local_documents(paths, parses=True))

@@ -21,7 +21,8 @@ from pkgupdate.upstream.versions import higher_version
 from pkgupdate.util.regex import regex
 
 _CRD: Final = "CustomResourceDefinition/"
-_WORKLOADS: Final = ("Deployment/", "DaemonSet/", "StatefulSet/")
+WORKLOAD_KINDS: Final = ("Deployment", "DaemonSet", "StatefulSet")
+_WORKLOADS: Final = tuple(f"{kind}/" for kind in WORKLOAD_KINDS)
 _NUMBER: Final = regex(r":v?(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)[\w.]*)?)")
 _VERSION_LABEL: Final = regex(r"app\.kubernetes\.io/version: *[\"']?v?(\d+\.\d+\.\d+)")
 

@@ -40,6 +40,10 @@ _TAG_PREFIX = re.compile(r"/(?:download|archive(?:/refs/tags)?)/(.*?)\{version\}
 _ASSET = re.compile(r"https://github\.com/([^/]+/[^/]+)/releases/download/(.+)/([^/?]+)")
 
 
+class MissingDownload(UpstreamError):
+    """The server answered that it has no such file."""
+
+
 @dataclass
 class UrlSource:
     """A URL in which `{version}` is substituted. tags: lists the tags of a Git repository."""
@@ -79,7 +83,7 @@ class UrlSource:
         except (OSError, HTTPException, ValueError) as error:
             status = error.code if isinstance(error, HTTPError) else 0
             cause = getattr(error, "reason", error)
-            raise UpstreamError(
+            raise (MissingDownload if status == 404 else UpstreamError)(
                 "source-failed",
                 f"cannot download {printable(name)}",
                 why=f"HTTP status {status}"

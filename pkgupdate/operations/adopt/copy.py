@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import math
 import os
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from shlex import quote
 from typing import Final
 
 from pkgupdate.adoption.base import Candidate
+from pkgupdate.adoption.features import FeatureReader, is_manifest
+from pkgupdate.adoption.revisions import sample_evenly
 from pkgupdate.customize.inference import infer_rules
 from pkgupdate.customize.trees import customized_tree
 from pkgupdate.errors import PackageError, UsageError
@@ -50,6 +52,7 @@ from pkgupdate.util.repository import find_repository
 
 MIN_EXPLAINED: Final = 0.85
 """Heuristic: below this share of the copy's lines, the user has to name the base."""
+_SAMPLED_COMMITS: Final = 5
 
 
 @dataclass(slots=True)
@@ -91,6 +94,7 @@ class LocalCopy:
 
     def __init__(self, path: Path, *, remembers: bool = False) -> None:
         self.remembers = remembers
+        self.value_reader = FeatureReader(parses=True)  # releases have most documents in common
         self.path, self.root = path, path.parent if path.is_file() else path
         self.is_file, self.is_addition = self.path != self.root, False
         if not self.root.is_dir() or os.path.lexists(self.root / KPTFILE):
@@ -147,6 +151,13 @@ class LocalCopy:
         path = f":(literal){self.path.name}" if self.is_file else "."
         time = Git(self.root).run("rev-list", "-1", "--timestamp", "HEAD", "--", path).text
         return int(time.split()[0]) if time else math.inf
+
+    def earlier_contents(self) -> Iterator[bytes]:
+        """Yield the copy's manifests as they were in a few commits, including the first."""
+        names = list(filter(is_manifest, self.contents))
+        commits = self.checkout.commits_changing(names) if names else []
+        for commit in sample_evenly(commits, _SAMPLED_COMMITS):
+            yield from filter(None, (self.checkout.committed_content(commit, n) for n in names))
 
     def compare_with_base(
         self, source: str, candidates: Sequence[Candidate], files: list[str], base: Tree

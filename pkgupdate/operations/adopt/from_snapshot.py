@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import json
+from functools import cache
 from itertools import islice
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.adoption.base import Candidate
-from pkgupdate.adoption.features import FeatureReader
+from pkgupdate.adoption.downloads import find_copied_release
 from pkgupdate.adoption.rendered_file import output_of_file
-from pkgupdate.adoption.scoring import Scorer, copied_files
+from pkgupdate.adoption.scoring import Documents, Scorer, copied_files
 from pkgupdate.adoption.well_known import rendered_chart
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PackageError, UpstreamError, UsageError
@@ -19,10 +20,11 @@ from pkgupdate.operations.adopt.copy import Adoption, LocalCopy, require_good_ma
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.secrets.printable import printable
-from pkgupdate.sources.addresses import SourceAddress
+from pkgupdate.sources.addresses import VERSION, SourceAddress
+from pkgupdate.sources.url import MissingDownload
 from pkgupdate.upstream.refs import package_versions
 from pkgupdate.upstream.tag_families import image_versions
-from pkgupdate.upstream.versions import LATEST
+from pkgupdate.upstream.versions import LATEST, parse_version, versions_with_tag_prefix
 
 if TYPE_CHECKING:
     from pkgupdate.planning.snapshots import Snapshot
@@ -41,6 +43,8 @@ class _Fit(NamedTuple):
     files: list[str]
     explained: float
     images: set[str]
+    local: Documents
+    upstream: Documents
     is_confirmed: bool = False
 
 
@@ -51,7 +55,7 @@ def adopt_snapshot(
     settings: PackageSettings,
     request: UpdateRequest,
 ) -> Adoption:
-    """Adopt from the given version. For `latest`, take the release that the copy's images name."""
+    """Adopt from the version that the address or the copy names, or an earlier one that fits."""
     from pkgupdate.planning.snapshots import start_tracking, store_new_merge_base
 
     address = address._replace(version=request.original or address.version)
@@ -78,6 +82,9 @@ def adopt_snapshot(
         fit = _copied_release(copy, repositories, settings, request, notes)
     else:
         fit = _fit_of_version(copy, ref, repositories, settings, request)
+    doubts = [] if fit.is_confirmed else list(notes)
+    if address.type == "url" and VERSION in address.source and request.original is None:
+        fit = _earliest_fitting_release(copy, fit, repositories, settings, request, notes, doubts)
     snapshot, files, new = fit.snapshot, fit.files, fit.snapshot.new
     if files:
         new = new._replace(files=dict(zip(files, new.files.values(), strict=False)))
@@ -88,9 +95,57 @@ def adopt_snapshot(
     tracking = snapshot.tracking | copy.tracking_annotations(files) | {"base": new.content_hash}
     store_new_merge_base(copy.workspace, snapshot._replace(new=new, tracking=tracking))
     adoption = copy.compare_with_base(source, candidates, files, snapshot.upstream)
-    adoption.notes = notes
-    adoption.doubts = [] if fit.is_confirmed else list(notes)
+    adoption.notes, adoption.doubts = notes, doubts
     return adoption
+
+
+def _earliest_fitting_release(
+    copy: LocalCopy,
+    named: _Fit,
+    repositories: Repositories,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    notes: list[str],
+    doubts: list[str],
+) -> _Fit:
+    """Search the releases before the named one by content, since its image may have been raised."""
+    tag = named.snapshot.new.version
+    version = parse_version(tag)
+    if version is None:
+        return named
+    prefix = tag.removesuffix(version.number)
+    in_history = {prefix + number for number in image_versions(copy.earlier_contents())}
+    tags = set(repositories.open(named.snapshot.new.source).refs().tags)
+    if not tags and version.number in named.images:  # a plain URL has no list of releases
+        # Those of today's images that are not the release's belong to sidecars.
+        tags = in_history - {prefix + number for number in image_versions(copy.contents.values())}
+    ordered = versions_with_tag_prefix(dict.fromkeys({*tags, tag}, ""), version.family)
+    releases = [v.tag for v in ordered if not v.is_prerelease or v.tag in (tag, *in_history)]
+    fits = {tag: named}
+
+    @cache
+    def download(release: str) -> Documents | None:
+        try:
+            if release not in fits:
+                fits[release] = _fit_of_version(copy, release, repositories, settings, request)
+        except MissingDownload:
+            return None
+        return fits[release].upstream
+
+    up_to_named = releases[: releases.index(tag) + 1]
+    copied = find_copied_release(named.local, up_to_named, in_history, download)
+    if copied.version != tag:
+        notes.append(
+            f"the content fits {copied.version} rather than {tag}, as if only the image was "
+            f"raised. If you did copy {tag}, add --original {tag}"
+        )
+    if copied.untried:
+        doubts.append(
+            f"{copied.untried} and older releases were not compared. If the copy is from one of "
+            "them, give it with --original VERSION"
+        )
+        notes.append(doubts[-1])
+    return fits[copied.version]
 
 
 def _copied_release(
@@ -193,10 +248,11 @@ def _fit_of_version(
     kptfile = read_kptfile(copy.workspace.read(KPTFILE))
     snapshot = fetch_non_git_versions(copy.tree, kptfile, ref, settings, fresh, repositories)
     contents = {path: snapshot.upstream.read(path) for path in snapshot.upstream.entries}
-    reader = FeatureReader(parses=True)
+    reader = copy.value_reader
     local = {path: reader.read_features(content) for path, content in copy.contents.items()}
     version = {path: reader.read_features(content) for path, content in contents.items()}
     files = copied_files(local, [version]) if "file" in snapshot.tracking else []
-    explained = Scorer({path: local[path] for path in files or local}).matched_line_share(version)
+    local = {path: local[path] for path in files or local}
+    explained = Scorer(local).matched_line_share(version)
     images = image_versions(contents.values()) & image_versions(copy.contents.values())
-    return _Fit(snapshot, files, explained, images)
+    return _Fit(snapshot, files, explained, images, local, version)

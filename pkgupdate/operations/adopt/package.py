@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import os
 from collections import Counter
+from collections.abc import Iterator
+from itertools import product
 from pathlib import Path
 from shlex import quote
 
 from pkgupdate.adoption.base import Coverage
+from pkgupdate.adoption.well_known import WORKLOAD_KINDS
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.kptfile.kptfile import (
@@ -16,6 +19,7 @@ from pkgupdate.kptfile.kptfile import (
     GIT_TYPES,
     format_upstream,
 )
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.operations.adopt.copy import Adoption, LocalCopy
 from pkgupdate.operations.adopt.from_git import adopt_from_git, git_address
 from pkgupdate.operations.adopt.from_snapshot import adopt_snapshot
@@ -71,6 +75,9 @@ def adopt_package(
             if not isinstance(address, SourceAddress):
                 _require_same_folder(copy, adoption)
             _require_same_names(copy, adoption)
+            doubts = list(_unmatched_workloads(adoption))
+            adoption.doubts += doubts
+            adoption.notes += doubts
     if not dry_run:
         apply_changes(copy.root, adoption.changes)
     return adoption
@@ -182,14 +189,31 @@ def _require_same_names(copy: LocalCopy, adoption: Adoption) -> None:
         )
 
 
+def _unmatched_workloads(adoption: Adoption) -> Iterator[str]:
+    """Describe each workload that replaces one of the base, so that no update would reach it."""
+    added, deleted = (_changed_resources(adoption, change) for change in ("added", "deleted"))
+    for local, upstream in product(added, deleted):
+        ours, theirs = parse_resource_id(local), parse_resource_id(upstream)
+        are_workloads = ours.kind in WORKLOAD_KINDS and theirs.kind in WORKLOAD_KINDS
+        if are_workloads and (ours.kind == theirs.kind or ours.name == theirs.name):
+            yield printable(
+                f"{local} has no counterpart in the base, which has {upstream}, so updates would "
+                "not reach it. If the copy is from a different version, give it with --original REF"
+            )
+
+
 def _format_original_flag(adoption: Adoption) -> str:
     return f"--original {printable(quote(adoption.base.tag or adoption.base.commit[:12]))}"
 
 
 def _count_changed_kinds(adoption: Adoption, change: str) -> Counter[str]:
     """Count the resources that were added or deleted locally, by kind."""
+    return Counter(kind_and_name(resource)[0] for resource in _changed_resources(adoption, change))
+
+
+def _changed_resources(adoption: Adoption, change: str) -> list[str]:
     places = (d.place for d in adoption.local_changes if d.change_type == change)
-    return Counter(kind_and_name(p.resource)[0] for p in places if p.resource and p.is_whole)
+    return [place.resource for place in places if place.resource and place.is_whole]
 
 
 def _count_matched_resources(copy: LocalCopy, adoption: Adoption) -> int:
