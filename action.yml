@@ -53,7 +53,7 @@ outputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-python@v6
+    - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
       with:
         python-version: "3.13" # the extra `rules` has no build for every newer version
     - name: Install pkgupdate
@@ -71,9 +71,9 @@ runs:
         need() { if ! command -v "$1" && git grep -qE "$2" -- '*Kptfile'; then echo "$1=true" >>"$GITHUB_OUTPUT"; fi; }
         need helm 'pkgupdate.dev/type: .?helm'
         need oras 'pkgupdate.dev/source: .?oci://'
-    - uses: azure/setup-helm@v4
+    - uses: azure/setup-helm@1a275c3b69536ee54be43f2070a358922e12c8d4 # v4.3.1
       if: steps.missing.outputs.helm
-    - uses: oras-project/setup-oras@v1
+    - uses: oras-project/setup-oras@22ce207df3b08e061f537244349aac6ae1d214f6 # v1.2.4
       if: steps.missing.outputs.oras
     - name: Update packages
       id: update

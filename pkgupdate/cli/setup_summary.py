@@ -26,6 +26,7 @@ def summary_lines(result: SetupResult, *, is_dry_run: bool) -> Iterator[str]:
         _tracked(result, is_dry_run),
         _left(result),
         _written(result, is_dry_run),
+        _printed_jobs(result),
         _problems(result),
         _renovate(result),
         _steps(result, is_dry_run),
@@ -92,10 +93,19 @@ def _written(result: SetupResult, is_dry_run: bool) -> Iterator[str]:
         yield _title(
             "Nothing to commit: the repository is set up" if is_complete else "Nothing was changed"
         )
+    elif result.uncommitted:
+        yield _title("Written, for you to commit")
+        names = result.uncommitted
     else:
         yield _title("Would commit" if is_dry_run else f"Committed {short_ref(result.commit)}")
     yield from _indented(names)
     yield from _indented(f"note: {note}" for note in result.notes)
+
+
+def _printed_jobs(result: SetupResult) -> Iterator[str]:
+    for path, text in result.printed_jobs.items():
+        yield _title(f"Add to {path} yourself")
+        yield from map(printable, plain_lines(text))
 
 
 def _problems(result: SetupResult) -> Iterator[str]:
@@ -120,10 +130,12 @@ def _renovate(result: SetupResult) -> Iterator[str]:
 
 def _steps(result: SetupResult, is_dry_run: bool) -> Iterator[str]:
     steps = [*result.steps.steps]
-    if result.commit or is_dry_run:
+    if result.commit or result.uncommitted or is_dry_run:
         # The push comes first, since a protected branch may refuse it.
         push = "Push, or merge, the commit to the default branch."
         steps = [push, *steps, result.steps.first_run]
+    if result.uncommitted:
+        steps.insert(0, "Commit the files above.")
     if is_dry_run:
         steps.insert(0, "Run setup without --dry-run.")
     if steps:

@@ -13,6 +13,7 @@ from pkgupdate.bot.hosts.connect import CONNECTORS, Repository
 from pkgupdate.bot.hosts.rate_limit import RateLimit
 from pkgupdate.errors import PkgUpdateError, UpstreamError, UsageError
 from pkgupdate.git.process import Git
+from pkgupdate.onboarding.jobs import CheckName
 from pkgupdate.upstream.hosts import HOSTS, Prerequisite, host_named
 from pkgupdate.upstream.remote import parse_remote
 
@@ -66,7 +67,7 @@ def find_default_branch(top: Path) -> str:
     return git.run("branch", "--show-current").text or _USUAL_BRANCHES[0]
 
 
-def remaining_steps(host: str, origin: str, *, is_offline: bool) -> HostSteps:
+def remaining_steps(host: str, origin: str, *, is_offline: bool, check: CheckName) -> HostSteps:
     """Return the steps, without those that the host confirms if there is a token."""
     ci, token_variables = HOSTS[host].ci, HOSTS[host].api.token_variables
     is_done: Mapping[Prerequisite, bool] = {}
@@ -83,6 +84,7 @@ def remaining_steps(host: str, origin: str, *, is_offline: bool) -> HostSteps:
             remark = f"These steps could not be checked: {error.why or error.what}"
     # Issues are on by default, so that step is shown only if they are known to be off.
     is_done = {Prerequisite.ISSUES: True, **is_done}
-    steps = [text for step, text in ci.steps.items() if not is_done.get(step)]
+    name = ci.check_name.format(**check._asdict())
+    steps = [text.format(check=name) for step, text in ci.steps.items() if not is_done.get(step)]
     merges_unchecked = is_done.get(Prerequisite.REQUIRED_CHECK) is False
     return HostSteps(steps, ci.first_run, remark, merges_unchecked)

@@ -1,121 +1,103 @@
-"""Plan the CI files: the scheduled job, and the check for pull requests."""
+"""Plan the CI files: the scheduled job, and the check for pull requests.
+
+Every merge of a team depends on these files. What is not known to be harmless is only printed.
+"""
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from importlib.resources import files
+from functools import partial
 from pathlib import Path
-from string import Template
-from typing import Any, Final, NamedTuple
+from posixpath import dirname
+from typing import Any, Final, NamedTuple, Protocol
 
-import yaml
-
+from pkgupdate.onboarding.ci_files import CiFiles, parse_ci_file, runs_command
 from pkgupdate.onboarding.generated import has_mark, marked, split_around_block
-from pkgupdate.onboarding.requirement import is_pinned, pinned_version
-from pkgupdate.upstream.hosts import GITLAB, GITLAB_FILE, HOSTS
-from pkgupdate.util.lines import plain_lines
-from pkgupdate.util.regex import regex
+from pkgupdate.onboarding.gitlab.pipeline import UnclearPipeline, read_pipeline
+from pkgupdate.onboarding.gitlab.placement import Placement, place_jobs
+from pkgupdate.onboarding.job_templates import BUILD_OPTION, PROGRAMS, render_template
+from pkgupdate.onboarding.requirement import address_of, is_pinned, pinned_version
+from pkgupdate.references.fields import field_values
+from pkgupdate.upstream.hosts import GITLAB, GITLAB_FILE, HOSTS, SCHEDULE_VARIABLE
+from pkgupdate.util.listing import abbreviate_names
 
-
-class Program(NamedTuple):
-    """How CI installs a program. names: any of them in a job shows that it does."""
-
-    action: str
-    conda_package: str
-    names: tuple[str, ...]
-
-
-PROGRAMS: Final = {
-    "helm": Program("azure/setup-helm@v4", "kubernetes-helm", ("helm",)),
-    "oras": Program("oras-project/setup-oras@v1", "oras", ("oras",)),
-    # kustomize has no action from its makers, and `kubectl kustomize` builds as well.
-    "kustomize": Program("azure/setup-kubectl@v4", "kustomize", ("kustomize", "kubectl")),
-}
-_USES_ACTION: Final = regex(r"uses: *\S*/pkgupdate\b")
-_RUNS_BOT: Final = regex(rf"pkgupdate(?:\.pyz)? bot\b|update_packages\.py|{_USES_ACTION.pattern}")
-_RUNS_CHECK: Final = regex(r"pkgupdate(?:\.pyz)? check\b")
 _WORKFLOWS: Final = (
-    ("package-updates.yml", "actions-updates.yml", _RUNS_BOT),
-    ("package-check.yml", "actions-check.yml", _RUNS_CHECK),
+    ("package-updates.yml", "actions-updates.yml", "bot"),
+    ("package-check.yml", "actions-check.yml", "check"),
 )
-_BUILD_OPTION: Final = " --build"
-_MERGE_REQUEST_RULE: Final = '  rules:\n    - if: $CI_PIPELINE_SOURCE == "merge_request_event"'
-_MERGE_REQUESTS: Final = regex(r"(?i)merge_request_event|merge_requests|MergeRequest-Pipelines")
+
+
+class CheckName(NamedTuple):
+    """The names from which a host makes that of a status check."""
+
+    workflow: str = "package check"
+    job: str = "check-packages"
 
 
 @dataclass
 class JobPlan:
-    """texts: the new content by path. notes: for the user."""
+    """texts: the new content by path. printed: the jobs that a person must add, by path."""
 
     texts: dict[str, str] = field(default_factory=dict)
     notes: list[str] = field(default_factory=list)
+    printed: dict[str, str] = field(default_factory=dict)
+    check: CheckName = field(default_factory=CheckName)
 
 
-class _Template(Template):
-    delimiter = "%"  # the jobs are full of `$`
+class _Render(Protocol):
+    def __call__(self, name: str, *, placement: Placement = ...) -> str: ...
 
 
-def render_template(name: str, requirement: str, programs: Sequence[str], **more: str) -> str:
-    """Fill in a file of `templates/`. A line that ends up empty is dropped."""
-    tools = [PROGRAMS[program] for program in programs]
-    builders = [PROGRAMS[program] for program in programs if program == "kustomize"]
-    values = {
-        "build_step": "\n".join(f"      - uses: {tool.action}" for tool in builders),
-        "check_packages": " ".join(["python=3.13", "pip", *(t.conda_package for t in builders)]),
-        "build_option": _BUILD_OPTION,
-        "requirement": requirement,
-        "program_steps": "\n".join(f"      - uses: {tool.action}" for tool in tools),
-        "conda_packages": " ".join(["python=3.13", "pip", *(t.conda_package for t in tools)]),
-        "stage": "test",
-        "default_branch": '"main"',
-        "check_rules": _MERGE_REQUEST_RULE,
-    }
-    template = (files(__package__) / "templates" / name).read_text(encoding="utf-8")
-    lines = ((line, _Template(line).substitute(values | more)) for line in plain_lines(template))
-    return "".join(f"{filled}\n" for line, filled in lines if filled or not line)
+class _OwnJob(NamedTuple):
+    """A job that runs pkgupdate, and that a person wrote or edited."""
+
+    path: str
+    name: CheckName
+    uses_action: bool = False
 
 
 def existing_jobs(top: Path, host: str) -> dict[str, str]:
-    """Read the files in which the host looks for jobs."""
+    """Read the files in which the host looks for jobs first."""
+    return _existing_jobs(CiFiles(top), host)
+
+
+def _existing_jobs(files: CiFiles, host: str) -> dict[str, str]:
     if host == GITLAB.name:
-        paths = [top / GITLAB_FILE, *sorted(top.glob(".gitlab/**/*.y*ml"))]
+        paths = [GITLAB_FILE, *files.below(".gitlab")]
     else:
-        paths = sorted((top / _workflow_folder(top, host)).glob("*.y*ml"))
-    return {
-        path.relative_to(top).as_posix(): path.read_bytes().decode("utf-8", "surrogateescape")
-        for path in paths
-        if path.is_file()
-    }
+        folder = _workflow_folder(files, host)
+        paths = [path for path in files.below(folder) if dirname(path) == folder]
+    return {path: text for path in paths if (text := files.read(path)) is not None}
 
 
 def plan_jobs(
     top: Path, host: str, requirement: str, programs: Sequence[str], *, default_branch: str = "main"
 ) -> JobPlan:
     """Plan the files. Jobs that a person wrote or edited stay as they are."""
-    existing, plan = existing_jobs(top, host), JobPlan()
+    files, plan = CiFiles(top), JobPlan()
+    existing = _existing_jobs(files, host)
     option = _build_option(requirement, "".join(existing.values()))
+    render = partial(
+        render_template,
+        requirement=requirement,
+        programs=programs,
+        default_branch=default_branch,
+        build_option=option,
+        actions_server=HOSTS[host].ci.actions_server,
+    )
     if host == GITLAB.name:
-        _plan_gitlab(plan, existing, requirement, programs, option)
+        own = _plan_gitlab(plan, files, render, default_branch)
     else:
-        folder = _workflow_folder(top, host)
-        for name, template, runs_command in _WORKFLOWS:
-            path = f"{folder}/{name}"
-            own = [other for other, text in existing.items() if runs_command.search(text)]
-            around = split_around_block(existing.get(path, ""))
-            if around is None and own:
-                needed = programs if runs_command is _RUNS_BOT else ()
-                plan.notes += _kept_job_notes(own[0], existing, requirement, needed)
-            elif around is None and path in existing:
-                plan.notes.append(f"{path} does not run pkgupdate; rename it, and run setup again")
-            else:
-                branch = json.dumps(default_branch)
-                body = render_template(
-                    template, requirement, programs, default_branch=branch, build_option=option
-                )
-                plan.texts[path] = _with_block(around or ("", ""), body, existing.get(path, ""))
+        own = _plan_workflows(plan, _workflow_folder(files, host), existing, render)
+    for job, command in own:
+        if not job.uses_action:  # the action installs pkgupdate and the programs
+            needed = programs if command == "bot" else ()
+            plan.notes += _kept_job_notes(job.path, existing.get(job.path, ""), requirement, needed)
     plan.texts = {path: text for path, text in plan.texts.items() if text != existing.get(path)}
+    for path in sorted(plan.texts.keys() & files.hidden):
+        del plan.texts[path]
+        plan.notes.append(f"{path} is outdated, but outside your sparse checkout; add it there")
     if plan.texts and not option and "kustomize" in programs:
         plan.notes.append(
             "the check cannot test builds with this pkgupdate; give --install-from a newer one"
@@ -126,14 +108,57 @@ def plan_jobs(
 def _build_option(requirement: str, jobs: str) -> str:
     """The jobs keep their pin, and 0.6 would fail on `check --build`."""
     if version := pinned_version(requirement):
-        return _BUILD_OPTION if version >= (0, 7) else ""
-    is_earlier_pin = is_pinned(requirement) and requirement in jobs
-    return "" if is_earlier_pin and f"check{_BUILD_OPTION}" not in jobs else _BUILD_OPTION
+        return BUILD_OPTION if version >= (0, 7) else ""
+    is_earlier_pin = is_pinned(requirement) and address_of(requirement) in jobs
+    return "" if is_earlier_pin and f"check{BUILD_OPTION}" not in jobs else BUILD_OPTION
 
 
-def _workflow_folder(top: Path, host: str) -> str:
+def _workflow_folder(files: CiFiles, host: str) -> str:
     folders = HOSTS[host].ci.workflow_folders
-    return next((folder for folder in folders if (top / folder).is_dir()), folders[-1])
+    return next(filter(files.has_folder, folders), folders[-1])
+
+
+def _plan_workflows(
+    plan: JobPlan, folder: str, existing: Mapping[str, str], render: _Render
+) -> list[tuple[_OwnJob, str]]:
+    """Return the team's own jobs, each with the command for which it replaces ours."""
+    workflows = {path: parse_ci_file(text) for path, text in existing.items()}
+    unread = [
+        path for path, data in workflows.items() if data is None and "pkgupdate" in existing[path]
+    ]
+    kept = []
+    for name, template, command in _WORKFLOWS:
+        path = f"{folder}/{name}"
+        around = split_around_block(existing.get(path, ""))
+        own = next(_own_workflow_jobs(workflows, command), None)
+        if around is not None or not (own or unread or path in existing):
+            plan.texts[path] = _with_block(
+                around or ("", ""), render(template), existing.get(path, "")
+            )
+        elif own:
+            kept.append((own, command))
+            plan.check = own.name if command == "check" else plan.check
+        elif unread:
+            plan.printed[path] = render(template)
+            plan.notes.append(f"{unread[0]} is not valid YAML, so it may run `pkgupdate {command}`")
+        else:
+            plan.notes.append(f"{path} does not run pkgupdate; rename it, and run setup again")
+    return kept
+
+
+def _own_workflow_jobs(workflows: Mapping[str, Any], command: str) -> Iterator[_OwnJob]:
+    for path, workflow in workflows.items():
+        jobs = workflow.get("jobs") if workflow else None
+        for key, job in jobs.items() if isinstance(jobs, dict) else ():
+            actions = (
+                str(action).partition("@")[0] for action in field_values(job, "steps.*.uses")
+            )
+            uses_action = command == "bot" and any(a.endswith("/pkgupdate") for a in actions)
+            if uses_action or runs_command(field_values(job, "steps.*.run"), command):
+                name = CheckName(
+                    str(workflow.get("name", path.rpartition("/")[2])), str(job.get("name", key))
+                )
+                yield _OwnJob(path, name, uses_action)
 
 
 def _with_block(around: tuple[str, str], body: str, old: str) -> str:
@@ -142,12 +167,9 @@ def _with_block(around: tuple[str, str], body: str, old: str) -> str:
 
 
 def _kept_job_notes(
-    path: str, existing: Mapping[str, str], requirement: str, programs: Sequence[str]
+    path: str, text: str, requirement: str, programs: Sequence[str]
 ) -> Iterator[str]:
     """Say only what the team's own version lacks."""
-    text = existing[path]
-    if _USES_ACTION.search(text):
-        return  # the action installs pkgupdate and the programs
     for program in programs:
         if not any(name in text for name in PROGRAMS[program].names):
             yield f"{path} is your own version, and was kept; make sure that it has {program}"
@@ -156,65 +178,81 @@ def _kept_job_notes(
 
 
 def _plan_gitlab(
-    plan: JobPlan,
-    existing: Mapping[str, str],
-    requirement: str,
-    programs: Sequence[str],
-    build_option: str,
-) -> None:
+    plan: JobPlan, files: CiFiles, render: _Render, default_branch: str
+) -> list[tuple[_OwnJob, str]]:
     """Append to the file, which leaves every byte of it as it is."""
-    old = existing.get(GITLAB_FILE, "")
+    old = files.read(GITLAB_FILE) or ""
     around = split_around_block(old)
-    own = [path for path, text in existing.items() if _RUNS_BOT.search(text)]
-    if around is None and own:
-        plan.notes += _kept_job_notes(own[0], existing, requirement, programs)
-        return
-    line_end = "\r\n" if "\r\n" in old else "\n"
-    before = old + line_end * (1 if old.endswith("\n") else 2) if old else ""
-    around = around or (before, "")
-    teams_text = "".join(around)
-    pipeline = _read_pipeline(teams_text)
-    included = [_read_pipeline(text) or {} for path, text in existing.items() if path in teams_text]
-    # With a job for merge requests, "Pipelines must succeed" would ignore the branch's pipeline.
-    # Without rules, our check runs in the pipelines that the team has already.
-    has_own_kind = bool(pipeline) and (
-        "workflow" in (pipeline or {}) or not _MERGE_REQUESTS.search(teams_text)
-    )
-    body = render_template(
-        "gitlab.yml",
-        requirement,
-        programs,
-        stage=_stage([pipeline or {}, *included]),
-        build_option=build_option,
-        check_rules="" if has_own_kind else _MERGE_REQUEST_RULE,
-    )
-    text = _with_block(around, body, old)
-    jobs = _read_pipeline(body) or {}
-    if pipeline is None or pipeline.keys() & jobs.keys() or _read_pipeline(text) != pipeline | jobs:
-        plan.notes.append(f"no jobs can be appended to {GITLAB_FILE}; add those of docs/ci.md")
-        return
-    plan.texts[GITLAB_FILE] = text
-    if pipeline and not has_mark(old):
-        plan.notes.append(
-            f"a schedule also starts your other jobs in {GITLAB_FILE}, unless their rules exclude "
-            "it; if you have workflow rules, they must allow it"
-        )
-
-
-def _read_pipeline(text: str) -> dict[str, Any] | None:
-    """Return the last document, which follows a `spec` header; None if it is not a mapping."""
+    own_file = parse_ci_file(old if around is None else "".join(around))
+    if around is None and _runs_bot((own_file or {}).values()):
+        return [(_OwnJob(GITLAB_FILE, CheckName()), "bot")]
     try:
-        # This loader keeps every scalar a string, and accepts GitLab's tag `!reference`.
-        documents = list(yaml.load_all(text, yaml.BaseLoader))
-    except (yaml.YAMLError, RecursionError):
+        pipeline = read_pipeline(files, old if around is None else "".join(around))
+        if around is None and _runs_bot(pipeline.data.values()):
+            return [(_OwnJob(GITLAB_FILE, CheckName()), "bot")]
+        placement = place_jobs(pipeline, default_branch)
+        body = render("gitlab.yml", placement=placement)
+        text = _with_block(around or (_with_gap(old), ""), body, old)
+        jobs = parse_ci_file(body) or {}
+        if taken := sorted(pipeline.data.keys() & jobs.keys()):
+            raise UnclearPipeline(f"it has a different job with the name {taken[0]}")
+        if parse_ci_file(text) != (own_file or {}) | jobs:
+            raise UnclearPipeline("text at its end would change its meaning")
+    except (UnclearPipeline, RecursionError) as reason:
+        if around is not None and (earlier := _earlier_placement(old)):
+            _set_gitlab_text(
+                plan,
+                old,
+                _with_block(around, render("gitlab.yml", placement=earlier), old),
+                earlier,
+            )
+            return []
+        plan.printed[GITLAB_FILE] = render("gitlab.yml")
+        plan.notes.append(
+            f"no jobs can be appended to {GITLAB_FILE}: {reason}. Give those below a stage of "
+            "yours, and let the check run in the same kind of pipeline as your tests"
+        )
+        return []
+    _set_gitlab_text(plan, old, text, placement)
+    return []
+
+
+def _earlier_placement(text: str) -> Placement | None:
+    """Our jobs are there already, so an upgrade adds nothing if they keep their place."""
+    jobs = parse_ci_file(text)
+    stages = field_values(jobs, "update-packages.stage", "check-packages.stage")
+    if len(stages) != 2:
         return None
-    pipeline = (documents[-1] if documents else None) or {}
-    return pipeline if isinstance(pipeline, dict) else None
+    conditions = tuple(field_values(jobs, "check-packages.rules.*.if"))
+    return Placement(str(stages[0]), str(stages[1]), conditions)
 
 
-def _stage(pipelines: Sequence[Mapping[str, Any]]) -> str:
-    """A stage that is not listed breaks the pipeline, and one with only `.pre` never starts."""
-    lists = (pipeline.get("stages") for pipeline in pipelines)
-    listed: list[object] = next((stages for stages in lists if isinstance(stages, list)), [])
-    stages = [stage for stage in listed if isinstance(stage, str) and not stage.startswith(".")]
-    return json.dumps(stages[0]) if stages and "test" not in stages else "test"
+def _set_gitlab_text(plan: JobPlan, old: str, text: str, placement: Placement) -> None:
+    plan.texts[GITLAB_FILE] = text
+    if text != old:
+        is_upgrade = has_mark(old) and SCHEDULE_VARIABLE not in old
+        plan.notes += _schedule_notes(placement, is_upgrade=is_upgrade)
+
+
+def _runs_bot(jobs: Any) -> bool:
+    return runs_command(field_values(list(jobs), "*.script", "*.before_script"), "bot")
+
+
+def _with_gap(text: str) -> str:
+    """A blank line would become part of a final block scalar that keeps its line ends."""
+    line_end = "\r\n" if "\r\n" in text else "\n"
+    ended = text if not text or text.endswith("\n") else text + line_end
+    return ended if not text or "|+" in text or ">+" in text else ended + line_end
+
+
+def _schedule_notes(placement: Placement, *, is_upgrade: bool) -> Iterator[str]:
+    condition = f'${SCHEDULE_VARIABLE} == "true"'
+    if is_upgrade:
+        yield f"give your schedule the variable {SCHEDULE_VARIABLE}=true, or the bot will not run"
+    if placement.blocks_schedules:
+        yield f"your workflow rules allow no schedule; add a rule `if: {condition}`"
+    if names := placement.scheduled_jobs:
+        yield (
+            f"the schedule may also start {abbreviate_names(names, most=5)}; to prevent that, "
+            f"give each a first rule `{{if: {condition}, when: never}}`"
+        )

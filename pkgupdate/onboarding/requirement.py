@@ -6,6 +6,7 @@ The name `pkgupdate` on a package index is not ours, so a requirement always has
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator
 from contextlib import suppress
 from importlib import metadata
 from pathlib import Path
@@ -15,15 +16,20 @@ from urllib.request import url2pathname
 
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.git.process import Git
+from pkgupdate.upstream.refs import is_commit_id, is_short_id
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.util.regex import regex
+from pkgupdate.verdict.versions import version_of
 
-_NAME: Final = "pkgupdate[rules]"
+_NAME: Final = "pkgupdate[rules,locked]"
+"""`locked` pins the dependencies. For a release without that extra, pip only warns."""
 _NAMED: Final = regex(r"pkgupdate(?:\[[\w, ]*\])? *@ *")
 _ADDRESS: Final = regex(r"(?:https?|git\+(?:https?|ssh))://[A-Za-z0-9_.~:/@+=&#%-]+")
 """These characters mean nothing to YAML, to an Actions expression or to a shell's double quotes."""
 _IN_JOB: Final = regex(rf'pip install .*"{_NAMED.pattern}(?P<address>{_ADDRESS.pattern})"')
 _VERSION: Final = regex(r"(?:@v?|/pkgupdate-)(\d+)\.(\d+)\.\d+[^/]*$")
+_SCP_STYLE: Final = regex(r"([\w.-]+@[\w.-]+):(?!//)(.+)")
+_ARCHIVES: Final = (".whl", ".tar.gz", ".tgz", ".tar.bz2", ".tar.xz", ".zip")
 _EXAMPLE: Final = "git+https://git.example.com/tools/pkgupdate.git@TAG"
 
 
@@ -43,8 +49,28 @@ def choose_requirement(given: str | None, jobs: str) -> str:
 
 def is_pinned(requirement: str) -> bool:
     """A Git address without a ref installs whatever its default branch has that day."""
-    address = requirement.removeprefix(f"{_NAME} @ ")
+    address = address_of(requirement)
     return not address.startswith("git+") or "@" in urlsplit(address).path
+
+
+def address_of(requirement: str) -> str:
+    """Return what follows the name and its extras."""
+    named = _NAMED.match(requirement)
+    return requirement[named.end() :] if named else requirement
+
+
+def requirement_notes(requirement: str) -> Iterator[str]:
+    """Warn about an address that works, but that a job with a write token should not trust."""
+    address = address_of(requirement)
+    ref = urlsplit(address).path.partition("@")[2] if address.startswith("git+") else ""
+    if not is_pinned(requirement):
+        yield "CI installs the newest commit of pkgupdate; add @TAG to --install-from"
+    elif ref and not version_of(ref) and not is_short_id(ref) and not is_commit_id(ref):
+        yield f"if {ref} is a branch, CI installs whatever it has that day; use a tag or a commit"
+    if address.startswith(("http:", "git+http:")):
+        yield "over http, anyone on the network can replace what CI installs; use https"
+    if address.startswith("git+ssh:"):
+        yield "CI needs an SSH key and the host's key before `pip install`; add both, or use https"
 
 
 def pinned_version(requirement: str) -> tuple[int, ...]:
@@ -54,8 +80,7 @@ def pinned_version(requirement: str) -> tuple[int, ...]:
 
 
 def _checked_address(text: str) -> str:
-    named = _NAMED.match(text.strip())
-    address = text.strip()[named.end() if named else 0 :]
+    address = _with_git_prefix(address_of(text.strip()))
     if "://" not in address or address.startswith(("file:", "git+file:")):
         raise _source_error(
             "CI cannot reach a local path, and the name pkgupdate on a package index is not ours"
@@ -66,6 +91,19 @@ def _checked_address(text: str) -> str:
     if ":" in user or (user and not address.startswith("git+ssh:")):
         raise _source_error("the address has credentials, which would be committed")
     return address
+
+
+def _with_git_prefix(address: str) -> str:
+    """pip takes any other address for an archive."""
+    if scp := _SCP_STYLE.fullmatch(address.removeprefix("git+")):
+        return f"git+ssh://{scp[1]}/{scp[2].lstrip('/')}"
+    path = address.partition("#")[0].partition("://")[2].partition("/")[2]
+    is_archive = path.endswith(_ARCHIVES) or "#sha256=" in address
+    if is_archive or not address.startswith(("http:", "https:", "ssh:")):
+        return address
+    if "@" in path or path.endswith(".git") or address.startswith("ssh:"):
+        return f"git+{address}"
+    raise _source_error("it names neither an archive nor a Git repository with its tag")
 
 
 def _own_address() -> str:

@@ -23,7 +23,8 @@ from pkgupdate.onboarding.hosting import (
     find_default_branch,
     remaining_steps,
 )
-from pkgupdate.onboarding.jobs import PROGRAMS, existing_jobs, plan_jobs
+from pkgupdate.onboarding.job_templates import PROGRAMS
+from pkgupdate.onboarding.jobs import existing_jobs, plan_jobs
 from pkgupdate.onboarding.packages import (
     TrackedPackage,
     choose_first_updates,
@@ -31,7 +32,8 @@ from pkgupdate.onboarding.packages import (
     tracked_packages,
 )
 from pkgupdate.onboarding.renovate import RenovateAdvice, renovate_advice
-from pkgupdate.onboarding.requirement import choose_requirement, is_pinned
+from pkgupdate.onboarding.requirement import choose_requirement, requirement_notes
+from pkgupdate.onboarding.unfinished import UnfinishedSetup
 from pkgupdate.operations.adopt.all_copies import PlanAdoption, adopt_sure_copies
 from pkgupdate.operations.adopt.copy import Adoption
 from pkgupdate.operations.adopt.scan import ScanReport, Suggestion, scan_for_copies
@@ -67,6 +69,7 @@ class SetupOptions(NamedTuple):
     run: RunOptions
     plan_adoption: PlanAdoption
     show_task: Callable[[str], None]
+    commits: bool = True
 
 
 class SetupResult(NamedTuple):
@@ -74,6 +77,7 @@ class SetupResult(NamedTuple):
 
     left: the copies that were not adopted. files: the policy and the jobs, if they changed.
     problems: what the new check finds already. commit: empty if nothing was committed.
+    printed_jobs: those that a person must add, by path. uncommitted: what --no-commit has written.
     """
 
     packages: list[TrackedPackage]
@@ -84,19 +88,23 @@ class SetupResult(NamedTuple):
     renovate: RenovateAdvice | None
     steps: HostSteps
     commit: str
+    printed_jobs: Mapping[str, str]
+    uncommitted: list[str]
 
 
 class _Writer:
     """Applies changes so that one `undo` per folder reverts them."""
 
-    def __init__(self, *, is_dry_run: bool) -> None:
-        self._is_dry_run = is_dry_run
+    def __init__(self, options: SetupOptions, unfinished: UnfinishedSetup) -> None:
+        self._is_dry_run, self._commits = options.is_dry_run, options.commits
+        self._unfinished = unfinished
         self.changes: dict[Path, list[FileChange]] = {}
 
     def apply(self, root: Path, changes: Sequence[FileChange]) -> None:
         if changes and not self._is_dry_run:
-            if not self.changes:
+            if self._commits and not self.changes:
                 check_commit(_TOP)
+            self._unfinished.record({**self.changes, root: [*self.changes.get(root, ()), *changes]})
             apply_changes(root, changes, amends=root in self.changes)
         if changes:
             self.changes.setdefault(root, []).extend(changes)
@@ -111,11 +119,13 @@ def set_up(options: SetupOptions) -> SetupResult:
     _require_root()
     origin = Git().run("config", "remote.origin.url").text
     host = choose_host(options.host, origin, _TOP)
+    unfinished = UnfinishedSetup(_TOP)
+    left_over = [] if options.is_dry_run else unfinished.revert(_uncommitted_files())
     jobs_text = "".join(existing_jobs(_TOP, host).values())
     requirement = choose_requirement(options.install_from, jobs_text)
     has_policy = read_policy_file(_TOP) is not None
     uncommitted = _uncommitted_files()
-    writer = _Writer(is_dry_run=options.is_dry_run)
+    writer = _Writer(options, unfinished)
     try:
         left = _adopt_copies(options, writer, uncommitted)
         packages = tracked_packages(writer.changes)
@@ -127,16 +137,21 @@ def set_up(options: SetupOptions) -> SetupResult:
     except BaseException:
         writer.revert()
         raise
-    commit = "" if options.is_dry_run else _commit(writer.changes, packages, list(texts))
+    commit = ""
+    if not options.is_dry_run:
+        commit = _commit(writer.changes, packages, list(texts)) if options.commits else ""
+        unfinished.forget()
+    written = [] if options.commits else sorted(_uncommitted_files() - uncommitted)
 
     options.show_task("looking for new releases")
     planned_flags = _policy_as_flags() if options.is_dry_run and not has_policy else {}
     choose_first_updates(packages, options.run, planned_flags)
     notes = [*jobs.notes, *(_policy_notes() if has_policy else ())]
     kptfiles = {Path(package.folder, KPTFILE).as_posix() for package in packages}
-    notes += (f"commit {path}, so that the jobs see it" for path in sorted(kptfiles & uncommitted))
-    if jobs.texts and not is_pinned(requirement):
-        notes.append("CI installs the newest commit of pkgupdate; add @TAG to --install-from")
+    to_commit = sorted({*left_over, *(kptfiles & uncommitted)})
+    notes += (f"commit {path}, so that the jobs see it" for path in to_commit)
+    if jobs.texts or jobs.printed:
+        notes += requirement_notes(requirement)
     if jobs.texts and host != GITHUB.name:
         notes.append(
             f"store a github.com token without permissions as the CI secret {GITHUB_COM_TOKEN}; "
@@ -145,9 +160,11 @@ def set_up(options: SetupOptions) -> SetupResult:
     options.show_task("checking the packages")
     problems = check_packages(folders_containing((KPTFILE,), _TOP), _TOP)
     options.show_task("reading the host's settings")
-    steps = remaining_steps(host, origin, is_offline=options.run.offline)
+    steps = remaining_steps(host, origin, is_offline=options.run.offline, check=jobs.check)
     renovate = renovate_advice(_TOP, packages)
-    return SetupResult(packages, left, list(texts), notes, problems, renovate, steps, commit)
+    return SetupResult(
+        packages, left, list(texts), notes, problems, renovate, steps, commit, jobs.printed, written
+    )
 
 
 def _require_root() -> None:
@@ -249,7 +266,10 @@ def _commit(
     try:
         commit = commit_updates(written, escape_ci_commands(f"Set up pkgupdate\n\n{body}\n"))
     except ApplyError as error:
-        hint = "the files and the index were restored; fix the cause, and run setup again"
+        hint = (
+            "the files and the index were restored; fix the cause and run setup again, "
+            "or run `pkgupdate setup --no-commit` and commit them yourself"
+        )
         raise ApplyError(error.code, "setup could not commit", why=error.why, hint=hint) from error
     # `undo` works by folder, and would take this commit apart. `git revert` reverts it whole.
     for root in written:

@@ -58,6 +58,8 @@ class Ci(NamedTuple):
     own_files: only this host reads them.
     workflow_folders: empty if the host has no workflows. It reads only the first that exists, so
         a new one would turn the team's workflows off. The last is the default.
+    check_name: the name of a status check. A step has it as `{check}`.
+    actions_server: precedes an action that the host's default server may lack.
     """
 
     steps: Mapping[Prerequisite, str]
@@ -65,6 +67,8 @@ class Ci(NamedTuple):
     job_variables: tuple[str, ...] = ()
     own_files: tuple[str, ...] = ()
     workflow_folders: tuple[str, ...] = ()
+    check_name: str = "{job}"
+    actions_server: str = ""
 
 
 class HostKind(NamedTuple):
@@ -84,6 +88,8 @@ class HostKind(NamedTuple):
 
 
 GITLAB_FILE: Final = ".gitlab-ci.yml"
+SCHEDULE_VARIABLE: Final = "PACKAGE_UPDATES"
+"""Distinguishes our schedule on GitLab from those of the team."""
 _START_WORKFLOW: Final = 'The workflow "package updates" runs daily; start it by hand to try it.'
 
 GITHUB: Final = HostKind(
@@ -101,12 +107,12 @@ GITHUB: Final = HostKind(
     # Gitea also sets GitHub's variables, so none of them identifies a job on GitHub.
     ci=Ci(
         steps={
-            Prerequisite.TOKEN: "Store a fine-grained token with write access to contents, issues "
-            "and pull requests as the Actions secret UPDATE_TOKEN.",
+            Prerequisite.TOKEN: "Store a bot account's token with write access to contents, "
+            "issues and pull requests as the Actions secret UPDATE_TOKEN.",
             Prerequisite.AUTO_MERGE: 'Under Settings > General, enable "Allow auto-merge" and '
             '"Allow squash merging".',
             Prerequisite.REQUIRED_CHECK: "Under Settings > Rules, require the status check "
-            "check-packages, and your own tests, on the default branch.",
+            "{check}, and your own tests, on the default branch.",
             Prerequisite.ISSUES: "Under Settings > General, enable issues, for the dashboard.",
         },
         first_run=_START_WORKFLOW,
@@ -137,11 +143,11 @@ GITLAB: Final = HostKind(
     ci=Ci(
         steps={
             Prerequisite.TOKEN: "Store a project token with the scopes api and write_repository, "
-            "and a role that may merge, as the masked CI/CD variable PUSH_TOKEN.",
+            "and a role that may merge, as the masked and protected CI/CD variable PUSH_TOKEN.",
             Prerequisite.REQUIRED_CHECK: 'Under Settings > Merge requests, enable "Pipelines must '
             'succeed".',
             Prerequisite.SCHEDULE: "Under Build > Pipeline schedules, add a daily schedule for "
-            "the default branch.",
+            f"the default branch, with the variable {SCHEDULE_VARIABLE}=true.",
             Prerequisite.ISSUES: "Under Settings > General, enable issues, for the dashboard.",
         },
         first_run="To try it, run the schedule by hand.",
@@ -157,13 +163,13 @@ GITEA: Final = HostKind(
     api=Api("/api/v1", ("GITEA_TOKEN",)),
     ci=Ci(
         steps={
-            Prerequisite.TOKEN: "Store a token with the scopes write:repository and write:issue "
-            "as the Actions secret UPDATE_TOKEN.",
+            Prerequisite.TOKEN: "Store a bot account's token with the scopes write:repository and "
+            "write:issue as the Actions secret UPDATE_TOKEN.",
             Prerequisite.SCHEDULE: "Under Settings, enable Actions. It needs a runner with the "
             "label ubuntu-latest.",
             Prerequisite.AUTO_MERGE: 'Under Settings, allow "Create squash commit".',
             Prerequisite.REQUIRED_CHECK: "Under Settings > Branches, protect the default branch, "
-            'and require the status check "package check / *", and your own tests.',
+            'and require the status check "{check}", and your own tests.',
             Prerequisite.ISSUES: "Under Settings, enable issues, for the dashboard.",
         },
         first_run=_START_WORKFLOW,
@@ -171,6 +177,9 @@ GITEA: Final = HostKind(
         own_files=(".gitea", ".forgejo"),
         # Unlike the others, Flux does not take `.github` for manifests.
         workflow_folders=(".forgejo/workflows", ".gitea/workflows", ".github/workflows"),
+        check_name="{workflow} / *",
+        # Forgejo looks for actions among its own mirrors, which have only the common ones.
+        actions_server="https://github.com/",
     ),
 )
 

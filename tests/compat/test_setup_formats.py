@@ -40,7 +40,7 @@ def test_a_marked_job_is_replaced_unless_edited_and_keeps_its_pin(tmp_path, text
     (tmp_path / CHECK).parent.mkdir(parents=True)
     (tmp_path / CHECK).write_bytes(text.encode())
     requirement = choose_requirement(None, text)
-    assert requirement == "pkgupdate[rules] @ git+https://git.example.com/p.git@v0.6.0"
+    assert requirement == "pkgupdate[rules,locked] @ git+https://git.example.com/p.git@v0.6.0"
     assert (CHECK in plan_jobs(tmp_path, "github", requirement, []).texts) == is_replaced
 
 

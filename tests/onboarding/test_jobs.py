@@ -1,14 +1,21 @@
 """The generated jobs are valid, and an existing pipeline keeps its meaning."""
 
 import json
+import re
+import tomllib
+from importlib import metadata
 from importlib.resources import files
+from pathlib import Path
 
 import jsonschema
 import pytest
+from packaging.requirements import Requirement
+from packaging.utils import canonicalize_name
 from ruamel.yaml import YAML
 
 from pkgupdate.onboarding.hosting import find_default_branch
-from pkgupdate.onboarding.jobs import PROGRAMS, plan_jobs
+from pkgupdate.onboarding.job_templates import PROGRAMS
+from pkgupdate.onboarding.jobs import plan_jobs
 from tests.support.example import git
 
 REQUIREMENT = "pkgupdate[rules] @ git+https://git.example.com/p.git@v1#subdirectory=a&b=%20"
@@ -59,9 +66,11 @@ def test_gitlab_jobs_are_appended_once_in_a_stage_that_exists(tmp_path, name):
     pipeline = last_document(text)
     validate(pipeline, "gitlab-ci")
     assert text.startswith(old) and last_document(old).items() <= pipeline.items()
-    assert pipeline["update-packages"]["stage"] in {*pipeline.get("stages", ["test"])} - {".pre"}
-    has_rules = "rules" in pipeline["check-packages"]
-    assert has_rules == (name in ("none", "only a comment", "merge requests"))
+    assert pipeline["update-packages"]["stage"] in {*pipeline.get("stages", ["test", "deploy"])} - {
+        ".pre"
+    }
+    is_for_requests = "merge_request_event" in str(pipeline["check-packages"]["rules"])
+    assert is_for_requests == (name in ("none", "only a comment", "merge requests"))
     assert not gitlab_plan(tmp_path, text, list(PROGRAMS)).texts
 
 
@@ -85,6 +94,7 @@ def test_stages_are_found_in_a_local_include(tmp_path):
 def test_a_pipeline_that_appending_would_break_is_left_alone(tmp_path, old):
     plan = gitlab_plan(tmp_path, old)
     assert not plan.texts and "no jobs can be appended" in plan.notes[0]
+    assert "update-packages:" in plan.printed[".gitlab-ci.yml"]
 
 
 @pytest.mark.parametrize(
@@ -104,3 +114,29 @@ def test_a_changed_kptfile_starts_the_job_on_the_default_branch_only(
     texts = plan_jobs(tmp_path, "github", REQUIREMENT, (), default_branch=branch).texts
     workflow = YAML().load(texts[".github/workflows/package-updates.yml"])
     assert workflow["on"]["push"] == {"branches": [expected], "paths": ["**/Kptfile"]}
+
+
+@pytest.mark.parametrize("host", ["github", "gitea"])
+def test_all_is_pinned_and_installed_before_the_token_is_stored(tmp_path, host):
+    texts = plan_jobs(tmp_path, host, REQUIREMENT, list(PROGRAMS)).texts
+    (job,) = last_document(texts[".github/workflows/package-updates.yml"])["jobs"].values()
+    *installs, checkout, bot = job["steps"]
+    assert "checkout" in checkout["uses"] and "pkgupdate bot" in bot["run"]
+    assert "secrets" not in str(installs)
+    actions = [step["uses"] for step in job["steps"] if "uses" in step]
+    assert all(re.search(r"@[0-9a-f]{40}$", action) for action in actions)
+    assert ("https://github.com/azure/" in str(actions)) == (host == "gitea")
+
+
+def test_the_extra_locked_pins_every_dependency():
+    project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text())["project"]
+    extras = project["optional-dependencies"]
+    pinned = {canonicalize_name(pin.partition("==")[0]) for pin in extras["locked"]}
+    pending, needed = [*map(Requirement, project["dependencies"] + extras["rules"])], set()
+    while pending:
+        name = canonicalize_name(pending.pop().name)
+        if name not in needed:
+            needed.add(name)
+            inner = map(Requirement, metadata.requires(name) or ())
+            pending += (r for r in inner if not r.marker or r.marker.evaluate({"extra": ""}))
+    assert needed <= pinned

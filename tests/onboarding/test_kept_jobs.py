@@ -72,6 +72,29 @@ def test_appending_never_replaces_or_changes_a_job_of_the_team(tmp_path, old):
     assert not plan(tmp_path, "gitlab", {GITLAB: old}).texts
 
 
-def test_the_check_starts_no_second_pipeline_beside_workflow_rules(tmp_path):
-    old = 'workflow:\n  rules:\n    - if: $CI_PIPELINE_SOURCE == "merge_request_event"\n'
-    assert plan(tmp_path, "gitlab", {GITLAB: old}).texts[GITLAB].count("merge_request_event") == 1
+@pytest.mark.parametrize(
+    ("step", "is_job"),
+    [
+        ("make lint # try pkgupdate bot", False),
+        ("echo 'see pkgupdate bot'", False),
+        ("cd a && .venv/bin/pkgupdate --quiet bot", True),
+        ("sh -c 'python pkgupdate.pyz bot'", True),
+    ],
+)
+def test_only_a_command_counts_as_the_teams_job(tmp_path, step, is_job):
+    workflow = f"# pkgupdate bot\njobs:\n  a:\n    steps:\n    - run: |\n        {step}\n"
+    planned = plan(tmp_path, "github", {".github/workflows/own.yml": workflow})
+    assert (UPDATES not in planned.texts) == is_job
+    pipeline = f"# pkgupdate bot\na:\n  script:\n  - |\n    {step}\n"
+    assert (not plan(tmp_path, "gitlab", {GITLAB: pipeline}).texts) == is_job
+
+
+def test_the_check_to_require_is_the_teams_own(tmp_path):
+    workflow = "name: ci\njobs:\n  a:\n    name: Packages\n    steps: [{run: pkgupdate check}]\n"
+    planned = plan(tmp_path, "github", {".github/workflows/own.yml": workflow})
+    assert planned.check == ("ci", "Packages") and CHECK not in planned.texts
+
+
+def test_a_workflow_that_cannot_be_read_gets_no_rival(tmp_path):
+    planned = plan(tmp_path, "github", {".github/workflows/own.yml": "run: [pkgupdate bot\n"})
+    assert not planned.texts and planned.printed.keys() == {UPDATES, CHECK}

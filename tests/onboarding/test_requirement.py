@@ -7,7 +7,12 @@ from types import SimpleNamespace
 import pytest
 
 from pkgupdate.errors import UsageError
-from pkgupdate.onboarding.requirement import choose_requirement, is_pinned
+from pkgupdate.onboarding.requirement import (
+    address_of,
+    choose_requirement,
+    is_pinned,
+    requirement_notes,
+)
 from tests.support.example import git
 
 URL = "https://git.example.com/pkgupdate"
@@ -22,7 +27,7 @@ def installed_from(monkeypatch, origin):
 @pytest.mark.parametrize("address", [f"git+{URL}@v1", f"{URL}.whl", "git+ssh://git@h/p.git@v1"])
 def test_an_address_is_accepted_with_or_without_the_name(name, address):
     requirement = choose_requirement(name + address, "")
-    assert requirement == f"pkgupdate[rules] @ {address}" and is_pinned(requirement)
+    assert requirement == f"pkgupdate[rules,locked] @ {address}" and is_pinned(requirement)
 
 
 def test_a_git_address_without_a_ref_is_not_pinned():
@@ -52,7 +57,7 @@ def test_anything_else_is_refused_without_being_repeated(text):
 )
 def test_the_default_is_what_this_copy_was_installed_from(monkeypatch, origin, address):
     installed_from(monkeypatch, origin)
-    assert choose_requirement(None, "") == f"pkgupdate[rules] @ {address}"
+    assert choose_requirement(None, "") == f"pkgupdate[rules,locked] @ {address}"
 
 
 def test_a_copy_from_an_index_is_no_source(monkeypatch):
@@ -70,3 +75,32 @@ def test_a_local_clone_suggests_its_pushed_commit(monkeypatch, fork):
         choose_requirement(None, "")
     address = f"git+ssh://git@git.example.com/tools/pkgupdate.git@{commit}"
     assert raised.value.hint == f"pkgupdate setup --install-from {address}"
+
+
+@pytest.mark.parametrize(
+    ("given", "address"),
+    [
+        ("https://git.example.com/p.git@v1.0.0", "git+https://git.example.com/p.git@v1.0.0"),
+        ("git@git.example.com:a/p.git@v1.0.0", "git+ssh://git@git.example.com/a/p.git@v1.0.0"),
+    ],
+)
+def test_a_git_address_gets_the_prefix_that_pip_needs(given, address):
+    assert address_of(choose_requirement(given, "")) == address
+
+
+def test_a_web_page_is_refused():
+    with pytest.raises(UsageError, match="CI needs an address"):
+        choose_requirement("https://git.example.com/tools/pkgupdate", "")
+
+
+@pytest.mark.parametrize(
+    ("address", "word"),
+    [
+        ("git+http://git.example.com/p.git@v1.0.0", "https"),
+        ("git+https://git.example.com/p.git@main", "branch"),
+        ("git+ssh://git@git.example.com/p.git@3f2a91c", "SSH key"),
+    ],
+)
+def test_a_risky_address_gets_one_note(address, word):
+    (note,) = requirement_notes(choose_requirement(address, ""))
+    assert word in note

@@ -38,6 +38,9 @@ def setup(
     dry_run: Annotated[
         bool, typer.Option("--dry-run", help="Show the summary and write nothing.")
     ] = False,
+    no_commit: Annotated[
+        bool, typer.Option("--no-commit", help="Write the files, and leave the commit to you.")
+    ] = False,
 ) -> None:
     """Track the copied manifests of a repository, add a policy and the CI jobs, and commit.
 
@@ -58,7 +61,9 @@ def setup(
 
     name = host.value if host else None
     result = set_up(
-        SetupOptions(name, install_from, dry_run, run, plan_adoption, console.show_task)
+        SetupOptions(
+            name, install_from, dry_run, run, plan_adoption, console.show_task, not no_commit
+        )
     )
     lines = summary_lines(result, is_dry_run=dry_run)
     console.print_result("".join(f"{line}\n" for line in lines))

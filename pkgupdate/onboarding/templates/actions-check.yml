@@ -5,10 +5,10 @@ jobs:
   check-packages:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v5
-        with: {fetch-depth: 0, persist-credentials: false}
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
         with: {python-version: "3.13"}
 %{build_step}
       - run: pip install --quiet "%{requirement}"
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+        with: {fetch-depth: 0, persist-credentials: false}
       - run: pkgupdate check%{build_option} --format github

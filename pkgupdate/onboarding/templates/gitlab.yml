@@ -1,5 +1,5 @@
 check-packages:
-  stage: %{stage}
+  stage: %{check_stage}
   needs: []
   inherit: {default: [tags]}
   image: condaforge/miniforge3
@@ -8,7 +8,7 @@ check-packages:
   script:
     - conda create --quiet --yes --prefix /tmp/tools %{check_packages}
     - export PATH="/tmp/tools/bin:$PATH"
-    - pip install --quiet "%{requirement}"
+    - env -u PUSH_TOKEN pip install --quiet "%{requirement}"
     - pkgupdate check%{build_option}
 
 update-packages:
@@ -18,13 +18,13 @@ update-packages:
   image: condaforge/miniforge3
   resource_group: package-updates
   rules:
-    - if: $CI_PIPELINE_SOURCE == "schedule"
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $PACKAGE_UPDATES == "true"
     - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       changes: ["**/Kptfile"]
       allow_failure: true
   script:
     - conda create --quiet --yes --prefix /tmp/tools %{conda_packages}
     - export PATH="/tmp/tools/bin:$PATH"
-    - pip install --quiet "%{requirement}"
+    - env -u PUSH_TOKEN pip install --quiet "%{requirement}"
     - git remote set-url --push origin "$CI_SERVER_PROTOCOL://token:$PUSH_TOKEN@${CI_PROJECT_URL#*://}.git"
     - pkgupdate bot --branch package-updates --requests each --auto-merge squash --dashboard

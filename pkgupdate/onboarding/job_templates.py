@@ -1,0 +1,89 @@
+"""Fill in the jobs of `templates/`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from importlib.resources import files
+from string import Template
+from typing import Final, NamedTuple
+
+from pkgupdate.onboarding.gitlab.placement import Placement
+from pkgupdate.util.lines import plain_lines
+
+
+class Program(NamedTuple):
+    """How CI installs a program. names: any of them in a job shows that it does."""
+
+    action: str
+    conda_package: str
+    names: tuple[str, ...]
+
+
+# Actions are pinned by commit, since a tag can be moved and the job holds a write token.
+PROGRAMS: Final = {
+    "helm": Program(
+        "azure/setup-helm@1a275c3b69536ee54be43f2070a358922e12c8d4 # v4.3.1",
+        "kubernetes-helm",
+        ("helm",),
+    ),
+    "oras": Program(
+        "oras-project/setup-oras@22ce207df3b08e061f537244349aac6ae1d214f6 # v1.2.4",
+        "oras",
+        ("oras",),
+    ),
+    # kustomize has no action from its makers, and `kubectl kustomize` builds as well.
+    "kustomize": Program(
+        "azure/setup-kubectl@776406bce94f63e41d621b960d78ee25c8b76ede # v4.0.1",
+        "kustomize",
+        ("kustomize", "kubectl"),
+    ),
+}
+BUILD_OPTION: Final = " --build"
+_NO_PIPELINE: Final = Placement()
+
+
+class _Template(Template):
+    delimiter = "%"  # the jobs are full of `$`
+
+
+def render_template(
+    name: str,
+    requirement: str,
+    programs: Sequence[str],
+    *,
+    default_branch: str = "main",
+    build_option: str = BUILD_OPTION,
+    actions_server: str = "",
+    placement: Placement = _NO_PIPELINE,
+) -> str:
+    """Return a job's text. A line that ends up empty is dropped."""
+    tools = [PROGRAMS[program] for program in programs]
+    builders = [PROGRAMS[program] for program in programs if program == "kustomize"]
+
+    def steps(needed: Sequence[Program]) -> str:
+        return "\n".join(f"      - uses: {actions_server}{tool.action}" for tool in needed)
+
+    def packages(needed: Sequence[Program]) -> str:
+        return " ".join(["python=3.13", "pip", *(tool.conda_package for tool in needed)])
+
+    rules = "".join(f"\n    - if: {condition}" for condition in placement.check_conditions)
+    values = {
+        "build_step": steps(builders),
+        "check_packages": packages(builders),
+        "build_option": build_option,
+        "requirement": requirement,
+        "program_steps": steps(tools),
+        "conda_packages": packages(tools),
+        "stage": _scalar(placement.stage),
+        "check_stage": _scalar(placement.check_stage),
+        "default_branch": json.dumps(default_branch),
+        "check_rules": rules and f"  rules:{rules}",
+    }
+    template = (files(__package__) / "templates" / name).read_text(encoding="utf-8")
+    lines = ((line, _Template(line).substitute(values)) for line in plain_lines(template))
+    return "".join(f"{filled}\n" for line, filled in lines if filled or not line)
+
+
+def _scalar(stage: str) -> str:
+    return stage if stage == _NO_PIPELINE.stage else json.dumps(stage)
