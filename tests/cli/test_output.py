@@ -68,7 +68,7 @@ def test_verbose_explains_and_very_verbose_logs_git_commands(run: Run, shop: Pat
     assert "  M web.yaml\n" in once.out
     assert once.err == ""
     assert _report_without_next_command(once.out) == _report_without_next_command(twice.out)
-    assert re.search(r"^git fetch file:\S+ refs.* \(\d+\.\d\d s\)$", twice.err, re.MULTILINE)
+    assert re.search(r"^git ls-remote file:\S+ \(\d+\.\d\d s\)$", twice.err, re.MULTILINE)
 
 
 def test_output_options_work_before_and_after_the_command(run: Run, shop: Path) -> None:
