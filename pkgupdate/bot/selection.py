@@ -20,12 +20,8 @@ from pkgupdate.package.model.sources import is_below
 from pkgupdate.planning.packages import find_packages
 from pkgupdate.planning.repositories import Repositories, for_each_upstream
 from pkgupdate.planning.tracking.views import tracked_files
-from pkgupdate.planning.versions.choice import (
-    VersionChoice,
-    VersionRequest,
-    choose_version,
-    has_edited_ref,
-)
+from pkgupdate.planning.versions.answers import VersionChoice
+from pkgupdate.planning.versions.choice import VersionRequest, choose_version, has_edited_ref
 from pkgupdate.planning.versions.locks import abandoned_family_note
 from pkgupdate.planning.versions.version_range import KPTFILE_REF
 from pkgupdate.report.report import FORM_UNKNOWN

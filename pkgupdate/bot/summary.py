@@ -9,7 +9,7 @@ from typing import Final
 
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.planning.versions.choice import VersionChoice
+from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.report.display import count
 from pkgupdate.report.markdown import escape, escape_prose, inline_code, table_lines
 from pkgupdate.report.report import Report, short_ref

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from pkgupdate.planning.plan import Plan
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.update_options import RunOptions
-    from pkgupdate.planning.versions.choice import VersionChoice
+    from pkgupdate.planning.versions.answers import VersionChoice
     from pkgupdate.report.report import PackageReport, Report
     from pkgupdate.settings.config import Config
 

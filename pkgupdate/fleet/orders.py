@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from pkgupdate.fleet.outcome import PackageOutcome
     from pkgupdate.fleet.requests import Request
     from pkgupdate.fleet.survey import Fork
-    from pkgupdate.planning.versions.choice import VersionChoice
+    from pkgupdate.planning.versions.answers import VersionChoice
     from pkgupdate.report.report import Report
     from pkgupdate.upstream.downstream import CommitDraft
     from pkgupdate.upstream.refs import ResolvedRef

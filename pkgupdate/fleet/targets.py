@@ -16,17 +16,10 @@ from pkgupdate.kptfile.kptfile import normalized_source, read_kptfile
 from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.tracking.selected_files import is_earlier_commit
 from pkgupdate.planning.trees import CommitTree
-from pkgupdate.planning.versions.choice import (
-    VersionChoice,
-    VersionRequest,
-    choose_version,
-)
-from pkgupdate.planning.versions.copy_state import (
-    AS_LOCKED,
-    LocalCopy,
-    disagrees_with_lock,
-    examine_copy,
-)
+from pkgupdate.planning.versions.answers import AS_LOCKED, VersionChoice
+from pkgupdate.planning.versions.choice import VersionRequest, choose_version
+from pkgupdate.planning.versions.copy_state import disagrees_with_lock, examine_copy
+from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import SettingsFile, parse_policy
 from pkgupdate.upstream.address import normalize_directory

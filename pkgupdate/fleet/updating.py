@@ -48,7 +48,7 @@ from pkgupdate.planning.update_options import (
     SourceInput,
     UpdateRequest,
 )
-from pkgupdate.planning.versions.copy_state import AS_LOCKED
+from pkgupdate.planning.versions.answers import AS_LOCKED
 from pkgupdate.report.report import Changelog, PackageReport, Report, report_plan
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.settings.config import load_config

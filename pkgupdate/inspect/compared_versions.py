@@ -28,8 +28,9 @@ from pkgupdate.planning.tracking.views import local_view
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
-from pkgupdate.planning.versions.copy_state import LocalCopy, examine_copy
+from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.planning.versions.next_version import next_version
+from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.settings.config import VersionSettings
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef

@@ -44,17 +44,18 @@ from pkgupdate.planning.tracking.selected_files import (
 )
 from pkgupdate.planning.tracking.views import local_view
 from pkgupdate.planning.update_options import RunOptions
+from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState, VersionChoice
 from pkgupdate.planning.versions.choice import (
     Followed,
-    VersionChoice,
     VersionRequest,
     choose_version,
     has_edited_ref,
 )
 from pkgupdate.planning.versions.copy_notes import Mismatch, describe_copy
-from pkgupdate.planning.versions.copy_state import AS_LOCKED, CopyState, LocalCopy, examine_copy
+from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.planning.versions.locks import abandoned_family_note, is_target_already_locked
 from pkgupdate.planning.versions.next_version import follows_path_of_other_release
+from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.report.as_json import API_VERSION, error_json
 from pkgupdate.report.display import Style, count, fit_table, unstyled
 from pkgupdate.report.markdown import escape, inline_code, table_lines

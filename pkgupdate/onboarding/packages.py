@@ -19,13 +19,10 @@ from pkgupdate.planning.repositories import Repositories, for_each_upstream
 from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import RunOptions
-from pkgupdate.planning.versions.choice import (
-    Followed,
-    VersionChoice,
-    VersionRequest,
-    choose_version,
-)
-from pkgupdate.planning.versions.copy_state import LocalCopy, examine_copy
+from pkgupdate.planning.versions.answers import VersionChoice
+from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
+from pkgupdate.planning.versions.copy_state import examine_copy
+from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import folders_containing
 from pkgupdate.upstream.repository import Upstream

@@ -37,9 +37,10 @@ from pkgupdate.planning.refusals import check_package, collisions_error, require
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, plan_and_ask
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
-from pkgupdate.planning.versions.choice import Followed, VersionChoice, VersionRequest
+from pkgupdate.planning.versions.answers import VersionChoice
+from pkgupdate.planning.versions.choice import Followed, VersionRequest
 from pkgupdate.planning.versions.copy_notes import describe_copy
-from pkgupdate.planning.versions.copy_state import LocalCopy
+from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.report.display import count
 from pkgupdate.report.report import PackageReport
 from pkgupdate.secrets.printable import printable

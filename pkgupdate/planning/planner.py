@@ -37,19 +37,15 @@ from pkgupdate.planning.tracking.selected_files import has_per_file_merge_bases,
 from pkgupdate.planning.tracking.views import upstream_view
 from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
-from pkgupdate.planning.versions.choice import (
-    Followed,
-    VersionChoice,
-    VersionRequest,
-    choose_version,
-)
+from pkgupdate.planning.versions.answers import VersionChoice
+from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
 from pkgupdate.planning.versions.copy_notes import (
     copy_notes,
     describe_copy,
     describe_missing,
     kept_program_notes,
 )
-from pkgupdate.planning.versions.copy_state import LocalCopy, examine_copy
+from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.planning.versions.locks import (
     abandoned_family_note,
     downgrade_note,
@@ -70,6 +66,7 @@ from pkgupdate.planning.versions.next_version import (
     follows_path_of_other_release,
     next_version,
 )
+from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.references.image_fields import container_images
 from pkgupdate.releases.finder import notes_finder, places_of_notes
 from pkgupdate.releases.project import ProjectStep

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Choices
     from pkgupdate.package.changes import FileChange, PackageMerge
     from pkgupdate.package.tree import Tree
-    from pkgupdate.planning.versions.choice import VersionChoice
+    from pkgupdate.planning.versions.answers import VersionChoice
     from pkgupdate.schema.entries import SchemaEntry
     from pkgupdate.settings.customization import Customization
     from pkgupdate.settings.policy_file import SettingsFile

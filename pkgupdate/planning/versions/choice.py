@@ -5,20 +5,16 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from itertools import dropwhile
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.kptfile.kptfile import CUSTOMIZED, GIT_FILES, Kptfile, LockSection, UpstreamSection
 from pkgupdate.planning.policy.upstream_age import enforced_minimum_age
 from pkgupdate.planning.tracking.selected_files import selected_files
+from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState, VersionChoice
 from pkgupdate.planning.versions.copy_notes import describe_copy
-from pkgupdate.planning.versions.copy_state import (
-    AS_LOCKED,
-    CopyState,
-    is_at_commit,
-    nearest_release,
-)
+from pkgupdate.planning.versions.copy_state import is_at_commit, nearest_release
 from pkgupdate.planning.versions.locks import has_only_branch, is_downgrade, ref_to_record
 from pkgupdate.planning.versions.prerelease_pages import first_marked_prerelease
 from pkgupdate.planning.versions.release_age import first_old_enough, has_release_date
@@ -42,12 +38,9 @@ from pkgupdate.upstream.refs import (
 )
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.versions import LATEST, higher_version, is_constraint, parse_version
-from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.upstream.repository import Upstream
-
-_UNKNOWN_AGE: Final = "the release age is unknown, because the source does not date its versions"
 
 
 class Followed(NamedTuple):
@@ -110,69 +103,6 @@ class VersionRequest(NamedTuple):
     is_unattended: bool = False
     may_step: bool = False
     is_fetched_next: bool = False
-
-
-class VersionChoice(NamedTuple):
-    """The version to update to, and why newer ones are not chosen.
-
-    target: the locked version if all newer ones wait. ref: its name in the Kptfile.
-    is_waiting: all newer versions wait. is_named: a person named one exact version.
-    waiting: why a newer version comes later. out_of_range: names one that never does.
-    has_unknown_age: the minimum age could not be checked.
-    patch: a patch of the present version, for the time in which a minor step is reviewed.
-    """
-
-    target: ResolvedRef
-    ref: str
-    is_waiting: bool = False
-    is_named: bool = False
-    waiting: str = ""
-    out_of_range: str = ""
-    has_unknown_age: bool = False
-    patch: ResolvedRef | None = None
-    after_step: str = ""
-    """The newest version, if it is proposed only after this minor step."""
-    steps: int = 1
-    """The number of pull requests up to `after_step`, including this one."""
-    copy: CopyState = AS_LOCKED
-
-    @property
-    def held_back(self) -> str:
-        """Why the target is not the newest version; empty if it is."""
-        return self.waiting or self.out_of_range
-
-    @property
-    def is_only_recorded(self) -> bool:
-        """Whether the files are a copy of the target already."""
-        return bool(self.copy.overwritten and self.copy.overwritten.ref == self.target.ref)
-
-    @property
-    def notes(self) -> list[NamedNote]:
-        """What the update records about the choice."""
-        notes = [NamedNote(Note.VERSION_WAITS, self.waiting)] if self.waiting else []
-        if self.has_unknown_age:
-            notes.append(NamedNote(Note.RELEASE_AGE_UNKNOWN, _UNKNOWN_AGE))
-        if self.target.passed_over:
-            text = (
-                f"{self.target.passed_over} is the highest version, but is older than "
-                f"{self.target.ref}; give the version explicitly to downgrade"
-            )
-            notes.append(NamedNote(Note.HIGHEST_VERSION_IS_OLDER, printable(text)))
-        return notes
-
-    def of_patch(self) -> VersionChoice | None:
-        """Return the choice for the pull request of `patch`."""
-        if self.patch is None:
-            return None
-        return VersionChoice(
-            self.patch, self.patch.ref, has_unknown_age=self.has_unknown_age, copy=self.copy
-        )
-
-    def require_named_version(self) -> None:
-        """Raise `release-too-young`, since doing nothing would look like success."""
-        if self.is_named and self.is_waiting:
-            hint = "to take it now, add --minimum-release-age 0"
-            raise UpstreamError("release-too-young", self.waiting, hint=hint)
 
 
 def choose_version(

@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PackageError
 from pkgupdate.merge.decisions import Decision, Rule
-from pkgupdate.planning.versions.copy_state import CopyState, is_at_commit
+from pkgupdate.planning.versions.answers import CopyState
+from pkgupdate.planning.versions.copy_state import is_at_commit
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import SHORT_ID_LENGTH, ResolvedRef
 from pkgupdate.upstream.versions import higher_version
@@ -20,7 +21,7 @@ from pkgupdate.verdict.versions import version_of
 if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import LockSection
     from pkgupdate.planning.record import PackageRecord
-    from pkgupdate.planning.versions.missing_files import MissingFiles
+    from pkgupdate.planning.versions.answers import MissingFiles
 
 
 class Mismatch(NamedTuple):

@@ -9,19 +9,20 @@ from __future__ import annotations
 from collections.abc import Sequence
 from contextlib import suppress
 from functools import cached_property
-from pathlib import Path
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
-from pkgupdate.kptfile.kptfile import Kptfile, LockSection
+from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.tracking.selected_files import locked_tree
 from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
 from pkgupdate.planning.tracking.views import local_view, upstream_view
 from pkgupdate.planning.update_options import SourceInput, UpdateRequest
-from pkgupdate.planning.versions.missing_files import MissingFiles, find_missing_files
+from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState
+from pkgupdate.planning.versions.missing_files import find_missing_files
 from pkgupdate.planning.versions.next_version import next_version
 from pkgupdate.planning.versions.signs import (
+    LocalCopy,
     ScannedCopy,
     Sign,
     deployed_texts,
@@ -45,31 +46,6 @@ _MAX_DOWNLOADED: Final = 3
 """The same for other sources, where each release is a download or a render."""
 _MAX_LAG: Final = 2
 """Some projects raise the image only this many releases after the one that it names."""
-
-
-class CopyState(NamedTuple):
-    """How a copy differs from its lock, other than by edits.
-
-    running: the release that the package's own program has, if it is later than the lock, or if
-        the lock is at a commit.
-    overwritten: the later release that the manifests are a copy of.
-    """
-
-    running: ResolvedRef | None = None
-    overwritten: ResolvedRef | None = None
-    missing: MissingFiles | None = None
-
-
-AS_LOCKED: Final = CopyState()
-
-
-class LocalCopy(NamedTuple):
-    """A package's folder. root: None without a work tree. source: as in `UpdateRequest`."""
-
-    kptfile: Kptfile
-    tree: Tree
-    root: Path | None = None
-    source: SourceInput | None = None
 
 
 def examine_copy(

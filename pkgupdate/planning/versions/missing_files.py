@@ -7,7 +7,7 @@ import posixpath
 from collections.abc import Iterator, Mapping, Set
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE, KPTFILE, is_kptfile
@@ -15,6 +15,7 @@ from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.tracking.views import local_view, tracked_files
+from pkgupdate.planning.versions.answers import MissingFiles
 from pkgupdate.planning.versions.signs import has_content
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
@@ -22,19 +23,7 @@ from pkgupdate.util.repository import find_repository
 
 if TYPE_CHECKING:
     from pkgupdate.adoption.features import Key
-    from pkgupdate.planning.versions.copy_state import LocalCopy
-
-
-class MissingFiles(NamedTuple):
-    """A copy that no update would reach. Paths start at the working directory.
-
-    moves: each file's old and new path; empty if nothing of the copy was found.
-    new_folder: where the whole copy is now, if the `bookkeeping` files can simply follow it.
-    """
-
-    moves: tuple[tuple[str, str], ...] = ()
-    new_folder: str = ""
-    bookkeeping: tuple[str, ...] = ()
+    from pkgupdate.planning.versions.signs import LocalCopy
 
 
 def find_missing_files(base: Tree, copy: LocalCopy) -> MissingFiles | None:

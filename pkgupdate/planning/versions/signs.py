@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
+from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode
@@ -14,6 +15,7 @@ from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
 from pkgupdate.planning.tracking.views import tracked_files
+from pkgupdate.planning.update_options import SourceInput
 from pkgupdate.references.image_ref import base_name
 from pkgupdate.settings.policy_file import is_policy_file
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
@@ -24,6 +26,15 @@ _CONTENT: Final = regex(r"(?m)^[ \t-]*[^#\s-]")
 _VALUE: Final = r"[\"']?\s*:\s*[\"']?([\w.-]+)"
 _TAGS: Final = (regex(r":(v?\d+\.\d[\w.-]*)"), regex(f"newTag{_VALUE}"), regex(f"/version{_VALUE}"))
 """A literal prefix is much faster than an alternation, and every run searches every manifest."""
+
+
+class LocalCopy(NamedTuple):
+    """A package's folder. root: None without a work tree. source: as in `UpdateRequest`."""
+
+    kptfile: Kptfile
+    tree: Tree
+    root: Path | None = None
+    source: SourceInput | None = None
 
 
 class Sign(NamedTuple):

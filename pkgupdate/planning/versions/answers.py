@@ -1,0 +1,103 @@
+"""The answers about a copy and its next version, which requests and reports carry along."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+from pkgupdate.errors import UpstreamError
+from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.refs import ResolvedRef
+from pkgupdate.verdict.notes import NamedNote, Note
+
+_UNKNOWN_AGE: Final = "the release age is unknown, because the source does not date its versions"
+
+
+class MissingFiles(NamedTuple):
+    """A copy that no update would reach. Paths start at the working directory.
+
+    moves: each file's old and new path; empty if nothing of the copy was found.
+    new_folder: where the whole copy is now, if the `bookkeeping` files can simply follow it.
+    """
+
+    moves: tuple[tuple[str, str], ...] = ()
+    new_folder: str = ""
+    bookkeeping: tuple[str, ...] = ()
+
+
+class CopyState(NamedTuple):
+    """How a copy differs from its lock, other than by edits.
+
+    running: the release that the package's own program has, if it is later than the lock, or if
+        the lock is at a commit.
+    overwritten: the later release that the manifests are a copy of.
+    """
+
+    running: ResolvedRef | None = None
+    overwritten: ResolvedRef | None = None
+    missing: MissingFiles | None = None
+
+
+AS_LOCKED: Final = CopyState()
+
+
+class VersionChoice(NamedTuple):
+    """The version to update to, and why newer ones are not chosen.
+
+    target: the locked version if all newer ones wait. ref: its name in the Kptfile.
+    is_waiting: all newer versions wait. is_named: a person named one exact version.
+    waiting: why a newer version comes later. out_of_range: names one that never does.
+    has_unknown_age: the minimum age could not be checked.
+    patch: a patch of the present version, for the time in which a minor step is reviewed.
+    """
+
+    target: ResolvedRef
+    ref: str
+    is_waiting: bool = False
+    is_named: bool = False
+    waiting: str = ""
+    out_of_range: str = ""
+    has_unknown_age: bool = False
+    patch: ResolvedRef | None = None
+    after_step: str = ""
+    """The newest version, if it is proposed only after this minor step."""
+    steps: int = 1
+    """The number of pull requests up to `after_step`, including this one."""
+    copy: CopyState = AS_LOCKED
+
+    @property
+    def held_back(self) -> str:
+        """Why the target is not the newest version; empty if it is."""
+        return self.waiting or self.out_of_range
+
+    @property
+    def is_only_recorded(self) -> bool:
+        """Whether the files are a copy of the target already."""
+        return bool(self.copy.overwritten and self.copy.overwritten.ref == self.target.ref)
+
+    @property
+    def notes(self) -> list[NamedNote]:
+        """What the update records about the choice."""
+        notes = [NamedNote(Note.VERSION_WAITS, self.waiting)] if self.waiting else []
+        if self.has_unknown_age:
+            notes.append(NamedNote(Note.RELEASE_AGE_UNKNOWN, _UNKNOWN_AGE))
+        if self.target.passed_over:
+            text = (
+                f"{self.target.passed_over} is the highest version, but is older than "
+                f"{self.target.ref}; give the version explicitly to downgrade"
+            )
+            notes.append(NamedNote(Note.HIGHEST_VERSION_IS_OLDER, printable(text)))
+        return notes
+
+    def of_patch(self) -> VersionChoice | None:
+        """Return the choice for the pull request of `patch`."""
+        if self.patch is None:
+            return None
+        return VersionChoice(
+            self.patch, self.patch.ref, has_unknown_age=self.has_unknown_age, copy=self.copy
+        )
+
+    def require_named_version(self) -> None:
+        """Raise `release-too-young`, since doing nothing would look like success."""
+        if self.is_named and self.is_waiting:
+            hint = "to take it now, add --minimum-release-age 0"
+            raise UpstreamError("release-too-young", self.waiting, hint=hint)
