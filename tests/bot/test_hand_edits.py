@@ -183,6 +183,40 @@ def test_a_file_that_a_hand_upgrade_left_out_is_merged(team):
     assert team.changed_files(request) == ["p/Kptfile", "p/new.yaml"]
 
 
+def test_an_edited_file_that_a_hand_upgrade_spared_is_merged(team):
+    def role(version, verbs):
+        labels = f"{{app.kubernetes.io/version: {version}}}"
+        return f"kind: Role\napiVersion: v1\nmetadata: {{name: r, labels: {labels}}}\nx: {verbs}\n"
+
+    team.runner.release({"ledger.yaml": ledger("v1.5.1"), "r.yaml": role("v1.5.1", "a")}, "v1.5.1")
+    team.runner.ok("update", "p@v1.5.1", "--commit")
+    team.runner.release({"ledger.yaml": ledger("v1.5.2"), "r.yaml": role("v1.5.2", "b")}, "v1.5.2")
+    team.runner.push({"ledger.yaml": ledger("v1.5.1", replicas=3), "r.yaml": role("v1.5.2", "b")})
+    team.runner.ok("update", "p@v1.5.2")
+    assert team.runner.read("ledger.yaml") == ledger("v1.5.2", replicas=3)
+
+
+def test_replacing_the_version_everywhere_is_no_upgrade_to_a_release_in_between(team):
+    def labelled(version, shown):
+        label = f"metadata:\n  labels: {{app.kubernetes.io/version: {shown}}}\n"
+        return ledger(version, image=shown).replace("metadata:\n", label)
+
+    for version in ("v1.5.1", "v1.5.2", "v1.6.0"):
+        team.runner.release({"ledger.yaml": labelled(version, version)}, version)
+    team.runner.ok("update", "p@v1.5.1", "--commit")
+    team.write(labelled("v1.5.1", "v1.6.0"))
+    team.runner.ok("update", "p@v1.6.0")
+    assert team.runner.read("ledger.yaml") == labelled("v1.6.0", "v1.6.0")
+
+
+def test_a_hand_upgrade_is_noticed_in_a_tracked_file_that_was_renamed(team):
+    runner = team.runner
+    runner.ok("get", f"{runner.address}/ledger.yaml@v1.5.0", "single")
+    team.release("v1.5.1", "v1.6.0")
+    runner.push({"../single/ledger.yaml": None, "../single/renamed.yaml": ledger("v1.6.0")})
+    assert "pkgupdate update single@v1.6.0" in runner.run("update", "single@v1.5.1").err
+
+
 @pytest.mark.parametrize(
     "files",
     [

@@ -7,7 +7,7 @@ A lock that is too new makes upstream's changes look like local reverts, and the
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 
 from pkgupdate.adoption.features import FeatureReader, Key
 from pkgupdate.adoption.scoring import Documents, Scorer
@@ -19,11 +19,12 @@ from pkgupdate.upstream.versions import Version
 
 
 def find_copied_release(
-    local: Tree, base: Tree, releases: Mapping[Version, Tree], *, has_label: bool
+    local: Tree, base: Tree, releases: Mapping[Version, Tree], *, labelled: Collection[Version]
 ) -> Version | None:
     """Return the release that the copy is closer to than to its base.
 
-    releases: lowest first. has_label: a version label was raised too, which no image bot does.
+    releases: lowest first. labelled: those that may have brought the copy's raised version label.
+    No image bot raises a label, so it speaks for a release that changes nothing but versions.
     """
     reader = FeatureReader(parses=True)
 
@@ -46,10 +47,11 @@ def find_copied_release(
         return None
     lines = compared[best]
     has_only_new_versions = not (lines.differs_beyond_versions or lines.stale)
-    is_closer = lines.extra_distance < 0 or (has_label and has_only_new_versions)
+    is_closer = lines.extra_distance < 0 or (best in labelled and has_only_new_versions)
     is_whole = not (
         _has_file_left_behind(local, base, releases[best])
         or _has_resource_left_behind(ours, locked, versions[best])
+        or _has_old_values_left_behind(ours, locked, versions[best])
     )
     return best if is_closer and is_whole else None
 
@@ -74,9 +76,23 @@ def _has_resource_left_behind(local: Documents, base: Documents, release: Docume
     return False
 
 
-def _lines_by_resource(files: Documents) -> dict[Key, Counter[str]]:
+def _has_old_values_left_behind(local: Documents, base: Documents, release: Documents) -> bool:
+    """Return whether some resource still has every line that the release replaces or removes.
+
+    A team overwrites all files except the Deployment that it edited, which keeps its old image.
+    """
+    ours, old, new = (_lines_by_resource(f, with_versions=True) for f in (local, base, release))
+    for key in ours.keys() & old.keys() & new.keys():
+        dropped, gained = old[key] - new[key], new[key] - old[key]
+        has_all_dropped = bool(dropped) and dropped <= ours[key] - new[key]
+        if has_all_dropped and not gained & (ours[key] - old[key]):
+            return True
+    return False
+
+
+def _lines_by_resource(files: Documents, *, with_versions: bool = False) -> dict[Key, Counter[str]]:
     lines: dict[Key, Counter[str]] = defaultdict(Counter)
     for documents in files.values():
         for document in documents:
-            lines[document.key].update(document.masked)
+            lines[document.key].update(document.lines if with_versions else document.masked)
     return dict(lines)

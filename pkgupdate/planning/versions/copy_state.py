@@ -29,6 +29,7 @@ from pkgupdate.planning.versions.signs import (
     manifest_texts,
     parse_signs,
     scan_copy,
+    scan_numbers,
 )
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef, is_commit_id, is_short_id, package_versions
@@ -60,7 +61,9 @@ def examine_copy(
     examination = _Examination(copy, lock, upstream, repositories)
     try:
         if not scanned.has_manifests:
-            return CopyState(missing=find_missing_files(examination.base, copy))
+            if missing := find_missing_files(examination.base, copy):
+                return CopyState(missing=missing)
+            scanned = examination.scan_renamed_files()
         return examination.state(_named_releases(upstream, lock, scanned))
     except UpstreamError as error:
         if error.code != "commit-gone":  # the update reports that, with the ways to repair it
@@ -131,6 +134,7 @@ class _Examination:
         self._copy, self._kptfile, self._lock = copy, copy.kptfile, lock
         self._upstream, self._repositories = upstream, repositories
         self._trees: dict[str, Tree | None] = {}
+        self._renamed: dict[str, str] = {}
 
     @cached_property
     def base(self) -> Tree:
@@ -144,12 +148,19 @@ class _Examination:
         tree = locked_tree(self._upstream, lock, self._kptfile)
         return upstream_view(tree, self._kptfile.tracking)
 
+    def scan_renamed_files(self) -> ScannedCopy:
+        """Include the files in which an update finds the resources of an absent tracked file."""
+        self._renamed = manifest_texts(local_view(self._copy.tree, self._kptfile, self.base))
+        return ScannedCopy(scan_numbers(self._texts()))
+
+    def _texts(self) -> dict[str, str]:
+        return deployed_texts(self._kptfile, self._copy.tree) | self._renamed
+
     def state(self, named: Sequence[Version]) -> CopyState:
         """Follow up the releases that the files name, which are given highest first."""
         if not named:
             return AS_LOCKED
-        texts = deployed_texts(self._kptfile, self._copy.tree)
-        signs = parse_signs(texts, {release.number for release in named})
+        signs = parse_signs(self._texts(), {release.number for release in named})
         for release in named:
             own = self._own_signs({s for s in signs if s.number == release.number}, release)
             if own:
@@ -186,7 +197,8 @@ class _Examination:
         trees = {release: tree for release in releases if (tree := self._tree(release))}
         local = local_view(self._copy.tree, self._kptfile, self.base)
         has_label = any(sign.carrier == VERSION_LABEL for sign in signs)
-        copied = find_copied_release(local, self.base, trees, has_label=has_label)
+        labelled = releases[releases.index(named) :] if has_label else []
+        copied = find_copied_release(local, self.base, trees, labelled=labelled)
         return self._resolved(copied) if copied else None
 
     def _releases_to_compare(self, named: Version, *, lags: bool) -> list[Version]:

@@ -58,10 +58,15 @@ def scan_copy(kptfile: Kptfile, tree: Tree) -> ScannedCopy:
     """Scan a package's folder, without a parse and without its upstream."""
     listed = tracked_files(kptfile)
     texts = deployed_texts(kptfile, tree)
-    tags = {tag for text in texts.values() for pattern in _TAGS for tag in pattern.findall(text)}
-    numbers = frozenset(number for tag in tags for number in _numbers_of(tag))
     own = (path for path in texts if not listed or path in listed)
-    return ScannedCopy(numbers, has_manifests=any(has_content(tree, path) for path in own))
+    has_manifests = any(has_content(tree, path) for path in own)
+    return ScannedCopy(scan_numbers(texts), has_manifests)
+
+
+def scan_numbers(texts: Mapping[str, str]) -> frozenset[str]:
+    """Return the version numbers in what looks like an image tag or a version label."""
+    tags = {tag for text in texts.values() for pattern in _TAGS for tag in pattern.findall(text)}
+    return frozenset(number for tag in tags for number in _numbers_of(tag))
 
 
 def has_content(tree: Tree, path: str) -> bool:
