@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 
-from pkgupdate.bot.hosts.host import Host, PullRequest
+from pkgupdate.bot.hosts.host import AutoMergeLeftOff, Description, Host, PullRequest
 from pkgupdate.bot.reconcile import Action, Reconciliation, Target, Verb, Wanted, reconcile
-from pkgupdate.bot.records import Status
+from pkgupdate.bot.records import Status, key_of, read_record, with_record, without_record
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
 
@@ -125,5 +126,24 @@ def _apply(host: Host, action: Action, result: Published, push: Push) -> None:
         case Verb.CLOSE:
             host.close(request)
         case Verb.MERGE:
-            if host.enable_auto_merge(request, action.commit, action.value):
+            if _enable_auto_merge(host, request, action):
                 result.merged.add(action.branch)
+
+
+def _enable_auto_merge(host: Host, request: PullRequest, action: Action) -> bool:
+    try:
+        return host.enable_auto_merge(request, action.commit, action.value)
+    except AutoMergeLeftOff:
+        with suppress(PkgUpdateError):  # the next run then sees a hold, which is the safe side
+            _record_own_stop(host, request.id)
+        raise
+
+
+def _record_own_stop(host: Host, request_id: str) -> None:
+    """Keep the next run from taking our cancellation for a person's."""
+    for listed in host.open_requests():  # this run has changed the description
+        if listed.id == request_id:
+            request = host.read_auto_merge(listed)
+            record = read_record(request)._replace(own_stop=key_of(request.cancellation))
+            body = with_record(without_record(request.body), record)
+            host.edit(request, Description(request.base, request.title, body))

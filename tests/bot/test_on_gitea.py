@@ -2,14 +2,17 @@
 
 import pytest
 
+from pkgupdate.bot.hosts import rest
 from tests.support.example import git
 from tests.support.gitea_server import running_gitea
 
 pytestmark = pytest.mark.slow
 AUTO = "--auto-merge=true"
+SQUASH = "--auto-merge=squash"
 
 
-def test_clean_releases_merge_and_the_others_wait(runner, tmp_path, monkeypatch):
+@pytest.fixture
+def gitea(runner, tmp_path, monkeypatch):
     with running_gitea(tmp_path / "gitea") as gitea:
         git(runner.local, "remote", "set-url", "origin", gitea.address("config"))
         git(runner.local, "push", "-q", "origin", "main")
@@ -19,33 +22,68 @@ def test_clean_releases_merge_and_the_others_wait(runner, tmp_path, monkeypatch)
         monkeypatch.setenv("GITHUB_SERVER_URL", f"http://127.0.0.1:{gitea.port}")
         monkeypatch.setenv("GITHUB_REPOSITORY", "bob/config")
         monkeypatch.setenv("GH_TOKEN", gitea.new_token())
+        yield gitea
 
-        def labels(number):
-            return [label["name"] for label in gitea.ask(f"config/pulls/{number}")["labels"]]
 
-        runner.publish("v1.1.0")
-        for _ in range(2):
-            assert "1 merging" in runner.job(AUTO)
-        assert labels(1) == ["pkgupdate:clean"]
-        assert not gitea.ask("config/pulls/1")["merged"]
-        gitea.pass_check("config", 1)
-        assert gitea.is_merged_within(60, "config", 1)
-        git(runner.local, "switch", "-q", "main")
-        git(runner.local, "pull", "-q", "origin", "main")
-        assert "All packages are up to date." in runner.job(AUTO)
+def test_clean_releases_merge_and_the_others_wait(runner, gitea):
+    def labels(number):
+        return [label["name"] for label in gitea.ask(f"config/pulls/{number}")["labels"]]
 
-        # A major version replaces a clean update whose check is still running.
-        runner.publish("v1.2.0")
+    runner.publish("v1.1.0")
+    for _ in range(2):
         assert "1 merging" in runner.job(AUTO)
-        runner.publish("v2.0.0")
-        assert "1 in review" in runner.job(AUTO)
-        assert labels(2) == ["pkgupdate:review"]
-        gitea.pass_check("config", 2)
-        assert not gitea.is_merged_within(8, "config", 2)
+    assert labels(1) == ["pkgupdate:clean"]
+    assert not gitea.ask("config/pulls/1")["merged"]
+    gitea.pass_check("config", 1)
+    assert gitea.is_merged_within(60, "config", 1)
+    git(runner.local, "switch", "-q", "main")
+    git(runner.local, "pull", "-q", "origin", "main")
+    assert "All packages are up to date." in runner.job(AUTO)
 
-        gitea.decline("config", 2)
-        assert "1 declined" in runner.job(AUTO)
-        runner.publish("v2.0.1")
-        assert "1 in review" in runner.job(AUTO)
-        (proposed,) = gitea.ask("config/pulls?state=open")
-        assert proposed["title"] == "Update p from v1.1.0 to v2.0.1"
+    # A major version replaces a clean update whose check is still running.
+    runner.publish("v1.2.0")
+    assert "1 merging" in runner.job(AUTO)
+    runner.publish("v2.0.0")
+    assert "1 in review" in runner.job(AUTO)
+    assert labels(2) == ["pkgupdate:review"]
+    gitea.pass_check("config", 2)
+    assert not gitea.is_merged_within(8, "config", 2)
+
+    gitea.decline("config", 2)
+    assert "1 declined" in runner.job(AUTO)
+    runner.publish("v2.0.1")
+    assert "1 in review" in runner.job(AUTO)
+    (proposed,) = gitea.ask("config/pulls?state=open")
+    assert proposed["title"] == "Update p from v1.1.0 to v2.0.1"
+
+
+def test_a_squashed_commit_names_the_version_that_it_brings(runner, gitea):
+    for version in ("v1.0.1", "v1.0.2"):
+        runner.publish(version)
+        assert "1 merging" in runner.job(SQUASH)
+    assert "1 merging" in runner.job(SQUASH)
+    gitea.pass_check("config", 1)
+    assert gitea.is_merged_within(60, "config", 1)
+    message = gitea.ask("config/branches/main")["commit"]["message"]
+    assert message.startswith("Update p from v1.0.0 to v1.0.2")
+
+
+def test_a_failure_to_renew_the_schedule_is_no_hold(runner, gitea, monkeypatch):
+    send, methods = rest.Api._send, []
+
+    def fail_after_cancelling(api, method, *arguments):
+        methods.append(method)
+        if methods[-2:] == ["DELETE", "POST"]:
+            raise OSError("connection reset")
+        return send(api, method, *arguments)
+
+    runner.publish("v1.0.1")
+    runner.job(SQUASH)
+    runner.publish("v1.0.2")
+    with monkeypatch.context() as patch:
+        patch.setattr(rest.Api, "_send", fail_after_cancelling)
+        assert "could not enable auto-merge" in runner.job(SQUASH, code=1)
+    assert "1 merging" in runner.job(SQUASH)
+
+    gitea.ask("config/pulls/1/merge", "DELETE")
+    assert "its auto-merge was cancelled" in runner.job(SQUASH)

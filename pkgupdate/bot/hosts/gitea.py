@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
+from functools import partial
 from http import HTTPStatus
 from itertools import islice
 from typing import Any, Final, Literal
@@ -15,6 +16,7 @@ from pkgupdate.bot.hosts.host import (
     DASHBOARD_LABEL,
     LABEL_COLORS,
     TOKEN_SECRET,
+    AutoMergeLeftOff,
     Checks,
     Description,
     Issue,
@@ -112,7 +114,8 @@ class Gitea:
         """Schedule the merge. Gitea carries it out in the background."""
         action, path = "enable auto-merge", f"/pulls/{request.id}"
         self._require_head(path, commit)
-        self._api.call(
+        schedule = partial(
+            self._api.call,
             action,
             "POST",
             f"{path}/merge",
@@ -120,7 +123,21 @@ class Gitea:
             retry=[HTTPStatus.METHOD_NOT_ALLOWED],  # it is still checking for conflicts
             accept=[HTTPStatus.CONFLICT] if request.may_auto_merge else [],  # already scheduled
         )
+        # A schedule keeps the commit message that it was made with, which names an older version.
+        if schedule() is rest.REFUSED and self._cancel_schedule(action, path):
+            try:
+                schedule()
+            except PkgUpdateError as error:
+                raise AutoMergeLeftOff(
+                    error.code, error.what, why=error.why, hint=error.hint
+                ) from error
         return bool(self._api.call(action, "GET", path)["merged"])
+
+    def _cancel_schedule(self, action: str, path: str) -> bool:
+        """Return False if it has just ended, or is a person's that only an admin may cancel."""
+        refusals = [HTTPStatus.NOT_FOUND, HTTPStatus.FORBIDDEN]
+        answer = self._api.call(action, "DELETE", f"{path}/merge", accept=refusals)
+        return answer is not rest.REFUSED
 
     def _require_head(self, path: str, commit: str) -> None:
         """Gitea ignores `head_commit_id` when it schedules a merge."""

@@ -90,6 +90,10 @@ class Checks(NamedTuple):
         return cls(failed, running, passed, required)
 
 
+class AutoMergeLeftOff(PkgUpdateError):
+    """We cancelled auto-merge in order to enable it again, and that failed."""
+
+
 class Host(Protocol):
     """One repository on a host. Every method raises PkgUpdateError `hand-in-failed`."""
 
@@ -118,7 +122,10 @@ class Host(Protocol):
         """Add one of `LABELS`, and remove the other."""
 
     def enable_auto_merge(self, request: PullRequest, commit: str, method: str) -> bool:
-        """Have the host merge a commit once its checks pass. Return whether it is merged now."""
+        """Have the host merge a commit once its checks pass. Return whether it is merged now.
+
+        The error may be an `AutoMergeLeftOff`.
+        """
 
     def disable_auto_merge(self, request: PullRequest) -> None:
         """Withdraw auto-merge, if it is on."""

@@ -24,6 +24,8 @@ _MAX_WAIT: Final = 300
 """A longer `Retry-After` fails the call; the next run tries again."""
 _MAX_PAGES: Final = 200
 _MAX_MESSAGE: Final = 300
+REFUSED: Final = object()
+"""The answer to a refusal that the caller has accepted. A success may have no content, too."""
 
 
 class Api(NamedTuple):
@@ -45,7 +47,7 @@ class Api(NamedTuple):
     ) -> Any:
         """Return the answer. Raises PkgUpdateError `hand-in-failed`.
 
-        retry: statuses that mean "not yet". accept: statuses that mean "already so", and give None.
+        retry: statuses that mean "not yet". accept: statuses that give `REFUSED`.
         """
         delays = iter(RETRY_DELAYS)
         while True:
@@ -55,7 +57,7 @@ class Api(NamedTuple):
                 with error:
                     message = error.read().decode("utf-8", "replace")
                 if error.code in accept:
-                    return None
+                    return REFUSED
                 asked = _seconds_to_wait(error.headers.get("Retry-After", ""))
                 is_limited = error.code == HTTPStatus.TOO_MANY_REQUESTS or asked is not None
                 delay = next(delays, None) if error.code in retry or is_limited else None

@@ -182,16 +182,10 @@ def test_gitea_reads_all_pages_and_ignores_forks():
     assert [(request.id, request.state) for request in found] == [("2", "merged")]
 
 
-def test_gitea_replaces_the_label_and_accepts_a_merge_that_is_already_scheduled():
+def test_gitea_replaces_the_label():
     labels = (200, [{"name": "pkgupdate:clean", "id": 7}]), (200, []), (201, {"id": 8})
-    head = (200, gitea_request(3))
-    with api(*labels, (200, None), (200, []), head, (409, {}), (200, {"merged": False})) as (
-        url,
-        seen,
-    ):
-        host = Gitea(url, "o/r", "t")
-        host.set_label(OPEN, "pkgupdate:review")
-        assert not host.enable_auto_merge(OPEN._replace(may_auto_merge=True), "abc", "merge")
+    with api(*labels, (200, None), (200, [])) as (url, seen):
+        Gitea(url, "o/r", "t").set_label(OPEN, "pkgupdate:review")
     assert seen[3:5] == [
         ("DELETE /repos/o/r/issues/3/labels/7", None),
         ("POST /repos/o/r/issues/3/labels", {"labels": [8]}),
@@ -265,3 +259,12 @@ def test_gitlab_rebases_an_unchecked_request_if_history_must_be_linear(project, 
     with api((200, listed), (200, {"diverged_commits_count": 1}), (200, project)) as (url, _):
         (request,) = GitLab(url, "5", "t").find("up")
     assert request.must_be_rebased is must_be_rebased
+
+
+@pytest.mark.parametrize("refusal", [403, 404])
+def test_gitea_does_not_renew_a_schedule_that_it_could_not_cancel(refusal):
+    head = (200, gitea_request(3))
+    with api(head, (409, {}), (refusal, {}), head) as (url, seen):
+        request = OPEN._replace(may_auto_merge=True)
+        assert not Gitea(url, "o/r", "t").enable_auto_merge(request, "abc", "squash")
+    assert [call.split()[0] for call, _ in seen] == ["GET", "POST", "DELETE", "GET"]
