@@ -15,11 +15,11 @@ from datetime import datetime
 from http.client import HTTPException
 from typing import Any, Final, NamedTuple
 from urllib.error import HTTPError
-from urllib.parse import quote, urljoin, urlsplit
+from urllib.parse import quote, urljoin
 from urllib.request import Request
 
 from pkgupdate.sources.host_tokens import token_for
-from pkgupdate.sources.url import opener_without_redirects
+from pkgupdate.sources.url import API_REDIRECTS, is_same_origin, opener_without_redirects
 from pkgupdate.upstream.hosts import HOSTS, PUBLIC_SERVERS, HostKind, host_named
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.upstream.web_pages import HostedRepository, hosted_repository
@@ -29,7 +29,6 @@ MAX_REQUESTS: Final = 1000
 MAX_BYTES: Final = 2 << 20
 MAX_SECONDS: Final = 10.0
 _MAX_REDIRECTS: Final = 3
-_REDIRECTS: Final = (301, 302, 307, 308)
 
 
 class ReleasePage(NamedTuple):
@@ -217,10 +216,10 @@ def _download(first: str, token: str, seconds: float) -> bytes:
                 content: bytes = response.read(MAX_BYTES + 1)
         except HTTPError as error:
             error.close()
-            if error.code not in _REDIRECTS:
+            if error.code not in API_REDIRECTS:
                 raise
             url = urljoin(url, error.headers.get("Location", ""))
-            if urlsplit(url)[:2] != urlsplit(first)[:2]:
+            if not is_same_origin(url, first):
                 raise PagesUnavailable("the host redirects to a different one") from None
         else:
             if len(content) > MAX_BYTES:

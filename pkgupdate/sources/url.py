@@ -35,6 +35,8 @@ from pkgupdate.sources.source import (
 from pkgupdate.util.limits import LIMITS, check_size_limit
 
 MAX_REDIRECTS: Final = 10
+API_REDIRECTS: Final = (301, 302, 307, 308)
+"""The statuses with which a Git host's API points to a renamed repository."""
 GITHUB_API = "https://api.github.com"
 _TAG_PREFIX = re.compile(r"/(?:download|archive(?:/refs/tags)?)/(.*?)\{version\}")
 _ASSET = re.compile(r"https://github\.com/([^/]+/[^/]+)/releases/download/(.+)/([^/?]+)")
@@ -176,6 +178,11 @@ def opener_without_redirects() -> OpenerDirector:
     # Python 3.13 added this flag. It refuses private CAs that curl, helm and Git accept.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return build_opener(_NoRedirects, HTTPSHandler(context=context))
+
+
+def is_same_origin(one: str, other: str) -> bool:
+    """Return whether a token for one URL may go to the other: scheme, host and port are equal."""
+    return urlsplit(one)[:2] == urlsplit(other)[:2]
 
 
 def _read_netrc() -> netrc:

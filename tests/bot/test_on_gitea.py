@@ -87,3 +87,11 @@ def test_a_failure_to_renew_the_schedule_is_no_hold(runner, gitea, monkeypatch):
 
     gitea.ask("config/pulls/1/merge", "DELETE")
     assert "its auto-merge was cancelled" in runner.job(SQUASH)
+
+
+def test_a_renamed_private_repository_still_gets_its_updates(runner, gitea):
+    gitea.ask("config", "PATCH", name="renamed", private=True)
+    git(runner.local, "remote", "set-url", "origin", gitea.address("renamed"))
+    runner.publish("v1.0.1")
+    assert "1 merging" in runner.job(SQUASH)
+    assert len(gitea.ask("renamed/pulls")) == 1

@@ -19,6 +19,9 @@ DASHBOARD_LABEL: Final = "pkgupdate:dashboard"
 """Anyone can open an issue with our hidden line, but only members can label one."""
 TOKEN_SECRET: Final = "UPDATE_TOKEN"
 """The Actions secret from which the workflows of `setup` take their token."""
+_USUAL_HINT: Final = (
+    "check the token's permissions and the repository's merge settings, then run again"
+)
 _PASSED_STATES: Final = ("success", "neutral", "skipped")
 _FAILED_STATES: Final = (
     *("failure", "failed", "error", "warning", "timed_out", "startup_failure"),
@@ -168,11 +171,6 @@ def expected_answer(action: str) -> Iterator[None]:
         raise host_error(action, "the host's answer does not have the expected form") from error
 
 
-def host_error(action: str, why: str) -> PkgUpdateError:
+def host_error(action: str, why: str, hint: str = _USUAL_HINT) -> PkgUpdateError:
     """Return the error for a failed call. It names no branch, so that equal failures group."""
-    return PkgUpdateError(
-        "hand-in-failed",
-        f"could not {action}",
-        why=why,
-        hint="check the token's permissions and the repository's merge settings, then run again",
-    )
+    return PkgUpdateError("hand-in-failed", f"could not {action}", why=why, hint=hint)

@@ -12,10 +12,17 @@ from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 from http.client import HTTPException
 from itertools import count
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
+from urllib.parse import urljoin, urlsplit
 
 from pkgupdate.bot.hosts.host import host_error
 from pkgupdate.secrets.printable import environment_secrets, sanitize_lines
+from pkgupdate.sources.url import (
+    API_REDIRECTS,
+    MAX_REDIRECTS,
+    is_same_origin,
+    opener_without_redirects,
+)
 
 _TIMEOUT: Final = 60
 RETRY_DELAYS: Final = (0.5, 1, 2, 4, 8, 15)
@@ -24,16 +31,21 @@ _MAX_WAIT: Final = 300
 """A longer `Retry-After` fails the call; the next run tries again."""
 _MAX_PAGES: Final = 200
 _MAX_MESSAGE: Final = 300
+_MOVED_HINT: Final = "if the repository or its server has moved, use the new address"
 REFUSED: Final = object()
 """The answer to a refusal that the caller has accepted. A success may have no content, too."""
 
 
-class Api(NamedTuple):
-    """The address of one repository's API, and the header that carries the token."""
+class _BadRedirect(Exception):
+    """The message says why it is not followed."""
 
-    url: str
-    header: str
-    token: str
+
+class Api:
+    """url: the address of one repository's API. header: carries the token."""
+
+    def __init__(self, url: str, header: str, token: str) -> None:
+        self._url, self._header, self._token = url, header, token
+        self._opener = opener_without_redirects()
 
     def call(
         self,
@@ -65,6 +77,8 @@ class Api(NamedTuple):
                     shown = sanitize_lines(message, environment_secrets()).strip()[:_MAX_MESSAGE]
                     raise host_error(action, f"HTTP {error.code}: {shown}") from error
                 time.sleep(max(delay, asked or 0))
+            except _BadRedirect as error:
+                raise host_error(action, sanitize_lines(str(error)), _MOVED_HINT) from error
             except (OSError, HTTPException) as error:
                 raise host_error(action, sanitize_lines(str(error))) from error
             except ValueError as error:  # its text may quote the token
@@ -84,12 +98,39 @@ class Api(NamedTuple):
                 return
 
     def _send(self, method: str, path: str, data: Mapping[str, Any] | None) -> Any:
+        """Repeat the whole request at a renamed repository; urllib would turn it into a GET."""
         content = None if data is None else json.dumps(data).encode()
-        headers = {"Content-Type": "application/json"}
-        request = urllib.request.Request(self.url + path, content, headers, method=method)
-        request.add_unredirected_header(self.header, self.token.strip())
-        with urllib.request.urlopen(request, timeout=_TIMEOUT) as answer:
-            return json.loads(answer.read() or "null")
+        headers = {"Content-Type": "application/json", self._header: self._token.strip()}
+        url = self._url + path
+        for _ in range(MAX_REDIRECTS + 1):
+            request = urllib.request.Request(url, content, headers, method=method)
+            try:
+                with self._opener.open(request, timeout=_TIMEOUT) as answer:
+                    result = json.loads(answer.read() or "null")
+            except urllib.error.HTTPError as error:
+                if error.code not in API_REDIRECTS:
+                    raise
+                error.close()
+                url = _redirect_target(url, error.headers.get("Location", ""))
+            else:
+                self._remember_address(url, path)
+                return result
+        raise _BadRedirect("the host redirects too often")
+
+    def _remember_address(self, answered: str, path: str) -> None:
+        """GitLab redirects only a GET, and refuses to write at a project's old address."""
+        address, below = answered.partition("?")[0], path.partition("?")[0]
+        if address.endswith(below):
+            self._url = address.removesuffix(below)
+
+
+def _redirect_target(url: str, location: str) -> str:
+    target = urljoin(url, location)
+    if not is_same_origin(url, target):
+        scheme, server = urlsplit(target)[:2]
+        origin = f"{scheme}://{server.rpartition('@')[2]}"
+        raise _BadRedirect(f"the host redirects to {origin}, where the token is not sent")
+    return target
 
 
 def _seconds_to_wait(retry_after: str) -> float | None:

@@ -72,7 +72,10 @@ def test_github_merges_only_the_commit_that_was_judged():
 
 @contextmanager
 def api(*answers):
-    """Serve (status, data[, Retry-After]) in order. Yields the address and the requests so far."""
+    """Serve (status, data[, Retry-After]) in order. Yields the address and the requests so far.
+
+    The data of a redirect is its location. Without the token, the answer is 401.
+    """
     left, seen = list(answers), []
 
     class Handler(http.server.BaseHTTPRequestHandler):
@@ -80,7 +83,10 @@ def api(*answers):
             content = self.rfile.read(int(self.headers.get("Content-Length", 0)))
             seen.append((f"{self.command} {self.path}", json.loads(content or "null")))
             status, data, *retry_after = left.pop(0)
-            self.send_response(status)
+            has_token = self.headers["Authorization"] or self.headers["PRIVATE-TOKEN"]
+            self.send_response(status if has_token else 401)
+            if 300 <= status < 400:
+                self.send_header("Location", data)
             for seconds in retry_after:
                 self.send_header("Retry-After", seconds)
             self.end_headers()
@@ -268,3 +274,33 @@ def test_gitea_does_not_renew_a_schedule_that_it_could_not_cancel(refusal):
         request = OPEN._replace(may_auto_merge=True)
         assert not Gitea(url, "o/r", "t").enable_auto_merge(request, "abc", "squash")
     assert [call.split()[0] for call, _ in seen] == ["GET", "POST", "DELETE", "GET"]
+
+
+@pytest.mark.parametrize("status", [301, 302, 307, 308])
+def test_a_write_is_repeated_at_a_renamed_repository(status):
+    with api((status, "/repos/o/new/pulls/3"), (200, {})) as (url, seen):
+        Gitea(url, "o/r", "t").close(OPEN)
+    assert seen[1] == ("PATCH /repos/o/new/pulls/3", {"state": "closed"})
+
+
+def test_gitlab_is_written_to_at_the_address_that_a_read_was_redirected_to():
+    with api((301, "/projects/5/merge_requests?page=1"), (200, []), (200, {})) as (url, seen):
+        host = GitLab(url, "group/old", "t")
+        assert host.open_requests() == []
+        host.close(OPEN)
+    assert seen[2][0] == "PUT /projects/5/merge_requests/3"
+
+
+def test_a_redirect_to_a_different_origin_is_not_followed():
+    with (
+        api((200, [])) as (elsewhere, seen),
+        api((307, f"{elsewhere}/repos/o/r/pulls")) as (url, _),
+        pytest.raises(PkgUpdateError, match=f"redirects to {elsewhere}, where") as raised,
+    ):
+        Gitea(url, "o/r", "t").open_requests()
+    assert not seen and "new address" in raised.value.hint
+
+
+def test_endless_redirects_are_an_error():
+    with api(*[(307, "/again")] * 20) as (url, _), pytest.raises(PkgUpdateError, match="too often"):
+        Gitea(url, "o/r", "t").open_requests()
