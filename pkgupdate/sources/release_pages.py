@@ -178,11 +178,8 @@ def _site_of(repo: str) -> _Site | None:
 
 
 def _releases_url(site: _Site, host: HostKind) -> str:
-    api = host.api
-    has_own_address = api.public_url and site.server == host.public_server
-    root = api.public_url if has_own_address else f"https://{site.server}{api.path}"
-    below = api.releases.format(path=quote(site.path), id=quote(site.path, safe=""))
-    return f"{root}/{below}"
+    below = host.api.releases.format(path=quote(site.path), id=quote(site.path, safe=""))
+    return f"{host.api_url(site.server)}/{below}"
 
 
 def _is_rate_limit(error: HTTPError) -> bool:

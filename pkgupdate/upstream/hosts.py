@@ -36,7 +36,7 @@ class Api(NamedTuple):
 
     token_variables: a fleet and `setup` take the token from these.
     releases, by_tag: where a release is. text, dates: its fields; the latest date counts.
-    public_url: the API of the public server, if it is not at `path`.
+    subdomain: on the vendor's own servers, the API is at this subdomain and not at `path`.
     interval: the default for the seconds between a fleet's commands.
     """
 
@@ -46,7 +46,7 @@ class Api(NamedTuple):
     by_tag: str = "tags/{tag}"
     text: str = "body"
     dates: tuple[str, ...] = ("published_at",)
-    public_url: str = ""
+    subdomain: str = ""
     interval: int = 0
 
 
@@ -86,6 +86,16 @@ class HostKind(NamedTuple):
     ci: Ci
     domains: tuple[str, ...] = ()
 
+    def is_run_by_vendor(self, server: str) -> bool:
+        """Return whether a server is the public one, or below one of `domains`."""
+        return server == self.public_server or server.endswith(self.domains)
+
+    def api_url(self, server: str) -> str:
+        """Return the root of a server's API. server: `HOST[:PORT]`, in lower case."""
+        if self.api.subdomain and self.is_run_by_vendor(server):
+            return f"https://{self.api.subdomain}.{server}"
+        return f"https://{server}{self.api.path}"
+
 
 GITLAB_FILE: Final = ".gitlab-ci.yml"
 SCHEDULE_VARIABLE: Final = "PACKAGE_UPDATES"
@@ -101,7 +111,7 @@ GITHUB: Final = HostKind(
     api=Api(
         "/api/v3",
         ("GH_TOKEN", "GITHUB_TOKEN", "GH_ENTERPRISE_TOKEN"),
-        public_url="https://api.github.com",
+        subdomain="api",
         interval=1,  # GitHub asks for a second between writes
     ),
     # Gitea also sets GitHub's variables, so none of them identifies a job on GitHub.
@@ -200,7 +210,7 @@ PUBLIC_SERVERS: Final = frozenset({*(host.public_server for host in HOSTS.values
 def host_named(hostname: str) -> HostKind | None:
     """Identify a server by its name, given in lower case and without a port."""
     for host in HOSTS.values():
-        if hostname == host.public_server or hostname.endswith(host.domains):
+        if host.is_run_by_vendor(hostname):
             return host
     first_label = hostname.partition(".")[0]
     return next((host for host in HOSTS.values() if first_label in host.first_labels), None)

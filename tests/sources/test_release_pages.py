@@ -192,3 +192,16 @@ def test_only_an_ssh_server_may_lack_a_web_server(hosts, monkeypatch):
         assert ReleasePages().read("git@git.example.com:o/r.git", "a") is None
         with pytest.raises(PagesUnavailable, match="cannot be reached"):
             ReleasePages().read("https://git.example.com/o/r", "a")
+
+
+@pytest.mark.parametrize(
+    ("server", "api"),
+    [("acme.ghe.com", "api.acme.ghe.com"), ("github.example.com", "github.example.com/api/v3")],
+)
+def test_github_enterprise_is_asked_at_its_api_with_the_jobs_token(hosts, monkeypatch, server, api):
+    monkeypatch.setenv("GITHUB_SERVER_URL", f"https://{server}")
+    monkeypatch.setenv("GH_TOKEN", "pearl")
+    hosts.otherwise = PAGE
+    page = ReleasePages().read(f"https://{server}/o/r", "v1")
+    assert page.url == f"https://{server}/o/r/releases/tag/v1"
+    assert hosts.requests == [(f"https://{api}/repos/o/r/releases/tags/v1", "Bearer pearl")]

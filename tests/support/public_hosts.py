@@ -8,6 +8,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from threading import Thread
 
 NAMES = ("github.com", "api.github.com", "gitlab.com", "codeberg.org", "git.example.com")
+NAMES += ("api.acme.ghe.com", "github.example.com")
 _JOB_VARIABLES = (
     "GH_TOKEN GITHUB_TOKEN GH_HOST GH_ENTERPRISE_TOKEN GITHUB_SERVER_URL GITEA_ACTIONS "
     "FORGEJO_ACTIONS CI_API_V4_URL PUSH_TOKEN GH_COM_TOKEN"
