@@ -14,7 +14,7 @@ from pkgupdate.bot.hosts.rate_limit import RateLimit
 from pkgupdate.errors import PkgUpdateError, UpstreamError, UsageError
 from pkgupdate.git.process import Git
 from pkgupdate.onboarding.jobs import CheckName
-from pkgupdate.upstream.hosts import HOSTS, Prerequisite, host_named
+from pkgupdate.upstream.hosts import ASSUMED_MET, HOSTS, Prerequisite, host_named
 from pkgupdate.upstream.remote import parse_remote
 
 _USUAL_BRANCHES: Final = ("main", "master")
@@ -82,8 +82,7 @@ def remaining_steps(host: str, origin: str, *, is_offline: bool, check: CheckNam
             remark = "The host's settings were checked; what is in place already is not listed."
         except PkgUpdateError as error:
             remark = f"These steps could not be checked: {error.why or error.what}"
-    # Issues are on by default, so that step is shown only if they are known to be off.
-    is_done = {Prerequisite.ISSUES: True, **is_done}
+    is_done = {**dict.fromkeys(ASSUMED_MET, True), **is_done}
     name = ci.check_name.format(**check._asdict())
     steps = [text.format(check=name) for step, text in ci.steps.items() if not is_done.get(step)]
     merges_unchecked = is_done.get(Prerequisite.REQUIRED_CHECK) is False

@@ -15,6 +15,16 @@ class Prerequisite(Enum):
     AUTO_MERGE = auto()
     REQUIRED_CHECK = auto()
     ISSUES = auto()
+    PROTECTED_TOKEN = auto()
+    MARKED_SCHEDULE = auto()
+
+
+ASSUMED_MET: Final = (
+    Prerequisite.ISSUES,
+    Prerequisite.PROTECTED_TOKEN,
+    Prerequisite.MARKED_SCHEDULE,
+)
+"""These are the default, or part of a different step. Only the host can show that they are not."""
 
 
 class Pages(NamedTuple):
@@ -154,10 +164,15 @@ GITLAB: Final = HostKind(
         steps={
             Prerequisite.TOKEN: "Store a project token with the scopes api and write_repository, "
             "and a role that may merge, as the masked and protected CI/CD variable PUSH_TOKEN.",
+            Prerequisite.PROTECTED_TOKEN: "The variable PUSH_TOKEN is not protected, so a job on "
+            "any branch can read it. Under Settings > CI/CD > Variables, protect it.",
             Prerequisite.REQUIRED_CHECK: 'Under Settings > Merge requests, enable "Pipelines must '
             'succeed".',
             Prerequisite.SCHEDULE: "Under Build > Pipeline schedules, add a daily schedule for "
             f"the default branch, with the variable {SCHEDULE_VARIABLE}=true.",
+            Prerequisite.MARKED_SCHEDULE: f"No active schedule sets {SCHEDULE_VARIABLE}=true, "
+            "without which the update job does not run, unless it is still that of pkgupdate "
+            "0.6.0. Under Build > Pipeline schedules, add the variable to a daily schedule.",
             Prerequisite.ISSUES: "Under Settings > General, enable issues, for the dashboard.",
         },
         first_run="To try it, run the schedule by hand.",

@@ -21,7 +21,7 @@ from pkgupdate.bot.hosts.host import (
 )
 from pkgupdate.bot.hosts.rest import Api
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.upstream.hosts import Prerequisite
+from pkgupdate.upstream.hosts import SCHEDULE_VARIABLE, Prerequisite
 
 _STATES: Final[dict[str, Literal["closed", "merged"]]] = {"closed": "closed", "merged": "merged"}
 _NOT_READY: Final = (405, 406, 409, 422)
@@ -155,10 +155,28 @@ class GitLab:
             Prerequisite.ISSUES: project["issues_access_level"] != "disabled",
         }
         with suppress(PkgUpdateError):
-            is_met[Prerequisite.SCHEDULE] = bool(read("/pipeline_schedules?scope=active"))
+            is_met |= self._read_schedules()
         with suppress(PkgUpdateError):
-            is_met[Prerequisite.TOKEN] = bool(read("/variables/PUSH_TOKEN"))
+            is_met[Prerequisite.PROTECTED_TOKEN] = bool(read("/variables/PUSH_TOKEN")["protected"])
+            is_met[Prerequisite.TOKEN] = True
         return is_met
+
+    def _read_schedules(self) -> dict[Prerequisite, bool]:
+        """Only a schedule's own page has its variables, and only for its owner or a maintainer."""
+        action, path = "read the settings", "/pipeline_schedules"
+        active = list(self._api.pages(action, f"{path}?scope=active&per_page={_PAGE}", _PAGE - 1))
+        if not active:
+            return {Prerequisite.SCHEDULE: False}
+        are_all_readable = True
+        for listed in active:
+            schedule = self._api.call(action, "GET", f"{path}/{listed['id']}")
+            are_all_readable &= "variables" in schedule
+            values = {entry["key"]: entry["value"] for entry in schedule.get("variables", ())}
+            if values.get(SCHEDULE_VARIABLE) == "true":
+                return {Prerequisite.SCHEDULE: True, Prerequisite.MARKED_SCHEDULE: True}
+        if not are_all_readable:
+            return {}
+        return {Prerequisite.SCHEDULE: True, Prerequisite.MARKED_SCHEDULE: False}
 
     @expected_answer("read the dashboard")
     def dashboard_issues(self) -> list[Issue]:

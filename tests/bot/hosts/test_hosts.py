@@ -13,6 +13,8 @@ from pkgupdate.bot.hosts.github import GitHub
 from pkgupdate.bot.hosts.gitlab import GitLab
 from pkgupdate.bot.hosts.host import Description, PullRequest
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.onboarding.hosting import remaining_steps
+from pkgupdate.onboarding.jobs import CheckName
 from pkgupdate.upstream.hosts import Prerequisite
 
 TEXT = Description("", "Title", "Body")
@@ -304,3 +306,27 @@ def test_a_redirect_to_a_different_origin_is_not_followed():
 def test_endless_redirects_are_an_error():
     with api(*[(307, "/again")] * 20) as (url, _), pytest.raises(PkgUpdateError, match="too often"):
         Gitea(url, "o/r", "t").open_requests()
+
+
+def schedule_with(**variables):
+    return {"variables": [{"key": key, "value": value} for key, value in variables.items()]}
+
+
+@pytest.mark.parametrize(
+    ("schedule", "is_protected", "step"),
+    [
+        (schedule_with(PACKAGE_UPDATES="true"), True, None),
+        (schedule_with(PACKAGE_UPDATES="true"), False, "PUSH_TOKEN is not protected"),
+        (schedule_with(PACKAGE_UPDATES="yes"), True, "No active schedule sets PACKAGE_UPDATES"),
+        ({}, True, "add a daily schedule"),  # the token may not read its variables
+    ],
+)
+def test_setup_names_what_gitlab_lacks(monkeypatch, schedule, is_protected, step):
+    monkeypatch.setenv("GITLAB_TOKEN", "t")
+    project = {"only_allow_merge_if_pipeline_succeeds": True, "issues_access_level": "enabled"}
+    schedules = [{"id": 1}, {"id": 2}], schedule_with(NIGHTLY="true"), schedule
+    answers = project, *schedules, {"protected": is_protected}
+    with api(*((200, answer) for answer in answers)) as (url, _):
+        check = CheckName("workflow", "job")
+        steps = remaining_steps("gitlab", f"{url}/o/r.git", is_offline=False, check=check).steps
+    assert [step in text for text in steps] == ([True] if step else [])
