@@ -4,23 +4,30 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable
+from contextlib import suppress
+from functools import cache
 from pathlib import Path
 from typing import Final
 
 from pkgupdate.bot.description import shorten
-from pkgupdate.bot.hosts.connect import CONNECTORS
+from pkgupdate.bot.hosts.connect import CONNECTORS, gitea_for_job
 from pkgupdate.bot.hosts.host import Host
-from pkgupdate.upstream.hosts import GITHUB, HOSTS
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.upstream.hosts import GITEA, GITHUB, HOSTS, HostKind
 
 SUMMARY_LIMIT: Final = 1_000_000
 
 
 def host_of_job() -> Host:
     """Return the host that runs this job. Raises UsageError if a variable is missing."""
+    return CONNECTORS[_kind_of_job().name].for_job()
+
+
+def _kind_of_job() -> HostKind:
     for kind in HOSTS.values():
         if any(variable in os.environ for variable in kind.ci.job_variables):
-            return CONNECTORS[kind.name].for_job()
-    return CONNECTORS[GITHUB.name].for_job()
+            return kind
+    return GITHUB
 
 
 def branch_of_job() -> str:
@@ -39,7 +46,22 @@ def job_url() -> str:
     server = os.environ.get("GITHUB_SERVER_URL", "")
     repository = os.environ.get("GITHUB_REPOSITORY", "")
     run = os.environ.get("GITHUB_RUN_ID", "")
-    return f"{server}/{repository}/actions/runs/{run}" if run else ""
+    runs = f"{server}/{repository}/actions/runs"
+    if run and _kind_of_job() is GITEA:
+        return _gitea_run_url(runs, run)
+    return f"{runs}/{run}" if run else ""
+
+
+@cache
+def _gitea_run_url(runs: str, run_id: str) -> str:
+    """Ask the host: Gitea's pages have the run's id since 1.26, and before that its number.
+
+    Forgejo's have the number. So do those of every release whose API cannot answer this.
+    """
+    with suppress(PkgUpdateError):
+        return gitea_for_job().run_url(run_id)
+    number = os.environ.get("GITHUB_RUN_NUMBER", "")
+    return f"{runs}/{number}" if number else ""
 
 
 def write_results(summary: str, updated_folders: Iterable[str]) -> None:

@@ -1,8 +1,12 @@
 """Follow an upstream's releases unattended, on a real Gitea with a required check."""
 
+import time
+import urllib.request
+
 import pytest
 
 from pkgupdate.bot.hosts import rest
+from pkgupdate.bot.runner import job_url
 from tests.support.example import git
 from tests.support.gitea_server import running_gitea
 
@@ -95,3 +99,24 @@ def test_a_renamed_private_repository_still_gets_its_updates(runner, gitea):
     runner.publish("v1.0.1")
     assert "1 merging" in runner.job(SQUASH)
     assert len(gitea.ask("renamed/pulls")) == 1
+
+
+def test_the_link_to_the_log_opens_the_jobs_run(runner, gitea, monkeypatch):
+    def first_run(repository):
+        git(runner.local, "push", "-q", gitea.address(repository), "main")
+        for _ in range(300):
+            if runs := gitea.ask(f"{repository}/actions/runs")["workflow_runs"]:
+                return runs[0]
+            time.sleep(0.1)
+        pytest.fail("Gitea started no run")
+
+    workflow = "on: push\njobs: {a: {runs-on: any, steps: [{run: 'true'}]}}\n"
+    runner.edit({"../.gitea/workflows/a.yml": workflow})
+    first_run("config")
+    run = first_run("second")
+    assert run["id"] != run["run_number"]
+    monkeypatch.setenv("GITHUB_REPOSITORY", "bob/second")
+    monkeypatch.setenv("GITHUB_RUN_ID", str(run["id"]))
+    assert job_url() == run["html_url"]
+    with urllib.request.urlopen(job_url()) as page:
+        assert page.status == 200

@@ -66,7 +66,8 @@ def _gitlab_for_job() -> Host:
     return GitLab(*map(_required, ("CI_API_V4_URL", "CI_PROJECT_ID", "PUSH_TOKEN")))
 
 
-def _gitea_for_job() -> Host:
+def gitea_for_job() -> Gitea:
+    """Return the Gitea that runs this job. Raises UsageError if a variable is missing."""
     api_url = f"{_required('GITHUB_SERVER_URL').rstrip('/')}{GITEA.api.path}"
     return Gitea(api_url, _required("GITHUB_REPOSITORY"), _required("GH_TOKEN"))
 
@@ -89,5 +90,5 @@ def _through_rest_api(
 CONNECTORS: Final = {
     GITHUB.name: Connector(_github_for_job, _github_for_repository),
     GITLAB.name: Connector(_gitlab_for_job, partial(_through_rest_api, GitLab, GITLAB.api)),
-    GITEA.name: Connector(_gitea_for_job, partial(_through_rest_api, Gitea, GITEA.api)),
+    GITEA.name: Connector(gitea_for_job, partial(_through_rest_api, Gitea, GITEA.api)),
 }

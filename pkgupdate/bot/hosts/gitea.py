@@ -184,6 +184,12 @@ class Gitea:
             is_met[Prerequisite.TOKEN] = TOKEN_SECRET in names
         return is_met
 
+    @expected_answer("read the run")
+    def run_url(self, run_id: str) -> str:
+        """Return the page of a workflow run."""
+        run = self._api.call("read the run", "GET", f"/actions/runs/{quote(run_id)}")
+        return str(run["html_url"])
+
     @expected_answer("read the dashboard")
     def dashboard_issues(self) -> list[Issue]:
         """Gitea ignores a filter for a label that does not exist, and would list all issues."""

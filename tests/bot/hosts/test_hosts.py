@@ -12,6 +12,7 @@ from pkgupdate.bot.hosts.gitea import Gitea
 from pkgupdate.bot.hosts.github import GitHub
 from pkgupdate.bot.hosts.gitlab import GitLab
 from pkgupdate.bot.hosts.host import Description, PullRequest
+from pkgupdate.bot.runner import job_url
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.onboarding.hosting import remaining_steps
 from pkgupdate.onboarding.jobs import CheckName
@@ -330,3 +331,24 @@ def test_setup_names_what_gitlab_lacks(monkeypatch, schedule, is_protected, step
         check = CheckName("workflow", "job")
         steps = remaining_steps("gitlab", f"{url}/o/r.git", is_offline=False, check=check).steps
     assert [step in text for text in steps] == ([True] if step else [])
+
+
+@pytest.mark.parametrize("variable", ["GITEA_ACTIONS", "FORGEJO_ACTIONS"])
+@pytest.mark.parametrize(
+    ("answer", "page"),
+    [
+        ((200, {"html_url": "https://h/o/r/actions/runs/272"}), "https://h/o/r/actions/runs/272"),
+        ((404, {}), "{url}/o/r/actions/runs/43"),
+    ],
+)
+def test_gitea_is_asked_once_for_the_jobs_page(monkeypatch, variable, answer, page):
+    for name in ("CI_JOB_URL", "GITLAB_CI"):
+        monkeypatch.delenv(name, raising=False)
+    with api(answer) as (url, seen):
+        job = {"SERVER_URL": url, "REPOSITORY": "o/r", "RUN_ID": "272", "RUN_NUMBER": "43"}
+        for name, value in job.items():
+            monkeypatch.setenv(f"GITHUB_{name}", value)
+        monkeypatch.setenv(variable, "true")
+        monkeypatch.setenv("GH_TOKEN", "t")
+        assert job_url() == job_url() == page.format(url=url)
+    assert seen == [("GET /api/v1/repos/o/r/actions/runs/272", None)]
