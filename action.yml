@@ -68,7 +68,7 @@ runs:
       id: missing
       shell: bash
       run: |
-        need() { if ! command -v "$1" && git grep -qE "$2" -- '*Kptfile'; then echo "$1=true" >>"$GITHUB_OUTPUT"; fi; }
+        need() { if ! command -v "$1" && git grep -qE "$2" -- '*Kptfile' '*Kptfile.*'; then echo "$1=true" >>"$GITHUB_OUTPUT"; fi; }
         need helm 'pkgupdate.dev/type: .?helm'
         need oras 'pkgupdate.dev/source: .?oci://'
     - uses: azure/setup-helm@1a275c3b69536ee54be43f2070a358922e12c8d4 # v4.3.1

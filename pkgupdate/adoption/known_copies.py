@@ -51,10 +51,7 @@ def known_copies(
             names_file = names_file or _is_one_file_among_others(recognition, folder, layout)
             path = posixpath.commonpath(list(recognition.files)) if names_file else folder
             if proposal := _proposal(path, recognition, read):
-                if is_shared:
-                    doubt = "the folder holds several copies, and can follow only one"
-                    proposal = proposal._replace(doubts=(*proposal.doubts, doubt), competes=True)
-                yield proposal
+                yield proposal._replace(competes=is_shared)
 
 
 def _compete_for_folder(one: Recognition, other: Recognition) -> bool:
@@ -70,11 +67,21 @@ def _folders(recognition: Recognition) -> set[str]:
 
 def _separate_copies(recognition: Recognition, read: Callable[[str], str]) -> list[Recognition]:
     """Files such as `calico-3.26.yaml` and `calico-3.28.yaml` each hold the whole add-on."""
-    if len(recognition.files) == 1 or len(recognition.resources) == 1:
+    if len(recognition.files) == 1:
         return [recognition]
     copies = [each for path in sorted(recognition.files) for each in recognize({path: read(path)})]
-    whole = [copy for copy in copies if copy.resources == recognition.resources]
-    return whole if len(whole) == len(recognition.files) else [recognition]
+    own = [copy for copy in copies if copy.upstream == recognition.upstream]
+    if len(own) != len(recognition.files):
+        return [recognition]
+    are_whole = len(recognition.resources) > 1 and all(
+        copy.resources == recognition.resources for copy in own
+    )
+    # Different releases of one workload are not deployed together.
+    are_releases = all(copy.images and copy.version for copy in own) and (
+        len({copy.version for copy in own}) > 1
+        and bool(set.intersection(*(c.resources for c in own)))
+    )
+    return own if are_whole or are_releases else [recognition]
 
 
 class _Layout:

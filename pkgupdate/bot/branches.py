@@ -9,6 +9,7 @@ from contextlib import suppress
 from enum import Enum, auto
 from functools import cached_property
 from hashlib import sha256
+from pathlib import Path
 from typing import Final
 
 from pkgupdate.bot import seal
@@ -16,10 +17,11 @@ from pkgupdate.bot.hosts.commands import last_lines, run_command
 from pkgupdate.bot.runner import branch_of_job
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.process import Git
-from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import parse_head
+from pkgupdate.util.package_site import site_of_kptfile, site_on_disk
 from pkgupdate.util.regex import regex
 
 BRANCH_HINT: Final = (
@@ -76,9 +78,9 @@ def branch_suffix(folder: str, folders: Sequence[str]) -> str:
 
 
 def package_folders(commit: str) -> list[str]:
-    """Return the folders of a commit's packages; empty for the root."""
+    """Return the addresses of a commit's packages; empty for the root."""
     paths = _git("ls-tree", "-r", "-z", "--name-only", "--full-tree", commit).split("\0")
-    return [path.rpartition("/")[0] for path in paths if is_kptfile(path)]
+    return [site.address for site in map(site_of_kptfile, paths) if site]
 
 
 class JobCheckout:
@@ -228,7 +230,7 @@ class RemoteBranch:
 
     def locked_ref(self, folder: str) -> str:
         """Return the version that it has of a package; empty if that cannot be read."""
-        path = posixpath.normpath(f"{folder}/{KPTFILE}")
+        path = posixpath.normpath(site_on_disk(Path(folder)).path(KPTFILE))
         with suppress(PkgUpdateError):
             lock = read_kptfile(Git().run_checked("show", f"{self.commit}:./{path}").stdout).lock
             return lock.ref if lock else ""

@@ -6,8 +6,6 @@ does not prevent that: it covers only some events, such as `push` but not `creat
 
 from __future__ import annotations
 
-from posixpath import join
-
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
@@ -20,7 +18,7 @@ from pkgupdate.verdict.tool_files import CI, steered_by
 def unreviewed_ci_error(report: Report) -> PkgUpdateError | None:
     """Return why an update must not be pushed. A waiver of `tool-file` allows it."""
     written = (change.path for change in report.changes if change.after)
-    definitions = {path for path in written if steered_by(join(report.directory, path)) == CI}
+    definitions = {path for path in written if steered_by(report.site.path(path)) == CI}
     if not definitions:
         return None
     reasons = decide_verdict(report).reasons

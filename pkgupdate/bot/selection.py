@@ -30,6 +30,7 @@ from pkgupdate.upstream.refs import is_unversioned_tag
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import LATEST
+from pkgupdate.util.package_site import site_on_disk
 
 _NAME_A_VERSION: Final = "find upstream's newest release, and run `pkgupdate update PKG@TAG`"
 
@@ -86,6 +87,8 @@ class Selection:
         If not, the package needs its own pull request, or it would never be updated.
         """
         outer, own = self._statuses[parent.folder], self._statuses[inner.folder]
+        if site_on_disk(own.root).file:
+            return False
         if outer.package and tracked_files(outer.package.kptfile):
             return False
         lock, follows = outer.lock, own.upstream_section

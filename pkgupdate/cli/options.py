@@ -513,7 +513,7 @@ def warn_if_interrupted(root: Path) -> None:
     """Warn if an interrupted update left the package partly written."""
     from pkgupdate.journal.state import has_unfinished_change, recovery_command
 
-    if root.is_dir() and has_unfinished_change(root):
+    if root.exists() and has_unfinished_change(root):
         console.print_note(
             f"warning: an update of {root} was interrupted; run: {recovery_command(root)}"
         )

@@ -51,7 +51,9 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
     if form == "diff":
         from pkgupdate.report.unified import REFUSED, color_diff, has_masked_hunks, render_diff
 
-        diff = render_diff(report.changes, report.directory, is_update=True)
+        diff = render_diff(
+            report.changes, report.site.folder, is_update=True, file=report.site.file
+        )
         if has_masked_hunks(diff):
             console.print_note(
                 f"{REFUSED}; to share the update, store a plan: pkgupdate plan -o FILE"
@@ -81,9 +83,7 @@ def format_report(report: Report, form: Format, policy: Policy | None = None, **
 def _render_sarif(reports: Iterable[Report]) -> str:
     from pkgupdate.git.findings import render_sarif
 
-    return render_sarif(
-        [], [w.below(report.directory) for report in reports for w in report.warnings]
-    )
+    return render_sarif([], [w.at(report.site) for report in reports for w in report.warnings])
 
 
 def print_html_report(done: Sequence[PackageReport]) -> None:

@@ -21,6 +21,7 @@ from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.report.report import Report
 from pkgupdate.settings.config import Config
 from pkgupdate.upstream.address import parse_moves
+from pkgupdate.util.package_site import package_path
 
 if TYPE_CHECKING:
     from pkgupdate.cli.ask import Outcome
@@ -113,7 +114,7 @@ def merge_with_answers(
 def read_local_file(root: Path | None, file: str) -> str:
     """Return the text of a local file, or an empty string if it is unreadable."""
     try:
-        return (root / file).read_text("utf-8") if root else ""
+        return package_path(root, file).read_text("utf-8") if root else ""
     except (OSError, ValueError):
         return ""
 

@@ -18,6 +18,7 @@ from pkgupdate.planning.findings.deployment import (
     check_in_repository,
 )
 from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.package_site import PackageSite
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
@@ -29,12 +30,12 @@ if TYPE_CHECKING:
 def check_builds_at_commit(
     batch: Batch,
     repository: Downstream,
-    package: str,
+    site: PackageSite,
     settings: PackageSettings,
     planned: PlannedFiles,
 ) -> BuildReport | None:
     """Build the kustomizations that use a package. Any YAML file may belong to Flux or Argo CD."""
-    tip = batch.tip
+    tip, package = batch.tip, site.folder
     entries = repository.tree(tip, "/")
     links = {path for path, entry in entries.items() if entry.kind == FileKind.LINK.value}
     paths = [path for path in entries if is_kustomization(path) or path in links]
@@ -60,4 +61,4 @@ def check_builds_at_commit(
         return with_gitops_files(users, package, all_paths, matches, lambda: [batch.member.name])
 
     files = RepositoryFiles(read_from_commit, paths, add_gitops_users)
-    return check_in_repository(package, files, planned, settings)
+    return check_in_repository(site, files, planned, settings)

@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.bot.seal import PURPOSE, RequestPurpose, before_branch_updates, read_seal
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.package.model.sources import ancestors
 from pkgupdate.upstream.address import normalize_directory
+from pkgupdate.util.package_site import can_be_address, site_among
 from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
@@ -93,7 +94,8 @@ def read_requests(
             is_update = request.is_branch or bool(request.purpose.package)
             place = normalize_directory(request.purpose.package).strip("/")
             # Every update changes the Kptfile, and other commits rarely do.
-            path = path_in(place, KPTFILE) if request.is_managed else ""
+            files = repository.tree(tip, "/") if can_be_address(place) else ()
+            path = site_among(place, files).path(KPTFILE) if request.is_managed else ""
             has_landed = is_update and repository.was_squashed_or_rebased(tip, request.commit, path)
             request = request._replace(has_landed=has_landed)
         requests.append(request)

@@ -39,7 +39,6 @@ from pkgupdate.fleet.targets import packages_updated_by_parent
 from pkgupdate.fleet.unwanted import unwanted_branches
 from pkgupdate.fleet.updating import update_repository
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.model.sources import path_in
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.report.display import count
 from pkgupdate.report.fitting import WIDTH
@@ -405,7 +404,7 @@ class Rollout:
 
         A fast-forward keeps the commit's date, so it counts from when a run first saw it.
         """
-        survey, path = package.survey, path_in(package.fork.directory, KPTFILE)
+        survey, path = package.survey, package.fork.site.path(KPTFILE)
         try:
             with open_member_repository(survey.member, self.repositories.run) as repository:
                 commit, date = repository.last_change(survey.tip, path)

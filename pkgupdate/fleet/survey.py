@@ -24,10 +24,10 @@ from pkgupdate.fleet.requests import (
     group_by_package,
     read_requests,
 )
-from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, LockSection, UpstreamSection, read_kptfile
-from pkgupdate.package.model.sources import ancestors, path_in
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.model.sources import ancestors
+from pkgupdate.package.tree import Tree, translated_tree
 from pkgupdate.planning.tracking.pending_files import pending_files
 from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_files
 from pkgupdate.planning.trees import CommitTree
@@ -35,9 +35,10 @@ from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.versions.choice import Followed
 from pkgupdate.planning.versions.signs import NO_SIGNS, ScannedCopy, scan_copy
 from pkgupdate.secrets.printable import printable
-from pkgupdate.settings.policy_file import is_policy_file
+from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.downstream import Downstream
+from pkgupdate.util.package_site import PackageSite, site_among, site_of_kptfile, split_own_file
 from pkgupdate.util.regex import regex
 
 _REVIEW: Final = regex(r"refs/(?:pull/(\d+)/head|changes/\d+/(\d+)/(\d+))")
@@ -74,6 +75,16 @@ class Fork:
     pending_files: tuple[str, ...] = ()
     followed: Followed | None = None
     scanned: ScannedCopy = NO_SIGNS
+    shares_folder: bool = False
+
+    @property
+    def site(self) -> PackageSite:
+        """Gives the paths of its files in the repository."""
+        return PackageSite.at(self.directory, shares_folder=self.shares_folder)
+
+    def tree(self, repository: Downstream, commit: str) -> Tree:
+        """Return its files in a cached commit."""
+        return _package_tree(repository, commit, self.site)
 
     @property
     def trailer_directory(self) -> str:
@@ -172,7 +183,7 @@ def _survey_repository(member: Member, repository: Downstream, reviews: bool) ->
         orphans=tuple(
             request
             for place in gone
-            if f"{normalize_directory(place)}/{KPTFILE}".lstrip("/") not in files
+            if site_among(normalize_directory(place).strip("/"), files).path(KPTFILE) not in files
             for request in requests[place]
             if request.is_branch and request.is_managed
         ),
@@ -194,31 +205,35 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
     """Yield the fleet's packages. A subpackage without an upstream is part of its parent fork."""
     tree = repository.tree(tip, "/")
     files = {path: entry for path, entry in tree.items() if path.isprintable()}
-    for path in filter(is_kptfile, tree.keys() - files.keys()):
-        yield _fork_with_folder_error(path.removesuffix(KPTFILE).rstrip("/"))
-    places = {
-        path.removesuffix(KPTFILE).rstrip("/"): entry.oid
-        for path, entry in files.items()
-        if is_kptfile(path) and entry.kind in ("file", "exec")
-    }
-    places = dict(sorted(places.items()))
-    policies = {
-        path.rpartition("/")[0]: entry.oid for path, entry in files.items() if is_policy_file(path)
-    }
-    repository.ensure_all((tip, f"/{place}") for place in _outermost_folders({*places, *policies}))
+    for unprintable in filter(None, map(site_of_kptfile, tree.keys() - files.keys())):
+        yield _fork_with_folder_error(unprintable.address)
+    places: dict[PackageSite, str] = {}
+    policies: dict[str, str] = {}
+    folders = set()
+    for site, name in sorted(filter(None, map(split_own_file, files))):
+        entry = files[site.path(name)]
+        if name == KPTFILE and entry.kind in ("file", "exec"):
+            places[site] = entry.oid
+        elif name in POLICY_FILES:
+            policies[site.address] = entry.oid
+        folders.add(site.folder)
+    repository.ensure_all((tip, f"/{folder}") for folder in _outermost_folders(folders))
     contents = (content for _, content in repository.read(places.values()))
     kptfiles, inner = _member_packages(member, zip(places, contents, strict=True))
 
-    def read_file(place: str, name: str) -> bytes:
-        return repository.read_one(files[path_in(place, name)].oid)
+    def read_file(site: PackageSite, name: str) -> bytes:
+        return repository.read_one(files[site.path(name)].oid)
 
-    for place, kptfile in kptfiles.items():
+    for site, kptfile in kptfiles.items():
+        place, shares_folder = site.address, bool(site.file)
         inherited = [policies[folder] for folder in parent_directories(place) if folder in policies]
-        state = "\n".join((repository.tree_id(tip, f"/{place}"), *inherited))
+        state = "\n".join((repository.tree_id(tip, f"/{site.folder}"), *inherited))
         content_id = hashlib.sha256(state.encode()).hexdigest()
         if isinstance(kptfile, PkgUpdateError):
-            text = repository.read_one(places[place]).decode("utf-8", "replace")
-            yield Fork(place, content=content_id, error=kptfile, text=text)
+            text = repository.read_one(places[site]).decode("utf-8", "replace")
+            yield Fork(
+                place, content=content_id, error=kptfile, text=text, shares_folder=shares_folder
+            )
             continue
         own = [policies[place]] if place in policies else []
         yield Fork(
@@ -233,9 +248,14 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
             selected=_selected_files(kptfile),
             policies=tuple(map(repository.read_one, (*own, *inherited))),
             pending_files=() if error else tuple(pending_files(kptfile)),
-            followed=None if error else _followed(kptfile, partial(read_file, place)),
-            scanned=_scan_fork(kptfile, CommitTree(repository, tip, f"/{place}")),
+            followed=None if error else _followed(kptfile, partial(read_file, site)),
+            scanned=_scan_fork(kptfile, _package_tree(repository, tip, site)),
+            shares_folder=shares_folder,
         )
+
+
+def _package_tree(repository: Downstream, commit: str, site: PackageSite) -> Tree:
+    return translated_tree(CommitTree(repository, commit, f"/{site.folder}"), site)
 
 
 def _followed(kptfile: Kptfile, read_file: Callable[[str], bytes]) -> Followed | None:
@@ -254,27 +274,29 @@ def _outermost_folders(folders: set[str]) -> list[str]:
 
 
 def _member_packages(
-    member: Member, contents: Iterable[tuple[str, bytes]]
-) -> tuple[dict[str, Kptfile | PkgUpdateError], dict[str, list[str]]]:
+    member: Member, contents: Iterable[tuple[PackageSite, bytes]]
+) -> tuple[dict[PackageSite, Kptfile | PkgUpdateError], dict[str, list[str]]]:
     """Return the Kptfile of each fork, and the upstreams of the subpackages inside it.
 
-    contents: every Kptfile of the repository by folder, parents first.
+    contents: every Kptfile of the repository, parents first.
     """
-    kptfiles: dict[str, Kptfile | PkgUpdateError] = {}
+    kptfiles: dict[PackageSite, Kptfile | PkgUpdateError] = {}
     inner: dict[str, list[str]] = {}
-    for place, content in contents:
-        outer = [folder for folder in parent_directories(place) if folder in inner]
+    for site, content in contents:
+        place = site.address
+        parents = () if site.file else parent_directories(place)  # no parent updates such a one
+        outer = [folder for folder in parents if folder in inner]
         is_member = member.includes_package(place or ".")
         if not outer and not is_member:
             continue
-        kptfile = _read_kptfile_or_error(content, path_in(place, KPTFILE))
+        kptfile = _read_kptfile_or_error(content, site.path(KPTFILE))
         is_broken = isinstance(kptfile, PkgUpdateError)
         follows = None if isinstance(kptfile, PkgUpdateError) else kptfile.upstream
         if follows:
             for folder in outer:
                 inner[folder].append(follows.repo)
         if is_member and (follows or is_broken or not outer):
-            kptfiles[place] = kptfile
+            kptfiles[site] = kptfile
             if follows or is_broken:
                 inner[place] = []
     return kptfiles, inner

@@ -149,8 +149,8 @@ def _with_copy_state(package: Package, repositories: Repositories) -> Package:
         if not disagrees_with_lock(repositories.open(followed.follows.repo), lock, fork.scanned):
             return package
         with open_member_repository(survey.member, repositories.run) as repository:
-            repository.cache_commits([survey.tip], f"/{fork.directory}")
-            tree = CommitTree(repository, survey.tip, f"/{fork.directory}")
+            repository.cache_commits([survey.tip], f"/{fork.site.folder}")
+            tree = fork.tree(repository, survey.tip)
             copy = LocalCopy(read_kptfile(tree.read(KPTFILE)), tree)
             state = examine_copy(copy, lock, repositories)
     except PkgUpdateError as error:
@@ -352,6 +352,7 @@ def packages_updated_by_parent(packages: Sequence[Package], repositories: Reposi
         (number, outer)
         for number, inner in enumerate(packages)
         if inner.target and inner.group and not inner.is_at_target_version
+        if not inner.fork.shares_folder
         for folder in parent_directories(inner.fork.directory)
         if (outer := placed.get((inner.survey.member.key, inner.survey.branch, folder)))
         and (outer.group == inner.group and outer.wave <= inner.wave)

@@ -40,7 +40,6 @@ from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.plan import Plan, plan_and_build
 from pkgupdate.planning.refusals import collisions_error
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update import UpdateResult, refusal_error
 from pkgupdate.planning.update_options import (
     PackageSettings,
@@ -53,12 +52,14 @@ from pkgupdate.report.report import Changelog, PackageReport, Report, report_pla
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import (
+    POLICY_FILES,
     SettingsFile,
     find_policy_file,
-    is_policy_file,
     parse_policy,
+    single_existing_path,
 )
 from pkgupdate.upstream.downstream import CommitDraft, Downstream, FileEdit
+from pkgupdate.util.package_site import PackageSite, plain_name
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -114,9 +115,15 @@ def update_repository(batch: Batch) -> list[PackageOutcome]:
     try:
         upstreams = _prefetch_upstreams(batch, options)
         with open_member_repository(batch.member, options) as repository:
-            repository.ensure_all((batch.tip, f"/{order.fork.directory}") for order in batch.orders)
+            repository.ensure_all(
+                (batch.tip, f"/{order.fork.site.folder}") for order in batch.orders
+            )
             files = repository.tree(batch.tip, "/")
-            policies = {path: e.oid for path, e in files.items() if is_policy_file(path)}
+            policies = {
+                path: e.oid
+                for path, e in files.items()
+                if plain_name(path) in (KPTFILE, *POLICY_FILES)
+            }
             prepared = []
             for order in batch.orders:
                 with report_task(f"{batch.member.name} {order.fork.directory}"):
@@ -147,11 +154,12 @@ def _prepare_update(
     policies: Mapping[str, str],
 ) -> Prepared:
     config = _load_package_config(batch, order, repository, policies)
-    values = SourceInput(partial(_read_helm_values, repository, batch.tip, order.fork.directory))
+    site = order.fork.site
+    values = SourceInput(partial(_read_helm_values, repository, batch.tip, site.folder))
     settings = PackageSettings.from_config(config)
     request = UpdateRequest(order.choice.ref, choice=order.choice, source=values)
-    tree = CommitTree(repository, batch.tip, f"/{order.fork.directory}")
-    build = partial(check_builds_at_commit, batch, repository, order.fork.directory, settings)
+    tree = order.fork.tree(repository, batch.tip)
+    build = partial(check_builds_at_commit, batch, repository, site, settings)
     # Each commit up to a release that already runs would be a step back.
     may_walk = order.choice.copy == AS_LOCKED and not batch.dry_run
     if config["walk"] != "false" and may_walk:
@@ -183,7 +191,7 @@ def _prepare_update(
 
 
 def _report_of_order(report: Report, order: Order) -> Report:
-    return replace(report, directory=order.fork.directory)
+    return replace(report, directory=order.fork.directory, shares_folder=order.fork.shares_folder)
 
 
 def _read_helm_values(repository: Downstream, tip: str, package: str, name: str) -> bytes:
@@ -277,7 +285,7 @@ def _prepare_stepwise_update(
             batch.committer,
             stepwise_commit_message(report_plan("update", plan), step.commit, step.ref)
             + replay.trailers(order.fork.directory),
-            list(_file_edits(order.fork.directory, plan.changes)),
+            list(_file_edits(order.fork.site, plan.changes)),
         )
         for step, plan, replay in walk.merged
     ]
@@ -292,14 +300,20 @@ def _load_package_config(
 ) -> Config:
     """Load a package's settings from its own, its parents' and its group's policies.
 
-    `policies` maps the repository's policy files to blob IDs.
+    `policies` maps the repository's policy files and Kptfiles to blob IDs.
     """
-    place = order.fork.directory
+    site = order.fork.site
+    place = site.folder
     found: list[SettingsFile] = []
+    own_names = [site.path(name) for name in POLICY_FILES if site.file]
+    if path := single_existing_path(own_names, policies.__contains__):
+        found.append(parse_policy(repository.read_one(policies[path]), path))
     for folder in dict.fromkeys((place, *ancestors(place), "")):
         if path := find_policy_file(policies, folder):
             below = place[len(folder) :].strip("/")
             policy = parse_policy(repository.read_one(policies[path]), path)
+            if site.file and not below and path_in(folder, KPTFILE) in policies:
+                policy = policy.without_customization()
             found.append(policy.relative_to_directory(below) if below else policy)
     if order.policy:
         found.append(parse_policy(order.policy, "the group's policy"))
@@ -320,7 +334,7 @@ def _build_commit(
 ) -> CommitDraft:
     """Return the commit of an update. Raises WriteCheckError `write-check`."""
     message = _message_with_trailers(batch, order, commit_message([report], [changelog]))
-    edits = list(_file_edits(order.fork.directory, changes))
+    edits = list(_file_edits(order.fork.site, changes))
     return CommitDraft(batch.tip, batch.author, batch.committer, message, edits)
 
 
@@ -330,9 +344,9 @@ def _message_with_trailers(batch: Batch, order: Order, message: str) -> str:
     return with_trailers(message, order.purpose, order.plan)
 
 
-def _file_edits(place: str, changes: Sequence[FileChange]) -> Iterator[FileEdit]:
+def _file_edits(site: PackageSite, changes: Sequence[FileChange]) -> Iterator[FileEdit]:
     for change in changes:
         check_write(change.path, change.after)
         after = change.after
         mode = _MODES[after.kind] if after else ""
-        yield FileEdit(path_in(place, change.path), mode, after.content if after else None)
+        yield FileEdit(site.path(change.path), mode, after.content if after else None)

@@ -17,6 +17,7 @@ from pkgupdate.git.merge_builds import check_merged_builds
 from pkgupdate.git.merge_state import MergeState, index_tree, tree_of_commit
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.package_site import package_path
 from pkgupdate.verdict.notes import Note
 
 _TARGET_VARIABLES: Final = (
@@ -49,7 +50,7 @@ def broken_builds(roots: Sequence[Path], start: Path) -> tuple[list[PackageProbl
             continue
         for warning in report.warnings:
             if warning.check == Code.BUILD:
-                file = Path(os.path.relpath(root / warning.file, start)).as_posix()
+                file = Path(os.path.relpath(package_path(root, warning.file), start)).as_posix()
                 problems.append(PackageProblem(Code.BUILD, file, 0, warning.message, _HINT))
         notes += (str(note) for note in report.notes if note.name is Note.NOTHING_BUILT)
         unchecked = (build for build in report.builds if build.status in ("skipped", "broken"))

@@ -17,6 +17,7 @@ from pkgupdate.merge.policy_rules import Asked, ConditionFailed, PolicyRule
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
 from pkgupdate.merge.warnings import rules_enabling_only
+from pkgupdate.util.package_site import plain_name
 
 if TYPE_CHECKING:
     from pkgupdate.kptfile.lock import IsAncestor
@@ -131,7 +132,7 @@ def merge_file(
 
     Raises NotStructural.
     """
-    name = path.rpartition("/")[2]
+    name = plain_name(path)
     try:
         if name == BASE_FILE:
             return _choose_stored_base(texts)

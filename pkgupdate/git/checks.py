@@ -32,6 +32,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.shared_folders import sharing_package_of, without_neighbours
 from pkgupdate.package.model.sources import FilteredTree, is_below
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
@@ -39,7 +40,8 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.settings.config import Config, load_config
-from pkgupdate.settings.policy_file import folders_containing
+from pkgupdate.settings.policy_file import package_roots
+from pkgupdate.util.package_site import PackageSite, site_on_disk
 
 _UPSTREAM_FIELDS = ("repo", "directory", "ref")
 _SINGLE_VERSION_CHECKS = ("invalid-combination", "broken-file")
@@ -101,6 +103,11 @@ def prefix_paths(findings: Iterable[PackageProblem], directory: str) -> list[Pac
     """Prefix the findings' paths with the package directory."""
     start = f"{directory}/" if directory else ""
     return [replace(finding, file=start + finding.file) for finding in findings]
+
+
+def _shown_site(root: Path, address: str) -> PackageSite:
+    """Locate a package from where its `address` starts."""
+    return PackageSite.at(address, shares_folder=bool(site_on_disk(root).file))
 
 
 def _read_text(tree: Tree, path: str) -> str | None:
@@ -325,7 +332,7 @@ def check_leftovers(
     except UncheckedMerge as error:
         warning = MergeWarning("unchecked-merge", KPTFILE, "", (), str(error))
         kept = apply_warning_rules([warning], config_after_merge(root, fail).policy())
-        return [], [each.below(directory) for each in kept]
+        return [], [each.at(_shown_site(root, directory)) for each in kept]
     return apply_finding_rules(problems, root, directory, fail=fail)
 
 
@@ -339,6 +346,7 @@ def apply_finding_rules(
     if not findings:
         return [], []
     policy = config_after_merge(root, fail).policy()
+    site = _shown_site(root, directory)
     errors, warnings = [], []
     for finding in findings:
         actions = (
@@ -348,12 +356,12 @@ def apply_finding_rules(
         )
         action = next(actions, "fail")
         if action == "fail":
-            errors.append(finding)
+            errors.append(replace(finding, file=site.path(finding.file)))
         elif action == "warn":
             code = finding.code.value
             warning = MergeWarning(code, finding.file, "", (), finding.message, finding.hint)
-            warnings.append(warning.below(directory))
-    return prefix_paths(errors, directory), warnings
+            warnings.append(warning.at(site))
+    return errors, warnings
 
 
 def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWarning]:
@@ -366,7 +374,7 @@ def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWa
         warnings = [warning for warning in found if warning.check in _SINGLE_VERSION_CHECKS]
         policy = config_after_merge(root, fail).policy()
         warnings += apply_warning_rules(expiring_certificates(tree), policy)
-    return [warning.below(directory) for warning in warnings]
+    return [warning.at(_shown_site(root, directory)) for warning in warnings]
 
 
 def merge_warnings(
@@ -391,17 +399,20 @@ def config_after_merge(
 
 def _packages_at_path(path: Path) -> Iterator[Path]:
     full = path.resolve()
+    if full.is_file() and (package := sharing_package_of(full)):
+        yield package
+        return
     for folder in (full, *full.parents):
         if (folder / KPTFILE).is_file():
             yield folder
             break
     if full.is_dir():
-        yield from folders_containing((KPTFILE,), full)
+        yield from package_roots(full)
 
 
 def _package_own_files(root: Path, start: Path) -> tuple[Tree, str]:
     """Return a package without subpackages and ignored files, and its relative path."""
-    whole = DiskTree(root)
+    whole = without_neighbours(DiskTree(root))
     ignored: Set[str] = set()
     with suppress(PkgUpdateError):  # without Git, check all files
         ignored = Checkout(root).ignored_files

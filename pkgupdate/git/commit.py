@@ -20,8 +20,8 @@ from pkgupdate.git.host_markup import (
 from pkgupdate.git.merge_state import has_state_file_or_ref
 from pkgupdate.git.process import PATHS_FROM_STDIN, Git, work_tree_root
 from pkgupdate.journal.journal import last_update_contents, undo, undo_changes
-from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.planning.policy.policies import creates_policy_file
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.report.report import (
@@ -33,6 +33,7 @@ from pkgupdate.report.report import (
 from pkgupdate.report.title import title_by_name, update_title
 from pkgupdate.secrets.printable import escape_ci_commands, printable
 from pkgupdate.settings.policy_file import policy_schema_path
+from pkgupdate.util.package_site import package_folder, package_path, site_on_disk
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.versions import version_of
 
@@ -130,7 +131,9 @@ def commit_updates(
     git = Git(work_tree_root(next(iter(written))))
     index = _git_path(git, "index")
     before = index.read_bytes() if index.exists() else None
-    paths = [root.resolve() / change.path for root in written for change in written[root]]
+    paths = [
+        package_path(root.resolve(), change.path) for root in written for change in written[root]
+    ]
     paths += [
         policy_schema_path(root).resolve() for root in written if creates_policy_file(written[root])
     ]
@@ -177,9 +180,11 @@ def _values_files(git: Git, root: Path, changes: Sequence[FileChange]) -> list[P
         return []
     from pkgupdate.sources.helm import parse_options
 
-    options = parse_options(read_kptfile((root / KPTFILE).read_bytes()).tracking.get("helm", ""))
+    options = parse_options(read_package_kptfile(root).tracking.get("helm", ""))
     top = work_tree_root(root).resolve()
-    paths = ((root / str(name)).resolve() for name in options.get("valuesFiles", ()))
+    paths = (
+        (package_folder(root) / str(name)).resolve() for name in options.get("valuesFiles", ())
+    )
     inside = [f":(literal){path}" for path in paths if path.is_relative_to(top) and path.is_file()]
     if not inside:
         return []
@@ -205,14 +210,11 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
         differing = set(git.run_checked(*diff, "--name-only", "--diff-filter=a", "-z").output_names)
     except (PackageError, OSError):
         return undo(root, whole_walk=whole_walk)
-    staged = {
-        change.path
-        for change in undo_changes(root, whole_walk=whole_walk)
-        if change.path not in differing and (change.path in tracked or change.after)
-    }
-    staged |= _partly_staged_files(
-        git, last_update_contents(root, whole_walk=whole_walk), differing
-    )
+    stored = site_on_disk(root).stored_name
+    restored = {stored(c.path): c.after for c in undo_changes(root, whole_walk=whole_walk)}
+    staged = {p for p, after in restored.items() if p not in differing and (p in tracked or after)}
+    contents = last_update_contents(root, whole_walk=whole_walk)
+    staged |= _partly_staged_files(git, {stored(p): c for p, c in contents.items()}, differing)
     if staged:
         check_index(git)
     paths = undo(root, whole_walk=whole_walk)

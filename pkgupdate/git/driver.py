@@ -26,6 +26,7 @@ from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import read_policy_file
 from pkgupdate.util.limits import LIMITS
 from pkgupdate.util.locks import atomic_replacement
+from pkgupdate.util.package_site import packages_sharing
 
 if TYPE_CHECKING:
     from pkgupdate.git.branch_merge import TwoWays
@@ -80,7 +81,7 @@ def main(words: Sequence[str]) -> int:
     git = Git()
     settings = read_settings(git)
     try:
-        policy = _read_policy(Path(arguments.path).parent, settings)
+        policy = _read_policy(Path(arguments.path), settings)
     except PkgUpdateError as error:
         cause = ": ".join(filter(None, map(str, (error.where, error.what, error.why))))
         return _mark_all_as_conflicts(git, arguments, settings, f"cannot read the policy: {cause}")
@@ -137,22 +138,28 @@ def _check_line_merge(path: str, contents: Sides[bytes], result: bytes) -> None:
         _print_message(f"{path}: {warning.check}: {warning.message}")
 
 
-def _read_policy(folder: Path, settings: Settings) -> Policy:
-    """Read `protect`, `rules`, `matching` and `preferNewer` from the policies of a folder.
+def _read_policy(path: Path, settings: Settings) -> Policy:
+    """Read `protect`, `rules`, `matching` and `preferNewer` from the policies of a file.
 
-    `folder` and the returned targets are relative to the top of the work tree, where Git runs
+    `path` and the returned targets are relative to the top of the work tree, where Git runs
     the driver. Raises PolicyError or DocumentError.
     """
-    folders = (f for f in (folder, *folder.parents) if f.parts[-2:] != (".github", "workflows"))
-    files = {"/".join(f.parts): found for f in folders if (found := read_policy_file(f))}
-    config = load_config(flags={"prefer_newer": settings.prefer_newer}, policies=[*files.values()])
-    protected = (t._replace(directory=at) for at, file in files.items() for t in file.protected)
+    owners = [(f, f) for f in path.parents if f.parts[-2:] != (".github", "workflows")]
+    if packages_sharing(path.parent):
+        from pkgupdate.package.model.shared_folders import sharing_package_of
+
+        if package := sharing_package_of(path):
+            owners.insert(0, (package, path.parent))
+    files = [
+        ("/".join(at.parts), file) for owner, at in owners if (file := read_policy_file(owner))
+    ]
+    policies = [file for _, file in files]
+    config = load_config(flags={"prefer_newer": settings.prefer_newer}, policies=policies)
+    protected = (t._replace(directory=at) for at, file in files for t in file.protected)
     policy = Policy(
         protected=tuple(protected), prefer_newer=config["prefer_newer"], matching=config["matching"]
     )
-    if rules := [
-        rule.for_parent_directory(at) for at, file in files.items() for rule in file.rules
-    ]:
+    if rules := [rule.for_parent_directory(at) for at, file in files for rule in file.rules]:
         from pkgupdate.git.branch_merge import adapt_rules_to_branch_merge
 
         return replace(policy, rules=adapt_rules_to_branch_merge(rules))

@@ -365,6 +365,7 @@ def _can_start_program(program: str) -> bool:
 
 
 PATTERNS = ("Kptfile", "*.yaml", "*.yml")
+_OF_SHARED_FOLDERS = ("Kptfile.*", f"{BASE_FILE}.*")
 
 _BOM = "\ufeff"
 _BEGIN = "# >>> pkgupdate: merge driver (written by `pkgupdate git enable`)"
@@ -384,7 +385,9 @@ def add_attributes_block(text: str | None) -> str:
     bom = _BOM if rest.startswith(_BOM) else ""
     newline = detect_newline(rest)
     end = _END_NEW if is_new else _END
-    merged = (f"{pattern} merge=pkgupdate" for pattern in (*PATTERNS, BASE_FILE))
+    merged = (
+        f"{pattern} merge=pkgupdate" for pattern in (*PATTERNS, BASE_FILE, *_OF_SHARED_FOLDERS)
+    )
     lines = [_BEGIN, *merged, GENERATED_BASE, end]
     return bom + "".join(line + newline for line in lines) + rest.removeprefix(bom)
 

@@ -22,9 +22,9 @@ from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
-from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.settings.config import Config, load_config
+from pkgupdate.util.repository import site_in_repository
 
 
 @dataclass(slots=True)
@@ -60,26 +60,27 @@ def run_hook(
         )
     outcome = HookOutcome()
     for package, inner in state.touched_packages().items():
+        site = site_in_repository(root / package)
         problems = _check_merged_package(state, package, inner)
         findings, reduced = apply_finding_rules(problems, root / package, package)
         outcome.warnings += reduced
         if findings and fix:
             _remerge_and_stage(git, root, state, package, inner)
             outcome.fixed.append(package)
-        staged = state.index.subtree(package, without=inner)
+        staged = state.index.own_files(package, inner)
         if not findings:
             findings, unchecked = check_leftovers(root / package, package, staged)
             outcome.warnings += unchecked
-        outcome.findings += findings
+        outcome.findings += [finding for finding in findings if finding not in outcome.findings]
         if not findings and len(state.theirs) == 1:
             trees = (state.index, state.base, state.theirs[0], state.ours)
-            merged, *sides = (tree.subtree(package, without=inner) for tree in trees)
+            merged, *sides = (tree.own_files(package, inner) for tree in trees)
             warnings = merge_warnings(root / package, Sides(*sides), merged)
             config = config_after_merge(root / package)
             if built := check_merged_builds(root, state, package, config, warnings):
                 warnings = built.warnings
                 outcome.notes += built.notes
-            found = [warning.below(package) for warning in warnings]
+            found = [warning.at(site) for warning in warnings]
             outcome.warnings += [warning for warning in found if warning not in outcome.warnings]
     if outcome.fixed:
         again = run_hook(directory=directory)
@@ -97,7 +98,7 @@ def run_hook(
 
 def _check_merged_package(state: MergeState, package: str, inner: set[str]) -> list[PackageProblem]:
     merged, base, ours, *theirs = (
-        tree.subtree(package, without=inner)
+        tree.own_files(package, inner)
         for tree in (state.index, state.base, state.ours, *state.theirs)
     )
     return check_merge(merged, base, [ours, *theirs])
@@ -125,7 +126,7 @@ def _remerge_and_stage(
             hint="merge the branches one after the other",
         )
     trees = (state.base, state.theirs[0], state.ours)
-    sides: Sides[Tree] = Sides(*(tree.subtree(package, without=inner) for tree in trees))
+    sides: Sides[Tree] = Sides(*(tree.own_files(package, inner) for tree in trees))
     settings = read_settings(git)
     config = load_config(root / package, {"prefer_newer": settings.prefer_newer})
     policy = Policy(
@@ -189,7 +190,8 @@ def _update_and_stage_package(
         )
     if done.error:
         raise done.error
-    git.stage(path_in(package, change.path) for change in done.plan.changes)
+    site = site_in_repository(folder)
+    git.stage(site.path(change.path) for change in done.plan.changes)
     outcome.updated += [package] if done.plan.changes else []
-    outcome.warnings += (warning.below(package) for warning in done.plan.warnings)
+    outcome.warnings += (warning.at(site) for warning in done.plan.warnings)
     outcome.notes += done.plan.notes

@@ -16,7 +16,6 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.git.branch_merge import TwoWays
-from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.match import cli_flags
 from pkgupdate.merge.match.guesses import lists_subjects_or_tenants, principal_fields
@@ -27,6 +26,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import to_hashable
 from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.schema import Schema, SchemaSet
+from pkgupdate.util.package_site import site_of_kptfile
 
 _EMBEDDED = (Rule.JSON, Rule.YAML, Rule.KEYS)
 
@@ -41,7 +41,7 @@ def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str)
         is_same = all([document.data for document in side] == data for side in structural)
         if is_same and not any(document.duplicate_keys for document in result):
             return True
-        if is_kptfile(path) or any(_contradicts_line_merge(d, data) for d in merged.decisions):
+        if site_of_kptfile(path) or any(_contradicts_line_merge(d, data) for d in merged.decisions):
             return False
         renamed = {d.resource for d in edits_placed_only_by_git(merged.decisions) if d.is_whole}
         if renamed and renamed & _subject_or_tenant_resources(_parse_documents(texts.original)):

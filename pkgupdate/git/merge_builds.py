@@ -20,6 +20,7 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import FileKind, blob_id
 from pkgupdate.settings.config import Config
+from pkgupdate.util.package_site import site_among
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
@@ -31,6 +32,7 @@ def check_merged_builds(
     """Compare the builds of HEAD and of the index. Return None if nothing uses the package."""
     disk = disk_reader(root)
     entries = {**state.ours.entries, **state.index.entries}
+    package = site_among(package, entries).folder
 
     def make_reader(tree: GitTree) -> Reader:
         """Prefer the work tree, since every blob costs a process. Only it has ignored files."""

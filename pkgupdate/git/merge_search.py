@@ -14,9 +14,9 @@ from pkgupdate.git.process import Git
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import MemoryTree, Tree
+from pkgupdate.util.package_site import PackageSite
 
 MAX_MERGES: Final = 20
 """How many merge commits since the lock last changed are searched for two updates."""
@@ -31,11 +31,11 @@ class UncheckedMerge(Exception):
 
 
 class MergeSearch:
-    """The search for one package. folder: relative to the repository; lock: the current one."""
+    """The search for one package. site: relative to the repository; lock: the current one."""
 
-    def __init__(self, git: Git, folder: str, lock: str) -> None:
-        self._git, self._folder, self._lock = git, folder, lock
-        self._path = path_in(folder, KPTFILE)
+    def __init__(self, git: Git, site: PackageSite, lock: str) -> None:
+        self._git, self._site, self._lock = git, site, lock
+        self._path = site.path(KPTFILE)
 
     def merged_updates(self, *, in_history: bool) -> Sides[Tree] | None:
         """Return the package at the merge base, on the side whose lock lost, and on the other.
@@ -76,7 +76,7 @@ class MergeSearch:
             [kptfile] = self._kptfiles_at_commits(parent)
             if not kptfile or not (before := locked_commit(kptfile)):
                 continue
-            names = kptfile.name, self._folder.rpartition("/")[2]
+            names = kptfile.name, self._site.address.rpartition("/")[2]
             steps = {old: new for name, old, new in re.findall(_UPDATE, message) if name in names}
             if before[:7] in (*steps, *steps.values()):
                 continue
@@ -102,7 +102,9 @@ class MergeSearch:
     def _single_parent_commits(self) -> list[list[str]]:
         """The id, parent and message of the package's squashes and updates."""
         options = ("--min-parents=1", "--no-merges", "--encoding=UTF-8", "--format=%H %P %B")
-        found = self._log_since_lock(self._folder or ".", *options, "--grep=→", "--grep=^commit ")
+        found = self._log_since_lock(
+            self._site.folder or ".", *options, "--grep=→", "--grep=^commit "
+        )
         return [entry.split(" ", 2) for entry in found]
 
     def _log_since_lock(self, path: str, *options: str) -> list[str]:
@@ -127,7 +129,7 @@ class MergeSearch:
         return [find_kptfile(MemoryTree({KPTFILE: blobs.get(name, b"")})) for name in names]
 
     def _package_at_commit(self, commit: str) -> Tree:
-        return tree_of_commit(self._git, commit).subtree(self._folder)
+        return tree_of_commit(self._git, commit).subtree(self._site.address)
 
 
 def _recent_rebases(git: Git) -> Iterator[Sides[str]]:

@@ -12,7 +12,9 @@ from pkgupdate.git.markers import GIT_SIDES
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.tree import FileEntry, FileKind
+from pkgupdate.package.model.shared_folders import sharing_packages, without_neighbours
+from pkgupdate.package.tree import FileEntry, FileKind, Tree
+from pkgupdate.util.package_site import PackageSite, site_among, site_of_kptfile
 from pkgupdate.util.regex import regex
 
 TRACES = ("MERGE_MSG", "SQUASH_MSG", "REBASE_HEAD", "AUTO_MERGE")
@@ -57,13 +59,16 @@ class MergeState:
         return paths
 
     def touched_packages(self) -> dict[str, set[str]]:
-        """Map the directory of each touched package to those of its subpackages."""
+        """Map the address of each touched package to the directories of its subpackages."""
         trees = (self.index, self.base, self.ours, *self.theirs)
         known = package_directories(path for tree in trees for path in tree.entries)
-        found = {containing_package(path, known) for path in self.touched_paths()} - {None}
+        touched = self.touched_paths()
+        sites = {site for tree in trees for site in tree.sharing_packages_with(touched)}
+        folders = {containing_package(path, known) for path in touched}
+        sites |= {PackageSite(folder) for folder in folders if folder is not None}
         return {
-            directory: {k for k in known if k != directory and is_subdirectory(k, directory)}
-            for directory in sorted(d for d in found if d is not None)
+            site.address: {k for k in known if k != site.folder and is_subdirectory(k, site.folder)}
+            for site in sorted(sites)
         }
 
 
@@ -215,14 +220,25 @@ class GitTree:
             self._blobs = self._git_section.read_blobs(sorted(wanted))
         return self._blobs[self._entries[path].oid]
 
+    def sharing_packages_with(self, paths: set[str]) -> list[PackageSite]:
+        """Return the packages with a file as their address that have one of these files."""
+        kptfiles = {path: entry for path, entry in self._entries.items() if site_of_kptfile(path)}
+        packages = sharing_packages(GitTree(self._git_section, kptfiles))
+        return [site for site, own in packages if not own.isdisjoint(paths)]
+
+    def own_files(self, package: str, inner: Iterable[str]) -> Tree:
+        """Return a package without the subpackages `inner`, and without its neighbours' files."""
+        return without_neighbours(self.subtree(package, without=inner))
+
     def subtree(self, directory: str, *, without: Iterable[str] = ()) -> GitTree:
-        """Return a directory's subtree, excluding the directories in `without`."""
-        start = f"{directory}/" if directory else ""
+        """Return the tree of a directory or package, excluding the directories in `without`."""
+        site = site_among(directory, self._entries)
+        start = site.path("")
         left_out = tuple(f"{inner}/" for inner in without)
         return GitTree(
             self._git_section,
             {
-                path[len(start) :]: entry
+                site.stored_name(path[len(start) :]): entry
                 for path, entry in self._entries.items()
                 if path.startswith(start) and not path.startswith(left_out)
             },

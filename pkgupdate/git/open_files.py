@@ -53,6 +53,7 @@ from pkgupdate.package.model.identity import document_identity
 from pkgupdate.secrets.documents import Mask
 from pkgupdate.util.lines import lines_of, plain_lines
 from pkgupdate.util.locks import open_file
+from pkgupdate.util.package_site import plain_name
 
 _STAGES = {"base": 1, "ours": 2, "theirs": 3}
 _NO_BASE = "(not in the markers)"
@@ -147,7 +148,7 @@ class OpenFile:
         """Yield each block's resource and field path; empty if the file cannot be parsed."""
         sides = {side: lines_of_side(text, side) for side in ("ours", "theirs")}
         streams = {side: Stream("".join(lines)) for side, (lines, _) in sides.items()}
-        is_yaml = file_type(self.path) in (Route.KPTFILE, Route.RESOURCES)
+        is_yaml = file_type(plain_name(self.path)) in (Route.KPTFILE, Route.RESOURCES)
         for number, conflict in enumerate(conflicts):
             side = "ours" if conflict.ours else "theirs"
             yield _locate_lines(streams[side], sides[side][1][number]) if is_yaml else ("", ())
@@ -332,7 +333,7 @@ def _is_file_unresolved(path: Path, stages: Mapping[int, str]) -> bool:
 
 
 def _is_valid_resolution(path: str, text: str) -> bool:
-    if file_type(path) not in (Route.KPTFILE, Route.RESOURCES):
+    if file_type(plain_name(path)) not in (Route.KPTFILE, Route.RESOURCES):
         return True
     try:
         for part in Stream(text, name=path).parts:

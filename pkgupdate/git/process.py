@@ -16,6 +16,7 @@ from typing import Final
 
 from pkgupdate.errors import PackageError
 from pkgupdate.util.limits import LOCAL_SECONDS
+from pkgupdate.util.package_site import package_folder
 from pkgupdate.util.repository import find_repository
 
 _REPOSITORY_VARIABLES = (
@@ -66,7 +67,7 @@ class Git:
 
     def __init__(self, directory: Path | None = None, *, env: Mapping[str, str] | None = None):
         """Use `directory` (default: the working directory), with `env` on top of the inherited."""
-        self.directory = directory
+        self.directory = directory and package_folder(directory)
         self._env = {**_git_environment(directory), "GIT_OPTIONAL_LOCKS": "0", **(env or {})}
 
     def run(self, *args: str, stdin: bytes = b"", seconds: float | None = LOCAL_SECONDS) -> Result:

@@ -21,6 +21,7 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.util.locks import atomic_replacement
+from pkgupdate.util.repository import site_in_repository
 
 _Files = Mapping[str, FileState]
 
@@ -67,10 +68,10 @@ def remerge_package(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO
 
 def write_and_stage(git: Git, root: Path, directory: str, result: Remerge) -> None:
     """Write the files of a package and stage those that are merged."""
-    start = f"{directory}/" if directory else ""
+    site = site_in_repository(root / directory)
     for path, state in result.files.items():
-        _write_file_state(root / (start + path), state)
-    git.stage(start + path for path in result.files if path not in result.colliding)
+        _write_file_state(root / site.path(path), state)
+    git.stage(site.path(path) for path in result.files if path not in result.colliding)
 
 
 def _file_with_markers(

@@ -24,7 +24,6 @@ from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
 from pkgupdate.planning.checkout import Checkout
@@ -32,7 +31,8 @@ from pkgupdate.planning.policy.policy_guard import keep_local_policy
 from pkgupdate.planning.tracking.views import local_view
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
-from pkgupdate.util.repository import find_repository
+from pkgupdate.util.package_site import package_path
+from pkgupdate.util.repository import find_repository, site_in_repository
 
 
 def repair_command(package: str) -> str:
@@ -71,7 +71,7 @@ def repair_package(root: Path) -> list[str]:
         return []
     with lock_and_recover(root):
         apply_changes(root, changes)
-    notes = [f"repaired: {printable(os.path.relpath(root / c.path))}" for c in changes]
+    notes = [f"repaired: {printable(os.path.relpath(package_path(root, c.path)))}" for c in changes]
     if (kptfile := find_kptfile(DiskTree(root))) and kptfile.source_type == "helm":
         package = quote(printable(os.path.relpath(root)))
         notes.append(f"next: pkgupdate update {package} --allow-dirty   # with the merged values")
@@ -84,7 +84,7 @@ def _leftover_file_changes(root: Path, staged: Tree | None = None) -> list[FileC
     kptfile = find_kptfile(local)
     if not (kptfile and (lock := locked_commit(kptfile)) and (found := find_repository(root))):
         return []
-    search = MergeSearch(Git(found[0]), _repository_relative_path(root, found[0]), lock)
+    search = MergeSearch(Git(found[0]), site_in_repository(root), lock)
     if not (packages := search.merged_updates(in_history=staged is None)):
         return []
     if not (versions := locked_upstream_trees(packages, [local, *packages], offline=bool(staged))):
@@ -125,14 +125,10 @@ def _restore_stored_base(root: Path) -> list[FileChange]:
     before = read_file_state(local, BASE_FILE)
     if before and matches_lock(before.content):
         return []
-    git, path = Git(found[0]), path_in(_repository_relative_path(root, found[0]), BASE_FILE)
+    git, path = Git(found[0]), site_in_repository(root).path(BASE_FILE)
     heads = [side for side in commits_being_merged(git) or ["HEAD"] if side]
     listing = git.run("--literal-pathspecs", "rev-list", "--full-history", *heads, "--", path)
     for commit in listing.text.split():
         if matches_lock(content := git.run("cat-file", "blob", f"{commit}:{path}").stdout):
             return [FileChange(BASE_FILE, before, FileState.whole(FileKind.FILE, content))]
     return []
-
-
-def _repository_relative_path(root: Path, top: Path) -> str:
-    return "/".join(root.resolve().relative_to(top).parts)

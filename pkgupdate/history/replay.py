@@ -216,7 +216,7 @@ def _changed_packages(before: GitTree, after: GitTree) -> Iterable[str]:
     paths = before.entries.keys() | after.entries.keys()
     changed = {path for path in paths if before.entries.get(path) != after.entries.get(path)}
     packages = {"" for path in after.entries if path == KPTFILE} | kptfile_dirs(after.entries)
-    found: dict[str, None] = {}
+    found = dict.fromkeys(site.address for site in after.sharing_packages_with(changed))
     for path in sorted(changed):
         for directory in (*ancestors(path), ""):
             if directory in packages and _upstream_section(after, directory):
@@ -227,7 +227,7 @@ def _changed_packages(before: GitTree, after: GitTree) -> Iterable[str]:
 
 def _upstream_section(tree: GitTree, directory: str) -> UpstreamSection | None:
     """Return the upstream of the package in a directory."""
-    kptfile = find_kptfile(tree, directory)
+    kptfile = find_kptfile(tree.subtree(directory))
     return kptfile.upstream if kptfile else None
 
 

@@ -36,7 +36,7 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.shared_folders import owned_paths
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
@@ -57,7 +57,7 @@ from pkgupdate.report.report import (
 )
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines
-from pkgupdate.util.repository import path_in_repository
+from pkgupdate.util.repository import path_in_repository, site_in_repository
 from pkgupdate.verdict.notes import NamedNote
 from pkgupdate.verdict.versions import version_of
 
@@ -359,13 +359,13 @@ def abort_walk(root: Path) -> AbortResult:
             hint="switch to that branch first; git reflog shows its name",
         )
     place = path_in_repository(root)
-    elsewhere = f":(top,exclude,literal){place}"
+    elsewhere = [f":(top,exclude,literal){path_in_repository(p)}" for p in owned_paths(root)]
     stays = place != "" and bool(
         git.run_checked(
-            "log", "--full-history", "--format=%h", f"{start}..{head}", "--", elsewhere
+            "log", "--full-history", "--format=%h", f"{start}..{head}", "--", *elsewhere
         ).text
     )
-    walked = {path_in(place, change.path) for change in _reverting_changes(root)}
+    walked = {site_in_repository(root).path(change.path) for change in _reverting_changes(root)}
     reverted = walked | _paths_changed_since(git, start, root) - set(walk.edited)
     last = head
     if edits := reverted & _paths_changed_since(git, head, root):
@@ -380,11 +380,15 @@ def abort_walk(root: Path) -> AbortResult:
     end = head if stays else start
     gone = plain_lines(git.run_checked("log", "--reverse", "--format=%H %s", f"{end}..{last}").text)
     git.run_checked("update-ref", "-m", "pkgupdate: back to before the walk", "HEAD", end, last)
-    git.run_checked("--literal-pathspecs", "reset", "-q", walk.staged, "--", str(root.resolve()))
+    git.run_checked("--literal-pathspecs", "reset", "-q", walk.staged, "--", *_pathspecs(root))
     save_walk_progress(root, None)
     commits = [(commit, subject) for commit, _, subject in (line.partition(" ") for line in gone)]
     foreign = [commit for commit in commits if commit[0] not in walk.made]
     return AbortResult(len(commits) - len(foreign), foreign, stays)
+
+
+def _pathspecs(root: Path) -> list[str]:
+    return [str(path.resolve()) for path in owned_paths(root)]
 
 
 def _reverting_changes(root: Path) -> list[FileChange]:
@@ -400,7 +404,7 @@ def _reverting_changes(root: Path) -> list[FileChange]:
 def _paths_changed_since(git: Git, commit: str, root: Path) -> set[str]:
     """Return the repository paths of the package's files that differ from a commit."""
     diff = ("-c", "diff.autoRefreshIndex=true", "--literal-pathspecs", "diff", "--no-ext-diff")
-    only = ("--no-renames", "--name-only", "-z", commit, "--", str(root.resolve()))
+    only = ("--no-renames", "--name-only", "-z", commit, "--", *_pathspecs(root))
     return set(git.run_checked(*diff, *only).output_names)
 
 
@@ -438,7 +442,7 @@ def _user_edits_during_walk(root: Path, walk: StoppedWalk) -> Iterator[str]:
     """Yield the locations that the user's own commits changed during the walk."""
     git, place = Git(work_tree_root(root)), path_in_repository(root)
     since = ("log", "--first-parent", "--format=%H", f"{walk.start}..{walk.head}")
-    for commit in git.run_checked(*since, "--", str(root.resolve())).text.split():
+    for commit in git.run_checked(*since, "--", *_pathspecs(root)).text.split():
         if commit not in walk.made:
             sides = (tree_of_commit(git, name).subtree(place) for name in (f"{commit}^", commit))
             yield from differing_locations(*sides)

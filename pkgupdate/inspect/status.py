@@ -65,6 +65,7 @@ from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.upstream.address import check_ref, normalize_directory
 from pkgupdate.upstream.refs import is_unversioned_tag, package_versions
 from pkgupdate.upstream.versions import LATEST, parse_version
+from pkgupdate.util.package_site import package_path
 
 if TYPE_CHECKING:
     from pkgupdate.sources.versions import VersionList
@@ -140,7 +141,7 @@ class PackageStatus:
         """The package as the version chooser takes it. It must have an upstream."""
         assert self.package
         followed = Followed.from_kptfile(
-            self.package.kptfile, self.lock, lambda name: (self.root / name).read_bytes()
+            self.package.kptfile, self.lock, lambda name: package_path(self.root, name).read_bytes()
         )
         return followed._replace(copy=self.copy)
 

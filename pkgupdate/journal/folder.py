@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 from pkgupdate.journal import system_calls
 from pkgupdate.package.tree import FileKind
+from pkgupdate.util.package_site import site_on_disk
 
 _OPEN_DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
 _NEW_FILE = 0o666
@@ -73,7 +74,8 @@ class Folder:
 
     def __init__(self, root: Path) -> None:
         self.root = root
-        self._fd = os.open(root, os.O_RDONLY | os.O_DIRECTORY)
+        self._site = site_on_disk(root)
+        self._fd = os.open(self._site.folder, os.O_RDONLY | os.O_DIRECTORY)
         self._touched: set[str] = set()
         self._unsynced: dict[str, None] = {}
 
@@ -85,7 +87,7 @@ class Folder:
 
     def read_file(self, path: str) -> Found | None:
         """Read the file or symlink at `path`; return None if it is missing or a directory."""
-        directory, name = os.path.split(path)
+        directory, name = os.path.split(self._site.stored_name(path))
         try:
             with self._open_subdirectory(directory) as fd:
                 return None if _differs_in_case(name, fd) else _read_file_or_link(name, fd)
@@ -119,7 +121,7 @@ class Folder:
     def commit_staged_file(self, path: str, temporary: str, *, expected: Found | None) -> None:
         """Rename the staged file to `path`. Raises ChangedError unless `expected` is there."""
         self._sync_staged_files()
-        directory, name = os.path.split(path)
+        directory, name = os.path.split(self._site.stored_name(path))
         with self._open_subdirectory(directory) as fd:
             self._touched.add(directory)
             if expected is None and _differs_in_case(name, fd):
@@ -139,7 +141,7 @@ class Folder:
 
     def remove(self, path: str, *, expected: Found | None) -> None:
         """Delete the file or link at `path`, which has to be `expected`, else ChangedError."""
-        directory, name = os.path.split(path)
+        directory, name = os.path.split(self._site.stored_name(path))
         with self._open_subdirectory(directory) as fd:
             self._touched.add(directory)
             _check_expected_state(path, _read_file_or_link(name, fd), expected)

@@ -34,6 +34,7 @@ from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.util.limits import LIMITS, read_limited
 from pkgupdate.util.locks import open_file
+from pkgupdate.util.package_site import package_path
 from pkgupdate.util.regex import regex
 
 SECTIONS: Final = ("upstream", "upstreamLock")
@@ -146,6 +147,12 @@ class Kptfile:
         parent = metadata.get("annotations") if isinstance(metadata, MappingNode) else None
         found = {key: self._scalar_text(parent, TRACKING_PREFIX + key) for key in TRACKING_KEYS}
         return {key: value for key, value in found.items() if value}
+
+    @property
+    def listed_files(self) -> list[str]:
+        """The manifests that the package is limited to; empty if it owns its whole folder."""
+        listed = self.tracking.get("files")
+        return listed.split("\n") if listed else []
 
     @property
     def source_type(self) -> str:
@@ -326,7 +333,7 @@ class Kptfile:
 
 def read_package_kptfile(package: Folder) -> Kptfile:
     """Read the Kptfile of a package on disk. Raises OSError, `too-large`, and as `read_kptfile`."""
-    path = package / KPTFILE
+    path = package_path(package, KPTFILE)
     with open_file(path) as file:
         return read_kptfile(read_limited(file, str(path)), str(path))
 

@@ -10,6 +10,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.field_paths import Path, format_path
 from pkgupdate.merge.policy import Policy, WarningRule
 from pkgupdate.secrets.printable import printable, redact
+from pkgupdate.util.package_site import PackageSite
 
 HINTS: Final = {
     "build-failed": "Adapt the kustomization or its patches to the new version.",
@@ -82,6 +83,10 @@ class MergeWarning(NamedTuple):
     def below(self, directory: str) -> MergeWarning:
         """Return the warning with a directory before its file path."""
         return self._replace(file=normpath(f"{directory}/{self.file}")) if directory else self
+
+    def at(self, site: PackageSite) -> MergeWarning:
+        """Return the warning about a package's file with the path that the file has on disk."""
+        return self._replace(file=site.stored_name(self.file)).below(site.folder)
 
 
 def apply_warning_rules(warnings: Iterable[MergeWarning], policy: Policy) -> list[MergeWarning]:

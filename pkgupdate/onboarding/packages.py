@@ -24,9 +24,10 @@ from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_
 from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.settings.config import VersionSettings, load_config
-from pkgupdate.settings.policy_file import folders_containing
+from pkgupdate.settings.policy_file import package_roots
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import LATEST
+from pkgupdate.util.package_site import package_path
 
 
 @dataclass
@@ -50,10 +51,10 @@ class TrackedPackage:
 def tracked_packages(adopted: Mapping[Path, Sequence[FileChange]]) -> list[TrackedPackage]:
     """List the packages below the working directory. adopted: may not be written yet."""
     packages = []
-    for root in sorted({*folders_containing((KPTFILE,), Path()), *adopted}):
+    for root in sorted({*package_roots(Path()), *adopted}):
         read = partial(_read_file, root, adopted.get(root, ()))
         with suppress(PkgUpdateError, OSError):  # `check` reports a broken Kptfile
-            kptfile = read_kptfile(read(KPTFILE), str(root / KPTFILE))
+            kptfile = read_kptfile(read(KPTFILE), str(package_path(root, KPTFILE)))
             if kptfile.upstream:
                 followed = Followed.from_kptfile(kptfile, kptfile.lock, read)
                 tree = changed_tree(DiskTree(root), adopted.get(root, ()))
@@ -64,7 +65,7 @@ def tracked_packages(adopted: Mapping[Path, Sequence[FileChange]]) -> list[Track
 
 def _read_file(root: Path, changes: Sequence[FileChange], name: str) -> bytes:
     planned = [change.after for change in changes if change.path == name and change.after]
-    return planned[-1].content if planned else (root / name).read_bytes()
+    return planned[-1].content if planned else package_path(root, name).read_bytes()
 
 
 def needed_programs(packages: Iterable[TrackedPackage]) -> set[str]:

@@ -11,6 +11,7 @@ from typing import Final, NamedTuple
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.onboarding.packages import TrackedPackage
 from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.util.package_site import package_folder
 from pkgupdate.util.regex import regex
 
 _CONFIG_FILES: Final = tuple(
@@ -76,7 +77,7 @@ def _unquoted(token: str) -> str:
 
 def _patterns(package: TrackedPackage) -> Iterator[str]:
     """The other files in a folder that the package does not own are still Renovate's."""
-    folder = _escaped("" if package.folder == "." else package.folder)
+    folder = _escaped("/".join(package_folder(Path(package.folder)).parts))
     for name in map(_escaped, package.files) if package.files else ["**"]:
         yield path_in(folder, name)
 

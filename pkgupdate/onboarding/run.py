@@ -48,12 +48,14 @@ from pkgupdate.settings.policy_file import (
     NEW_POLICY,
     UNDEPLOYED_POLICY,
     folders_containing,
+    package_roots,
     policy_path,
     read_policy_file,
 )
 from pkgupdate.settings.table import BY_KEY, validate_flag
 from pkgupdate.sources.host_tokens import GITHUB_COM_TOKEN
 from pkgupdate.upstream.hosts import GITHUB
+from pkgupdate.util.package_site import package_path
 
 POLICY_SETTINGS: Final = {"verdict": "strict", "minimumReleaseAge": "3d", "preferNewer": "true"}
 """`preferNewer`: a team or its Renovate often raises a sidecar's tag ahead of upstream."""
@@ -147,7 +149,7 @@ def set_up(options: SetupOptions) -> SetupResult:
     planned_flags = _policy_as_flags() if options.is_dry_run and not has_policy else {}
     choose_first_updates(packages, options.run, planned_flags)
     notes = [*jobs.notes, *(_policy_notes() if has_policy else ())]
-    kptfiles = {Path(package.folder, KPTFILE).as_posix() for package in packages}
+    kptfiles = {package_path(Path(package.folder), KPTFILE).as_posix() for package in packages}
     to_commit = sorted({*left_over, *(kptfiles & uncommitted)})
     notes += (f"commit {path}, so that the jobs see it" for path in to_commit)
     if jobs.texts or jobs.printed:
@@ -158,7 +160,7 @@ def set_up(options: SetupOptions) -> SetupResult:
             "otherwise patches wait whenever GitHub's rate limit hides their release pages"
         )
     options.show_task("checking the packages")
-    problems = check_packages(folders_containing((KPTFILE,), _TOP), _TOP)
+    problems = check_packages(package_roots(_TOP), _TOP)
     options.show_task("reading the host's settings")
     steps = remaining_steps(host, origin, is_offline=options.run.offline, check=jobs.check)
     renovate = renovate_advice(_TOP, packages)
@@ -197,7 +199,9 @@ def _adopt_copies(options: SetupOptions, writer: _Writer, uncommitted: Set[str])
         options.show_task(f"searching for the base of {suggestion.path}")
         adoption = options.plan_adoption(suggestion)
         names = [*(adoption.files or [""]), *(change.path for change in adoption.changes)]
-        places = [posixpath.normpath((adoption.root / name).as_posix()) for name in names]
+        places = [
+            posixpath.normpath(package_path(adoption.root, name).as_posix()) for name in names
+        ]
         _require_committed({path for path in uncommitted if _is_in_any(path, places)})
         return adoption
 

@@ -13,6 +13,7 @@ from pkgupdate.git.process import Git
 from pkgupdate.journal.journal import apply_changes, forget_last_change
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
+from pkgupdate.util.package_site import package_path
 
 _FORMAT: Final = 1
 
@@ -29,7 +30,7 @@ class UnfinishedSetup:
     def record(self, written: Mapping[Path, Sequence[FileChange]]) -> None:
         """Call this before the files are written."""
         digests = {
-            (root / change.path).as_posix(): sha256(change.after.content).hexdigest()
+            package_path(root, change.path).as_posix(): sha256(change.after.content).hexdigest()
             for root, changes in written.items()
             for change in changes
             if change.after

@@ -20,6 +20,7 @@ from pkgupdate.planning.policy.policies import creates_policy_file
 from pkgupdate.report.report import PackageReport, short_ref
 from pkgupdate.settings.policy_file import policy_schema_path
 from pkgupdate.upstream.remote import is_non_git_source
+from pkgupdate.util.package_site import package_folder, package_path, site_on_disk
 from pkgupdate.util.repository import find_repository
 
 FEW = 4
@@ -73,7 +74,8 @@ def next_steps(
     schemas = {
         policy_schema_path(r) for r, changes in written.items() if creates_policy_file(changes)
     }
-    git, places = git_prefix_and_paths([*written, *filter(Path.exists, schemas)])
+    changed = [path for root, changes in written.items() for path in _changed_paths(root, changes)]
+    git, places = git_prefix_and_paths([*changed, *filter(Path.exists, schemas)])
     if not git:
         return tuple(steps)
     paths = list(places.values())
@@ -81,16 +83,23 @@ def next_steps(
     if commits:
         look = f"{git} show" if commits == 1 else f"{git} log --patch -{commits}"
     elif any(change.before is None for changes in written.values() for change in changes):
-        hidden = [
-            str(Path(places[root], path))
+        ignored = [
+            package_path(root, path)
             for root, changes in written.items()
             for path in Checkout(root).ignored_new_files(changes)
         ]
+        hidden = list(git_prefix_and_paths(ignored)[1].values()) if ignored else []
         force = f"{git} add --force -- {shlex.join(hidden)} && " if hidden else ""
         look = f"{force}{git} add -- {where} && {git} diff --cached"  # which shows new files, too
     else:
         look = f"{git} diff"
     return f"{look} -- {where}", *steps
+
+
+def _changed_paths(root: Path, changes: Iterable[FileChange]) -> list[Path]:
+    """Name a package's folder, or its changed files if others share the folder."""
+    files = [package_path(root, change.path) for change in changes]
+    return files if files and site_on_disk(root).file else [root]
 
 
 def _deploy_steps(root: Path, changes: Sequence[FileChange]) -> list[str]:
@@ -110,7 +119,7 @@ def _deploy_steps(root: Path, changes: Sequence[FileChange]) -> list[str]:
             before.pop(change.path, None)
     with suppress(PackageError):  # the Kptfile has conflict markers, so nothing can be deployed
         old, new = PackageManifests(before), PackageManifests(after)
-        return list(steps_after_update(os.path.relpath(root), old, new))
+        return list(steps_after_update(os.path.relpath(package_folder(root)), old, new))
     return []
 
 

@@ -10,7 +10,7 @@ import hashlib
 import json
 import os
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING, Any, Final
@@ -25,12 +25,14 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.operations.old_plans import with_recovered_facts
 from pkgupdate.operations.target import default_plan_path, enclosing_package
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.shared_folders import without_neighbours
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, blob_id, read_file_state
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.write_file import write_file
 from pkgupdate.report.as_json import API_VERSION, read_report, report_json
 from pkgupdate.settings.policy_file import folder_and_parents, policy_path, read_policy_files
 from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.package_site import is_package, package_folder, site_on_disk
 from pkgupdate.util.repository import path_in_repository
 
 if TYPE_CHECKING:
@@ -52,8 +54,8 @@ class StoredPlan:
 def package_hash(root: Path, plan: Path) -> str:
     """Hash the paths, kinds and contents of a package's files, except the plan file."""
     digest = hashlib.sha256()
-    own = os.path.relpath(plan, root)
-    for path, entry in sorted(DiskTree(root).entries.items()):
+    own = os.path.relpath(plan, package_folder(root))
+    for path, entry in sorted(without_neighbours(DiskTree(root)).entries.items()):
         if path == own:
             continue
         digest.update(f"{entry.kind} {entry.oid} {path}\0".encode("utf-8", "surrogateescape"))
@@ -62,7 +64,8 @@ def package_hash(root: Path, plan: Path) -> str:
 
 def _policy_hash(root: Path) -> str:
     """Hash the policy files of the parent folders, which `package_hash` does not cover."""
-    files = [(below, policy_path(folder)) for folder, below in folder_and_parents(root) if below]
+    _, *around = folder_and_parents(root)
+    files = [(below, policy_path(folder)) for folder, below in around]
     texts = [
         (below, plain_lines(decode_lenient(f.read_bytes()))) for below, f in files if f.is_file()
     ]
@@ -172,7 +175,7 @@ def _package_folder_of_plan(path: Path, data: dict[str, Any]) -> Path:
     working directory, which is tried if there is no package beside the plan.
     """
     places = [Path(os.path.relpath(path.parent.resolve() / data["folder"])), Path(data["folder"])]
-    packages = [place for place in dict.fromkeys(places) if (place / KPTFILE).is_file()]
+    packages = [place for place in dict.fromkeys(places) if is_package(place)]
     return next(iter(packages), places[0])
 
 
@@ -180,9 +183,9 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
     folder = root or _package_folder_of_plan(path, data)
     files = [(str(f["path"]), f["before"], _parse_file_state(f["after"])) for f in data["files"]]
     tree = DiskTree(folder)
-    if not (folder / KPTFILE).is_file() or package_hash(folder, path) != data["packageHash"]:
+    if not is_package(folder) or package_hash(folder, path) != data["packageHash"]:
         what, why = _describe_outdated_plan(folder, tree, files)
-        is_there = (folder / KPTFILE).is_file()
+        is_there = is_package(folder)
         raise PackageError(
             "plan-outdated",
             what,
@@ -196,6 +199,7 @@ def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> S
     _check_policy(folder, data.get("policyHash"), changes)
     directory = path_in_repository(folder)
     report = read_report(data, changes, command="plan", directory=directory)
+    report = replace(report, shares_folder=bool(site_on_disk(folder).file))
     report = with_recovered_facts(report, data)
     return StoredPlan(folder, changes, report)
 
@@ -205,7 +209,7 @@ def _describe_outdated_plan(
 ) -> tuple[str, str]:
     """Return the message and the cause for a plan that no longer applies."""
     what = "the package has changed since it was planned"
-    if not (folder / KPTFILE).is_file():
+    if not is_package(folder):
         return what, f"it has no {KPTFILE}" if folder.is_dir() else "there is no such folder"
     if files and all(read_file_state(tree, p) == after for p, _, after in files):
         return "the plan was already applied", ""

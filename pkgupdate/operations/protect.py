@@ -31,11 +31,13 @@ from pkgupdate.settings.policy_file import (
     SCHEMA,
     UNDEPLOYED_POLICY,
     folders_containing,
+    policy_name,
     policy_path,
     policy_schema_path,
     read_policy_file,
     read_policy_files,
 )
+from pkgupdate.util.package_site import is_package, package_folder, package_path
 
 _YAML_POLICIES = tuple(name for name in POLICY_FILES if name != UNDEPLOYED_POLICY)
 Note = Callable[[str], None]
@@ -104,26 +106,27 @@ def add_protection(
 def move_policy_out_of_manifests(package: Path, note: Note) -> None:
     """Declare `pkgupdate.policy` in the Kptfile, and move an existing policy file there."""
     _require_package(package, "protect", "--undeployed")
-    old, path = policy_path(package), package / KPTFILE
+    old, path = policy_path(package), package_path(package, KPTFILE)
+    new = package_path(package, UNDEPLOYED_POLICY)
     text = _read_policy_text(package) if read_policy_file(package) else ""
     kptfile = read_kptfile(path.read_bytes(), str(path))
     declared = set_tracking(kptfile, kptfile.tracking | {"policy-file": UNDEPLOYED_POLICY})
     write_file(
         path, FileState.whole(FileKind.FILE, encode_like_previous(path.read_bytes(), declared))
     )
-    if text and old.name != UNDEPLOYED_POLICY:
-        old.rename(package / UNDEPLOYED_POLICY)
+    if text and old != new:
+        old.rename(new)
         _write_policy_file(
             package, re.sub(rf"# yaml-language-server: .*{re.escape(SCHEMA)}\s*", "", text)
         )
         _remove_schema(package)
-    note(f"the policy file is {package / UNDEPLOYED_POLICY}, which kubectl ignores")
+    note(f"the policy file is {new}, which kubectl ignores")
 
 
 def _policy_file_breaks_kubectl(package: Path) -> bool:
     """Return whether the policy file lies among manifests that no kustomization lists."""
-    names = (file.name for file in package.iterdir())
-    return policy_path(package).name != UNDEPLOYED_POLICY and not any(map(is_kustomization, names))
+    names = (file.name for file in package_folder(package).iterdir())
+    return policy_name(package) != UNDEPLOYED_POLICY and not any(map(is_kustomization, names))
 
 
 def remove_protection(package: Path, words: list[str], note: Note) -> None:
@@ -165,7 +168,8 @@ def suggest_policy_commit(package: Path, title: str, note: Note, *, is_moved: bo
     is_moved: also commit the Kptfile's declaration and the removal of the former file.
     """
     policy = policy_path(package)
-    others = [package / name for name in (KPTFILE, *POLICY_FILES) if name != policy.name]
+    others = [package_path(package, name) for name in (KPTFILE, *POLICY_FILES)]
+    others.remove(policy)
     with suppress(PkgUpdateError):
         files = [
             file
@@ -184,7 +188,7 @@ def suggest_policy_commit(package: Path, title: str, note: Note, *, is_moved: bo
 def _inherited_protections(package: Path) -> Iterator[tuple[Target, Path]]:
     """Yield the protections from policy files in enclosing folders."""
     for policy in read_policy_files(package):
-        if policy.path.parent != package:
+        if policy.path != policy_path(package):
             yield from ((target, policy.path) for target in policy.protected)
 
 
@@ -195,7 +199,7 @@ def _require_package(package: Path, *command: str) -> None:
     except PackageError as error:
         if error.code == "kptfile-missing" and (near := find_updatable_packages(package)):
             name, first, *rest = command
-            if (package / first / KPTFILE).is_file():
+            if is_package(package / first):
                 near, rest = [package / first], rest or ["PLACE"]
             else:
                 rest = [first, *rest]

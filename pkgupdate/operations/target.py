@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.util.package_site import is_package
 
 
 class PackageTarget(NamedTuple):
@@ -44,7 +45,7 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
         root, ref = split_target(word)
         is_named = bool(word) and not word.startswith("@")
         inside = []
-        if is_named and (everywhere or not (root / KPTFILE).exists()):
+        if is_named and (everywhere or not is_package(root)):
             inside = _find_packages_in(root)
             are_many = are_many or bool(inside)
         if not inside and len(words) < 2:
@@ -99,6 +100,11 @@ def split_target(text: str) -> tuple[Path, str | None]:
 
 def enclosing_package(folder: Path) -> Path:
     """Resolve ``.`` to the enclosing package in this repository, and an adopted file to its own."""
+    if not folder.is_dir():
+        from pkgupdate.package.model.shared_folders import sharing_package_of
+
+        if package := sharing_package_of(folder):
+            return package
     if folder.is_file() and (folder.parent / KPTFILE).is_file():
         from pkgupdate.kptfile.kptfile import read_package_kptfile
 

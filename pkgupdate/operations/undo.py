@@ -11,18 +11,19 @@ from pkgupdate.git.commit import undo_update
 from pkgupdate.git.process import Git
 from pkgupdate.journal.journal import protections_from_last_update, undo_changes
 from pkgupdate.journal.stopped_walk import load_stopped_walk, save_walk_progress
-from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.protect import Note, suggest_policy_commit
+from pkgupdate.package.model.shared_folders import owned_paths
 from pkgupdate.planning.packages import find_updatable_packages
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.settings.policy_file import POLICY_FILES
+from pkgupdate.util.package_site import is_package, site_on_disk
 
 
 def updated_packages(folder: Path) -> list[Path]:
     """Return the package at `folder`, or else those below it with an update to revert."""
     found = []
-    for package in [] if (folder / KPTFILE).exists() else find_updatable_packages(folder):
+    for package in [] if is_package(folder) else find_updatable_packages(folder):
         try:
             undo_changes(package)
         except ApplyError as error:
@@ -45,7 +46,8 @@ def undo_package(
         raise
     if walk := load_stopped_walk(package):
         save_walk_progress(package, None if whole_walk else walk._replace(base=""))
-    show(paths)
+    site = site_on_disk(package)
+    show([site.stored_name(path) for path in paths])
     for target in protected:
         words = join(
             ["pkgupdate", "unprotect", "--package", str(package), *str(target).split(" ", 1)]
@@ -54,15 +56,17 @@ def undo_package(
     if protected:
         suggest_policy_commit(package, "Add a protection", note)
     git = Git(package)
-    command, places = git_prefix_and_paths([package])
+    owned = [path for path in owned_paths(package) if path.exists()]
+    command, places = git_prefix_and_paths(owned or [package])
     if not (paths and command):
         return
-    paths = [".", *(f":(exclude){name}" for name in POLICY_FILES if protected)]
+    paths = [f":(literal){path.resolve()}" for path in owned] if site.file else ["."]
+    paths += (f":(exclude){site.stored_name(name)}" for name in POLICY_FILES if protected)
     differs = ("diff", "--quiet", "--no-ext-diff")
     is_changed, is_staged = (
         git.run(*differs, of, "--", *paths).status for of in ("HEAD", "--cached")
     )
-    place = quote(places[package])
+    place = join(places.values())
     if is_changed == is_staged == 1:
         message = quote(f"Revert the update of {package.resolve().name}")
         note(f"next: {command} commit --message {message} -- {place}")

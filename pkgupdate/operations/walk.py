@@ -46,6 +46,7 @@ from pkgupdate.report.report import PackageReport
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import Config
 from pkgupdate.upstream.refs import ResolvedRef
+from pkgupdate.util.package_site import package_path
 from pkgupdate.verdict.notes import NamedNote, Note
 
 
@@ -213,7 +214,7 @@ def _choose_target(
     upstream = opened.open(kptfile.require_upstream().repo)
     upstream.require_history()
     package = Followed.from_kptfile(
-        kptfile, kptfile.require_lock(), lambda name: (root / name).read_bytes()
+        kptfile, kptfile.require_lock(), lambda name: package_path(root, name).read_bytes()
     )
     copy = LocalCopy(kptfile, Checkout(root).files, root)
     strategy = settings.strategy or package.follows.strategy

@@ -18,6 +18,7 @@ from typing import Final, NamedTuple, Protocol
 
 from pkgupdate.util.limits import check_size_limit, read_limited
 from pkgupdate.util.locks import open_file
+from pkgupdate.util.package_site import PackageSite, site_on_disk
 
 
 class FileKind(StrEnum):
@@ -165,8 +166,24 @@ class Overlay:
         return self._above if path in self._above.entries else self._below
 
 
+def translated_tree(tree: Tree, site: PackageSite) -> Tree:
+    """Turn the tree of a package's folder into that of the package, or back."""
+    return _TranslatedTree(tree, site) if site.file else tree
+
+
+class _TranslatedTree:
+    def __init__(self, tree: Tree, site: PackageSite) -> None:
+        self._tree, self._translate = tree, site.stored_name
+        self.entries = Entries(
+            map(self._translate, tree.entries), lambda path: tree.entries[self._translate(path)]
+        )
+
+    def read(self, path: str) -> bytes:
+        return self._tree.read(self._translate(path))
+
+
 class DiskTree:
-    """The regular files and links in a directory, without `.git` and nested repositories.
+    """The regular files and links of a folder or package, without `.git` and nested repositories.
 
     The directory is scanned on first use, and a file is hashed when its entry is looked up.
     """
@@ -179,7 +196,7 @@ class DiskTree:
         oids: Mapping[str, str] | None = None,
     ) -> None:
         """Restrict the tree to `paths` if given; `oids` are blob ids known from Git's index."""
-        self._root = root
+        self._site = site_on_disk(root)
         self._paths = paths
         self._oids = oids or {}
         self._entries: Entries | None = None
@@ -188,11 +205,12 @@ class DiskTree:
     def entries(self) -> Mapping[str, FileEntry]:
         """All files by path."""
         if self._entries is None:
-            root = os.fspath(self._root)
-            found = (
-                _walk_directory(root, "") if self._paths is None else _stat_paths(root, self._paths)
-            )
-            kinds = dict(found)
+            folder, translate = self._site.folder, self._site.stored_name
+            if self._paths is None:
+                found = _walk_directory(folder, "")
+            else:
+                found = _stat_paths(folder, map(translate, self._paths))
+            kinds = {translate(path): kind for path, kind in found}
 
             @cache
             def look_up_entry(path: str) -> FileEntry:
@@ -211,7 +229,7 @@ class DiskTree:
 
     def full_path(self, path: str) -> str:
         """Return a file's path on disk."""
-        return os.path.join(os.fspath(self._root), path)  # noqa: PTH118
+        return self._site.path(path)
 
     def compute_blob_id(self, path: str) -> str:
         """Compute a file's blob id in chunks. Raises OSError, and `too-large`."""

@@ -36,6 +36,7 @@ from pkgupdate.package.tree import (
     read_file_state,
 )
 from pkgupdate.package.write_check import check_write
+from pkgupdate.util.package_site import package_folder, site_on_disk
 from pkgupdate.util.regex import regex
 from pkgupdate.util.repository import find_repository
 
@@ -59,7 +60,9 @@ class Checkout:
 
     def __init__(self, root: Path, *, lists_all: bool = False) -> None:
         self._lists_all = lists_all
-        self._root = root.resolve()
+        self._root = package_folder(root).resolve()
+        site = site_on_disk(root)
+        self._address, self._stored_name = self._root / site.file, site.stored_name
         self._repository = find_repository(root)
         self._as_stored: dict[str, FileState] = {}
         self._with_crlf: set[str] = set()
@@ -67,7 +70,7 @@ class Checkout:
     @cached_property
     def files(self) -> Tree:
         """The package's files, even outside a sparse checkout. Raises as `git_status_codes`."""
-        disk = DiskTree(self._root)
+        disk = DiskTree(self._address)
         return (
             Overlay(disk, _GitOnlyTree(self._sparse_checkout_files, self._run_git))
             if self._sparse_checkout_files
@@ -84,10 +87,10 @@ class Checkout:
             return {}
         options = ("--porcelain", "-z", "--no-renames", "--ignore-submodules=all")
         others = ("--untracked-files=all", "--ignored")
-        prefix, place = self._prefix_and_pathspec()
+        _, place = self._prefix_and_pathspec()
         records = self._run_git("status", *options, *others, "--", place).split(b"\0")
         return {
-            os.fsdecode(record[3:]).removeprefix(prefix): record[:2].decode()
+            self._name_in_package(os.fsdecode(record[3:])): record[:2].decode()
             for record in records
             if record
         }
@@ -98,7 +101,7 @@ class Checkout:
 
         Raises as `git_status_codes`.
         """
-        disk = DiskTree(self._root)
+        disk = DiskTree(self._address)
         return {
             path: disk.read(path) if path in disk.entries else None
             for path, state in self.git_status_codes.items()
@@ -144,21 +147,19 @@ class Checkout:
         """List the commits on the current branch that changed these files, newest first."""
         if self._repository is None:
             return []
-        places = (self._prefix_and_pathspec()[1] + name for name in names)
+        places = (self._prefix_and_pathspec()[1] + self._stored_name(name) for name in names)
         # A branch without commits has no HEAD.
         return self._run_git("rev-list", "--ignore-missing", "HEAD", "--", *places).decode().split()
 
     def committed_content(self, revision: str, name: str) -> bytes | None:
         """Return a file's stored content; None if the revision or the file does not exist."""
         with suppress(PackageError):
-            return self._run_git(
-                "cat-file", "blob", f"{revision}:{self._prefix_and_pathspec()[0]}{name}"
-            )
+            return self._run_git("cat-file", "blob", f"{revision}:{self._path_in_repository(name)}")
         return None
 
     def changes_to_restore(self, revision: str) -> list[FileChange]:
         """Return the changes that give the files the content of a revision, in work tree form."""
-        prefix, place = self._prefix_and_pathspec()
+        _, place = self._prefix_and_pathspec()
         options = ("--raw", "-z", "--no-renames", "--no-abbrev", "--ignore-submodules=all")
         fields = os.fsdecode(self._run_git("diff", *options, revision, "--", place)).split("\0")
         old: dict[str, FileState | None] = {
@@ -170,7 +171,7 @@ class Checkout:
             if kind := _KINDS.get(mode):
                 form = ("--filters", f"--path={name}") if kind.is_file else ("blob",)
                 state = FileState.whole(kind, self._run_git("cat-file", *form, oid))
-            old[name.removeprefix(prefix)] = state
+            old[self._name_in_package(name)] = state
         return [
             FileChange(path, read_file_state(self.files, path), state)
             for path, state in old.items()
@@ -331,7 +332,7 @@ class Checkout:
             from pkgupdate.upstream.objects import ObjectReader
 
             # Content planned by this update is already in stored form.
-            present = [p for p in filtered if (self._root / p).read_bytes() == contents[p]]
+            present = [p for p in filtered if self._path_on_disk(p).read_bytes() == contents[p]]
             with self._git_with_temporary_objects() as git, ObjectReader(git) as reader:
                 oids = self._hash_files(present, "-w", git=git)
                 for path, blob in zip(present, reader.read(oids), strict=True):
@@ -350,25 +351,23 @@ class Checkout:
                 .decode()
                 .strip()
             )
-            place = self._prefix_and_pathspec()[0] + path
+            place = self._path_in_repository(path)
             return self._run_git("cat-file", "--filters", f"--path={place}", oid, git=git)
 
     def _filtered_paths(self, paths: Iterable[str]) -> Set[str]:
         """Return the files for which Git converts more than line endings."""
-        prefix, _ = self._prefix_and_pathspec()
-        listed = b"".join(os.fsencode(f"{prefix}{path}\0") for path in paths)
+        listed = b"".join(os.fsencode(f"{self._path_in_repository(path)}\0") for path in paths)
         if not listed:
             return set()
         found = self._run_git("check-attr", "-z", "--stdin", *_FILTERS, stdin=listed).split(b"\0")
         named = zip(found[::3], found[2::3], strict=False)
-        return {os.fsdecode(p).removeprefix(prefix) for p, value in named if value not in _OFF}
+        return {self._name_in_package(os.fsdecode(p)) for p, value in named if value not in _OFF}
 
     def _hash_files(
         self, paths: Iterable[str], *options: str, git: Gateway | None = None
     ) -> list[str]:
         """Return the blob ids that Git would store for these files."""
-        prefix, _ = self._prefix_and_pathspec()
-        listed = b"\n".join(os.fsencode(prefix + path) for path in paths)
+        listed = b"\n".join(os.fsencode(self._path_in_repository(path)) for path in paths)
         command = ("hash-object", "--stdin-paths", *options)
         return self._run_git(*command, stdin=listed, git=git).decode().split()
 
@@ -380,7 +379,7 @@ class Checkout:
         return {
             path: entry
             for path, entry in self._assume_unchanged_files.items()
-            if not os.path.lexists(self._root / path)
+            if not os.path.lexists(self._path_on_disk(path))
         }
 
     @cached_property
@@ -388,10 +387,23 @@ class Checkout:
         """The files marked skip-worktree or assume-unchanged."""
         prefix, _ = self._prefix_and_pathspec()
         return {
-            path.removeprefix(prefix): FileEntry(_KINDS[mode], oid)
+            self._name_in_package(path): FileEntry(_KINDS[mode], oid)
             for mode, oid, path in _UNCHANGED.findall(self.ls_files_output)
             if mode in _KINDS and path.startswith(prefix)
         }
+
+    def _path_on_disk(self, name: str) -> Path:
+        return self._root / self._stored_name(name)
+
+    def _path_in_repository(self, name: str) -> str:
+        return self._prefix + self._stored_name(name)
+
+    def _name_in_package(self, path: str) -> str:
+        return self._stored_name(path.removeprefix(self._prefix))
+
+    @cached_property
+    def _prefix(self) -> str:
+        return self._prefix_and_pathspec()[0]
 
     def _prefix_and_pathspec(self) -> tuple[str, str]:
         """Return the package's path prefix in the repository, and its pathspec."""

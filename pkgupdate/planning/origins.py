@@ -37,6 +37,7 @@ from pkgupdate.provenance.steps import package_history
 from pkgupdate.provenance.trace import Tracer
 from pkgupdate.provenance.trace_state import Trace
 from pkgupdate.upstream.address import normalize_directory
+from pkgupdate.util.package_site import PackageSite
 
 if TYPE_CHECKING:
     from pkgupdate.merge.policy import OriginOf
@@ -100,7 +101,7 @@ class PackageOrigins:
             normalize_directory(lock.directory),
         )
         upstream.cache_history([lock.commit])
-        steps = package_history(upstream.git, directory.strip("/"), lock.commit)
+        steps = package_history(upstream.git, PackageSite(directory.strip("/")), lock.commit)
         upstream.ensure_all((step.commit.commit, directory) for step in steps)
         read = lambda oids: (blob for _, blob in upstream.read(oids))  # noqa: E731
         tracer = Tracer(Trace(), read, lambda locks: {})

@@ -22,7 +22,8 @@ from pkgupdate.package.tree import MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package, refuse_part_of_parent
 from pkgupdate.planning.tracking.views import customized_view, tracked_files, upstream_view
-from pkgupdate.settings.policy_file import folders_containing
+from pkgupdate.settings.policy_file import package_roots
+from pkgupdate.util.package_site import site_on_disk
 
 
 class LocalPackage(NamedTuple):
@@ -57,14 +58,14 @@ def open_package(root: Path) -> LocalPackage:
 
 
 def find_packages(paths: Sequence[Path]) -> list[Path]:
-    """Find the folders with a Kptfile at or below `paths`, without following symlinks.
+    """Find the packages at or below `paths`, without following symlinks.
 
     A single path without a package raises PackageError `package-missing` or `kptfile-missing`.
     Among several, it is returned, so that opening it reports the error.
     """
     found: dict[Path, Path] = {}
     for path in paths:
-        inside = list(folders_containing((KPTFILE,), path)) if path.is_dir() else []
+        inside = list(package_roots(path))
         if not inside and len(paths) == 1:
             check_package(path)
         for root in inside or [path]:
@@ -79,7 +80,10 @@ def find_updatable_packages(folder: Path) -> list[Path]:
     """
     found: list[Path] = []
     recurses: dict[Path, bool] = {}
-    for root in folders_containing((KPTFILE,), folder):
+    for root in package_roots(folder):
+        if site_on_disk(root).file:  # no parent's update includes it
+            found.append(root)
+            continue
         is_covered = next((recurses[p] for p in root.parents if p in recurses), False)
         try:
             kptfile = open_package(root).kptfile

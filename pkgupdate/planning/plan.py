@@ -35,6 +35,7 @@ from pkgupdate.settings.policy_file import (
     is_policy_file,
 )
 from pkgupdate.util.garbage import collect_after
+from pkgupdate.util.package_site import site_on_disk
 from pkgupdate.util.preload import preload
 from pkgupdate.util.repository import path_in_repository
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -85,6 +86,7 @@ class Plan:
         return replace(
             self.found,
             directory=path_in_repository(self.root),
+            shares_folder=bool(site_on_disk(self.root).file),
             packages=tuple(package.record for package in self.packages),
             changes=tuple(self.changes),
             notes=tuple(self.notes),

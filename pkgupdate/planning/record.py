@@ -30,6 +30,7 @@ from pkgupdate.planning.facts import (
 from pkgupdate.releases.project import BreakingItem, ProjectStep, ReleaseNote, UnreadNotes
 from pkgupdate.settings.policy_file import POLICY_FILE
 from pkgupdate.upstream.web_pages import comparison_url
+from pkgupdate.util.package_site import PackageSite
 from pkgupdate.verdict.notes import NamedNote
 from pkgupdate.verdict.versions import Effect, VersionStep, largest_effect, version_of
 
@@ -246,7 +247,7 @@ _NO_POLICY = PolicyLocation()
 class UpdateRecord:
     """The facts about the update of a package and its subpackages. Paths start at that package.
 
-    directory: where the package is in its repository.
+    directory: the package's address in its repository. shares_folder: that is a file; see `site`.
     packages: the root first, parents before their subpackages.
     changes: their contents may be secret; only `report/unified.py` shows them, masked.
     builds: the kustomizations that the update affects.
@@ -268,6 +269,12 @@ class UpdateRecord:
     objects: Annotated[ObjectChanges, Fact(_net_objects)] = _NO_OBJECTS
     policy_file: Annotated[PolicyLocation, Fact(first)] = _NO_POLICY
     effect: Annotated[str, Fact(_total_effect)] = Effect.OTHER.value
+    shares_folder: Annotated[bool, Fact(first, is_stored=False)] = False
+
+    @property
+    def site(self) -> PackageSite:
+        """Gives the paths in the repository of the files that the record names."""
+        return PackageSite.at(self.directory, shares_folder=self.shares_folder)
 
     @property
     def deletions(self) -> tuple[ClusterObject, ...]:

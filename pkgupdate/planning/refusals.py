@@ -15,8 +15,9 @@ from pkgupdate.settings.policy_file import (
     POLICY_FILES,
     SCHEMA,
     folder_and_parents,
-    folders_containing,
+    package_roots,
 )
+from pkgupdate.util.package_site import is_package, package_path, packages_sharing
 from pkgupdate.util.repository import find_repository
 
 if TYPE_CHECKING:
@@ -33,7 +34,7 @@ def check_package(root: Path) -> None:
     Raises PackageError `package-missing`, `sparse-checkout`, `kptfile-missing` (with the packages
     nearby), `kptfile-broken`.
     """
-    if not root.is_dir():
+    if not (root.is_dir() or is_package(root)):
         if Checkout(root).is_hidden_by_sparse_checkout:
             raise _sparse_checkout_error(str(root), str(root))
         raise PackageError(
@@ -44,7 +45,7 @@ def check_package(root: Path) -> None:
             or _namesake_hint(root)
             or "specify the package folder, or run the command inside it",
         )
-    kptfile = root / KPTFILE
+    kptfile = package_path(root, KPTFILE)
     if kptfile.is_symlink():
         raise PackageError(
             "kptfile-broken",
@@ -105,8 +106,8 @@ def _namesake_hint(root: Path) -> str:
     """People give a package's name, such as `metallb`, for its folder `infra/metallb`."""
     if not find_repository(Path()):  # elsewhere, the search might cover a whole disk
         return ""
-    packages = folders_containing((KPTFILE,), Path())
-    folders = [str(folder) for folder in packages if folder.name == root.name]
+    packages = package_roots(Path())
+    folders = [str(path) for path in packages if root.name in (path.name, path.stem)]
     return printable(f"did you mean {' or '.join(folders[:3])}?") if folders else ""
 
 
@@ -168,6 +169,8 @@ def format_path_list(paths: list[str]) -> str:
 
 def _nearby_packages(root: Path) -> Iterable[Path]:
     """Return the enclosing package, or else the nearest packages below the folder."""
+    if sharing := packages_sharing(root):
+        return sharing
     for parent in root.resolve().parents:
         if (parent / KPTFILE).is_file():
             return [parent]

@@ -22,6 +22,7 @@ from pkgupdate.sources.versions import VersionList
 from pkgupdate.upstream.remote import redacted
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.util.limits import read_limited
+from pkgupdate.util.package_site import package_folder
 from pkgupdate.util.repository import find_repository
 
 if TYPE_CHECKING:
@@ -139,7 +140,8 @@ def chart_source(
 
     address, run = SourceAddress("helm", tracking.get("source", "")), repositories.run
     _require_online(address, run)
-    given, root = request.source or SourceInput(), request.root
+    given = request.source or SourceInput()
+    root = request.root and package_folder(request.root)
     render = {"releaseName": address.name, **parse_options(tracking.get("helm", "")), **given.helm}
     if named := given.helm.get("valuesFiles"):
         assert root

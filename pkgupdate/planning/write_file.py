@@ -9,7 +9,11 @@ from pathlib import Path
 from pkgupdate.errors import ApplyError, Location
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.write_check import check_write
-from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY, policy_path, policy_schema_path
+from pkgupdate.settings.policy_file import (
+    UNDEPLOYED_POLICY,
+    policy_name,
+    policy_schema_path,
+)
 from pkgupdate.util.locks import atomic_replacement
 
 
@@ -44,7 +48,7 @@ def store_schema(package: Path) -> None:
     """Write the JSON Schema that generated policy files reference."""
     from importlib.resources import files
 
-    if policy_path(package).name == UNDEPLOYED_POLICY:
+    if policy_name(package) == UNDEPLOYED_POLICY:
         return  # `kubectl apply -R` would fail on the JSON file
     place = policy_schema_path(package)
     with suppress(OSError):  # `write_file` reports the error

@@ -73,9 +73,9 @@ def find_changed_files(
 
     The result for a clean package is cached. Raises the errors of `open_history`.
     """
-    with open_history(root) as (gateway, directory):
+    with open_history(root) as (gateway, site):
         cache = HistoryCache(root, _KIND)
-        key = "" if uncommitted else last_commit(gateway, directory)
+        key = "" if uncommitted else last_commit(gateway, site)
         for data in cache.entries_newest_first([key]):
             with suppress(ValueError, KeyError, TypeError):
                 return _parse_cached_changes(data)
@@ -86,7 +86,7 @@ def find_changed_files(
             stored = iter(list(reader.read([oid for oid in oids if oid not in contents])))
             return [contents[oid] if oid in contents else next(stored).data for oid in oids]
 
-        found = _compare_steps([*package_history(gateway, directory), pending], read_blobs, fetched)
+        found = _compare_steps([*package_history(gateway, site), pending], read_blobs, fetched)
         if key and not found.oldest and not found.unknown:
             cache.store(key, found)
         return found

@@ -65,8 +65,8 @@ def cached_output(
     answer: returns the output and whether it may be cached.
     """
     try:
-        with open_history(root) as (gateway, directory):
-            last = last_commit(gateway, directory)
+        with open_history(root) as (gateway, site):
+            last = last_commit(gateway, site)
     except PackageError:  # `answer` raises a more specific error
         return answer()[0]
     digest = hashlib.sha256(repr((last, *question)).encode())

@@ -161,8 +161,8 @@ def trace_package(
 
     Raises the errors of `open_history`.
     """
-    with open_history(root) as (gateway, directory):
-        steps, reader = package_history(gateway, directory), ObjectReader(gateway)
+    with open_history(root) as (gateway, site):
+        steps, reader = package_history(gateway, site), ObjectReader(gateway)
         commits = [step.commit.commit for step in steps]
         known = newest_trace(root, commits) if files is None else Trace()
         tracer = Tracer(known, lambda oids: (blob.data for blob in reader.read(oids)), fetched)

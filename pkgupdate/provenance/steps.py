@@ -10,12 +10,12 @@ from typing import Final, NamedTuple
 
 from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import blob_id
 from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.commits import FORMAT, Commit, parse_commit
 from pkgupdate.upstream.gateway import Gateway, GitFailure
+from pkgupdate.util.package_site import PackageSite, package_folder, site_of_kptfile, site_on_disk
 from pkgupdate.util.repository import find_repository
 
 _ABSENT_MODE: Final = "000000"
@@ -57,8 +57,8 @@ def work_tree_as_commit(files: Mapping[str, bytes | None]) -> tuple[CommitStep, 
 
 
 @contextmanager
-def open_history(root: Path) -> Iterator[tuple[Gateway, str]]:
-    """Yield a Git gateway and the package's directory in its repository, empty for the root.
+def open_history(root: Path) -> Iterator[tuple[Gateway, PackageSite]]:
+    """Yield a Git gateway and where the package is in its repository.
 
     Raises PackageError `not-a-repository`, or `history-unreadable` if Git fails in the block.
     """
@@ -71,9 +71,12 @@ def open_history(root: Path) -> Iterator[tuple[Gateway, str]]:
             hint="git init && git add . && git commit",
         )
     top, git_directory = repository
-    below = root.resolve().relative_to(top).as_posix()
+    below = package_folder(root).resolve().relative_to(top).as_posix()
     try:
-        yield Gateway(git_directory), "" if below == "." else below
+        yield (
+            Gateway(git_directory),
+            PackageSite("" if below == "." else below, site_on_disk(root).file),
+        )
     except (GitFailure, CacheDamaged) as error:
         raise PackageError(
             "history-unreadable",
@@ -85,9 +88,9 @@ def open_history(root: Path) -> Iterator[tuple[Gateway, str]]:
         ) from error
 
 
-def last_commit(gateway: Gateway, directory: str) -> str:
-    """Return the last commit that changed a directory; empty if there is none."""
-    which = (*_FIRST_PARENTS, "-1", "--format=%H", "HEAD", "--", directory or ".")
+def last_commit(gateway: Gateway, site: PackageSite) -> str:
+    """Return the last commit that changed a package's folder; empty if there is none."""
+    which = (*_FIRST_PARENTS, "-1", "--format=%H", "HEAD", "--", site.folder or ".")
     try:
         return gateway.run("--literal-pathspecs", "log", *which).stdout.decode().strip()
     except GitFailure:
@@ -96,15 +99,15 @@ def last_commit(gateway: Gateway, directory: str) -> str:
         return ""
 
 
-def package_history(gateway: Gateway, directory: str, start: str = "HEAD") -> list[CommitStep]:
+def package_history(gateway: Gateway, site: PackageSite, start: str = "HEAD") -> list[CommitStep]:
     """Return the history of a package directory, following renames. Raises GitFailure."""
     oldest = _shallow_boundary(gateway.git_dir)
     found: list[CommitStep] = []
-    at: str | None = directory
+    at: PackageSite | None = site
     while at is not None:
-        directory, at = at, None
+        site, at = at, None
         try:
-            part = list(_read_log(gateway, start, directory))
+            part = list(_read_log(gateway, start, site))
         except GitFailure:
             if start == "HEAD" and not _has_commits(gateway):
                 return []
@@ -113,7 +116,7 @@ def package_history(gateway: Gateway, directory: str, start: str = "HEAD") -> li
             is_oldest = commit.commit in oldest
             found.append(CommitStep(commit, files, is_oldest))
             if adds_kptfile and not is_oldest:
-                at = _previous_directory(gateway, commit.commit, directory)
+                at = _previous_site(gateway, commit.commit, site)
             if at is not None:
                 start = f"{commit.commit}^"
                 found[-1] = found[-1]._replace(
@@ -142,18 +145,19 @@ def steps_affecting_files(steps: Sequence[CommitStep], files: Collection[str]) -
 
 
 def _changes_besides_rename(
-    gateway: Gateway, before: str, directory: str, files: dict[str, Blob | None]
+    gateway: Gateway, before: str, site: PackageSite, files: dict[str, Blob | None]
 ) -> dict[str, Blob | None]:
     """Return a commit's changes apart from moving the package directory."""
-    old = _list_blobs(gateway, before, directory)
+    old = {site.stored_name(p): b for p, b in _list_blobs(gateway, before, site.folder).items()}
     changed = {path: blob for path, blob in files.items() if old.get(path) != blob}
     return changed | dict.fromkeys(old.keys() - files.keys())
 
 
 def _read_log(
-    gateway: Gateway, start: str, directory: str
+    gateway: Gateway, start: str, site: PackageSite
 ) -> Iterator[tuple[Commit, dict[str, Blob | None], bool]]:
     """Yield each commit, its changed files, and whether it added the Kptfile."""
+    directory = site.folder
     output = gateway.run(
         "--literal-pathspecs",
         "log",
@@ -182,23 +186,24 @@ def _read_log(
             before, mode, _, oid, _ = change[1:].decode("ascii").split()
             path = os.fsdecode(fields[place + 1])
             path = path.rpartition("/")[2] if path == directory else path.removeprefix(prefix)
+            path = site.stored_name(path)
             files[path] = None if mode == _ABSENT_MODE else Blob(oid, mode not in _LINKED)
             adds_kptfile |= path == KPTFILE and before == _ABSENT_MODE
             place += 2
         yield parse_commit(head), files, adds_kptfile
 
 
-def _previous_directory(gateway: Gateway, commit: str, directory: str) -> str | None:
-    """Return the directory that a commit moved the package from, if any."""
+def _previous_site(gateway: Gateway, commit: str, site: PackageSite) -> PackageSite | None:
+    """Return the place that a commit moved the package from, if any."""
     output = gateway.run(
         *("diff-tree", "-r", "-z", "--find-renames", "--diff-filter=R", "--no-relative"),
         *("--name-status", "--no-commit-id", f"{commit}^!"),
     ).stdout
     fields = [os.fsdecode(field) for field in output.split(b"\0")]
-    kptfile = path_in(directory, KPTFILE)
+    kptfile = site.path(KPTFILE)
     for before, after in zip(fields[1::3], fields[2::3], strict=False):
-        if after == kptfile and (before == KPTFILE or before.endswith(f"/{KPTFILE}")):
-            return before.removesuffix(KPTFILE).rstrip("/")
+        if after == kptfile:
+            return site_of_kptfile(before)
     return None
 
 

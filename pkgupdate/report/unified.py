@@ -20,6 +20,7 @@ from pkgupdate.package.tree import BLOB_ID_LENGTH, FileKind, FileState, blob_id
 from pkgupdate.secrets.documents import Mask
 from pkgupdate.secrets.printable import BLANKS, printable
 from pkgupdate.util.lines import lines_of
+from pkgupdate.util.package_site import PackageSite
 from pkgupdate.util.regex import regex
 
 if TYPE_CHECKING:
@@ -50,15 +51,16 @@ _STYLES = {
 
 
 def render_diff(
-    changes: Iterable[FileChange], directory: str = "", *, is_update: bool = False
+    changes: Iterable[FileChange], directory: str = "", *, is_update: bool = False, file: str = ""
 ) -> str:
     """Return the changes as one diff; empty if there are none.
 
     directory: where the package is in its repository. `git apply` counts paths from the top.
     is_update: include new binary content, which is upstream's and so holds no local secrets.
+    file: as in `PackageSite`.
     """
-    start = f"{directory}/" if directory else ""
-    placed = (change.as_stored._replace(path=start + change.path) for change in changes)
+    site = PackageSite(directory, file)
+    placed = (change.as_stored._replace(path=site.path(change.path)) for change in changes)
     return "".join(line for change in placed for line in _file_diff(change, is_update))
 
 

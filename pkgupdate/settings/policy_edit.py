@@ -19,10 +19,12 @@ from pkgupdate.settings.policy_file import (
     POLICY_FILE,
     UNDEPLOYED_POLICY,
     parse_policy,
+    policy_name,
     policy_path,
     policy_schema_path,
     read_hidden_policy,
 )
+from pkgupdate.util.package_site import package_folder
 
 _NEW: Final = f"{NEW_POLICY}protect:\n"
 
@@ -35,9 +37,11 @@ def _new_policy(folder: Path) -> str:
             f"a sparse checkout hides {hidden.path}",
             hint="check it out first: git sparse-checkout add FOLDER",
         )
-    if policy_path(folder).name == UNDEPLOYED_POLICY:
+    if policy_name(folder) == UNDEPLOYED_POLICY:
         return _NEW
-    place = os.path.relpath(policy_schema_path(folder).absolute(), folder.absolute())
+    place = os.path.relpath(
+        policy_schema_path(folder).absolute(), package_folder(folder).absolute()
+    )
     return f"# yaml-language-server: $schema={place}\n{_NEW}"
 
 

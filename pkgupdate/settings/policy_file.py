@@ -21,6 +21,14 @@ from pkgupdate.settings.field_reader import FieldReader, settings_text
 from pkgupdate.settings.table import BY_KEY, Where, did_you_mean, validate_setting
 from pkgupdate.util.limits import read_limited
 from pkgupdate.util.locks import open_file
+from pkgupdate.util.package_site import (
+    is_package,
+    package_folder,
+    package_path,
+    site_of_kptfile,
+    site_on_disk,
+    split_own_file,
+)
 from pkgupdate.util.repository import find_repository
 
 if TYPE_CHECKING:
@@ -72,6 +80,10 @@ class SettingsFile(NamedTuple):
     check_rows: tuple[Mapping[str, Any], ...] = ()
     customize: Customization = NO_CUSTOMIZATION
 
+    def without_customization(self) -> SettingsFile:
+        """Return what a package inherits from the folder's own package: all but its rules."""
+        return self._replace(customize=NO_CUSTOMIZATION)
+
     def relative_to_directory(self, directory: str) -> SettingsFile:
         """Return these settings with paths made relative to a subdirectory."""
         protected, scope = (
@@ -112,10 +124,11 @@ def find_policy_file(paths: Container[str], directory: str = "") -> str | None:
 
 def policy_path(folder: Path) -> Path:
     """Return where a folder's policy file is or would be. Raises as `single_existing_path`."""
-    found = single_existing_path([str(folder / name) for name in POLICY_FILES], os.path.lexists)
-    if found and not found.endswith(UNDEPLOYED_POLICY):
+    paths = {name: package_path(folder, name) for name in POLICY_FILES}
+    found = single_existing_path(list(map(str, paths.values())), os.path.lexists)
+    if found and Path(found) != paths[UNDEPLOYED_POLICY]:
         return Path(found)
-    kptfile = folder / "Kptfile"
+    kptfile = package_path(folder, "Kptfile")
     is_declared = None
     with suppress(OSError), open_file(kptfile) as file:
         is_declared = declares_policy(read_limited(file, str(kptfile)))
@@ -127,7 +140,12 @@ def policy_path(folder: Path) -> Path:
             why="the KRM function cannot see this file, and would ignore its protections",
             hint=f"add to metadata.annotations: {_DECLARATION}: {UNDEPLOYED_POLICY}",
         )
-    return folder / (UNDEPLOYED_POLICY if found or is_declared else POLICY_FILE)
+    return paths[UNDEPLOYED_POLICY if found or is_declared else POLICY_FILE]
+
+
+def policy_name(package: Path) -> str:
+    """Return the name that the `policy_path` has in the package's tree."""
+    return site_on_disk(package).stored_name(policy_path(package).name)
 
 
 def declares_policy(kptfile: bytes) -> bool:
@@ -153,6 +171,8 @@ def read_hidden_policy(folder: Path) -> SettingsFile | None:
     repository = find_repository(folder)
     if repository is None or not (repository[1] / "info/sparse-checkout").exists():
         return None
+    if site_on_disk(folder).file:  # its policy is checked out with its Kptfile
+        return None
     from pkgupdate.settings.sparse_checkout import read_hidden_files
 
     files = read_hidden_files(repository[0], folder, POLICY_FILES)
@@ -173,18 +193,24 @@ def read_policy_files(package: Path) -> list[SettingsFile]:
     found = []
     for folder, below in folder_and_parents(package):
         if file := read_policy_file(folder):
+            if folder != package and not below and is_package(folder):
+                file = file.without_customization()
             found.append(file.relative_to_directory(below) if below else file)
     return found
 
 
 def applicable_policy_files(path: Path) -> Iterator[Path]:
     """Yield the policy files that apply in and below a folder, or the given file itself."""
-    if path.is_file():
+    if path.is_file() and not is_package(path):
         yield path
         return
     for folder, below in folder_and_parents(path):
-        if below and policy_path(folder).exists():
+        if (below or path.is_file()) and policy_path(folder).exists():
             yield policy_path(folder)
+    for folder, names in _walk_repository(path):
+        for site, name in filter(None, map(split_own_file, sorted(names))):
+            if site.file and name in POLICY_FILES:
+                yield folder / site.stored_name(name)
     for folder in folders_containing(POLICY_FILES, path):
         if folder.absolute().parts[-2:] != (".github", "workflows"):  # a workflow that runs us
             yield policy_path(folder)
@@ -195,6 +221,18 @@ def folders_containing(names: tuple[str, ...], top: Path) -> Iterator[Path]:
 
     Symlinks are not followed. Inside a repository, submodules and nested repositories are skipped.
     """
+    return (folder for folder, files in _walk_repository(top) if any(n in files for n in names))
+
+
+def package_roots(top: Path) -> Iterator[Path]:
+    """Yield the address of each package at or below `top`, as `folders_containing` searches."""
+    if site_on_disk(top).file and is_package(top):
+        yield top
+    for folder, names in _walk_repository(top):
+        yield from (folder / s.file for s in sorted(filter(None, map(site_of_kptfile, names))))
+
+
+def _walk_repository(top: Path) -> Iterator[tuple[Path, list[str]]]:
     full = top.resolve()
     is_in_repository = any((folder / ".git").exists() for folder in (full, *full.parents))
     for name, directories, files in os.walk(top):
@@ -202,15 +240,18 @@ def folders_containing(names: tuple[str, ...], top: Path) -> Iterator[Path]:
             directories.clear()
             continue
         directories[:] = sorted(name for name in directories if name != ".git")
-        if any(file in files for file in names):
-            yield Path(name)
+        yield Path(name), files
 
 
 def folder_and_parents(folder: Path) -> Iterator[tuple[Path, str]]:
     """Yield a folder and its parents up to the repository root, each with the path down to it.
 
-    Outside a repository, only the folder itself is yielded.
+    Outside a repository, only the folder itself is yielded. A package that shares its folder
+    comes before that folder.
     """
+    if site_on_disk(folder).file:
+        yield folder, ""
+        folder = package_folder(folder)
     full = folder.resolve()
     tops = [top for top in (full, *full.parents) if (top / ".git").exists()]
     yield folder, ""

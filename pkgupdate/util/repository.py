@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from pkgupdate.util.package_site import PackageSite, package_folder, site_on_disk
+
 
 def find_repository(root: Path) -> tuple[Path, Path] | None:
     """Return the working tree around `root` and its Git directory; None outside of any."""
@@ -20,6 +22,11 @@ def path_in_repository(root: Path) -> str:
     found = find_repository(root)
     below = root.resolve().relative_to(found[0]).as_posix() if found else "."
     return "" if below == "." else below
+
+
+def site_in_repository(root: Path) -> PackageSite:
+    """Locate a package from the top of its repository."""
+    return PackageSite(path_in_repository(package_folder(root)), site_on_disk(root).file)
 
 
 def _git_directory(top: Path) -> Path | None:

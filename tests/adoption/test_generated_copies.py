@@ -219,17 +219,27 @@ def test_a_command_that_was_refused_is_not_offered(fork, known):  # noqa: F811
 
 def test_all_commands_work_although_two_copies_share_a_folder(fork, known):  # noqa: F811
     write(fork, {"shop/new.yaml": shop("v1.1.0") + "# larger\n", "shop/old.yaml": shop("v1.0.0")})
-    (command,) = commands(fork)
-    fork.ok("adopt", *shlex.split(command))
+    for command in commands(fork):
+        fork.ok("adopt", *shlex.split(command))
     assert "new.yaml" in Path("shop/Kptfile").read_text()
+    assert "v1.0.0" in Path("shop/Kptfile.old-yaml").read_text()
 
 
-def test_only_one_download_in_a_folder_gets_a_command(fork):
+def test_the_scan_gives_each_copy_in_a_folder_its_own_package(fork, known):  # noqa: F811
+    write(fork, {"shop/new.yaml": shop("v1.1.0"), "shop/old.yaml": shop("v1.0.0", "b")})
+    fork.ok("adopt", "--scan", "--all")
+    kptfiles = sorted(path.name for path in Path("shop").glob("Kptfile*"))
+    assert kptfiles == ["Kptfile.new-yaml", "Kptfile.old-yaml"]
+
+
+def test_each_download_in_a_folder_gets_a_command(fork):
     files = {"small": resource("small"), "large": resource("large", size="large")}
     header = "# https://example.com/v1.0.0/{}.yaml\n"
     write(fork, {f"all/{name}.yaml": header.format(name) + text for name, text in files.items()})
-    assert [command.split()[0] for command in commands(fork)] == ["all/large.yaml"]
-    assert "move it to its own folder" in fork.ok("adopt", "--scan")
+    assert [command.split()[0] for command in commands(fork)] == [
+        "all/large.yaml",
+        "all/small.yaml",
+    ]
 
 
 def crd(name):

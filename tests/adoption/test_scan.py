@@ -49,7 +49,7 @@ def commands(fork, *words):
 
 
 def proposed(fork):
-    """Unlike `commands`, this includes the copies that must first move to their own folder."""
+    """Unlike `commands`, this reads the JSON output."""
     proposals = json.loads(fork.ok("adopt", "--scan", "--format=json"))["proposals"]
     return [shlex.join(proposal["command"][2:]) for proposal in proposals]
 

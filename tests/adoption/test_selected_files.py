@@ -175,11 +175,12 @@ def test_fleet_follows_a_selected_file_in_another_folder(fork):
     assert "1 to hand in" in run_fleet(fork, "plan")
 
 
-def test_a_second_upstream_is_refused(catalog):
+def test_a_second_upstream_gets_its_own_package(catalog):
     catalog.edit(examples("one", "ab"))
     catalog.ok("adopt", "p/a.yaml", f"{catalog.address}/a.yaml")
     other = f"file://{catalog.local}/.git/p/b.yaml"
-    assert "already-tracked" in catalog.run("adopt", "p/b.yaml", other).err
+    catalog.ok("adopt", "p/b.yaml", other)
+    assert annotations()["files"] == "a.yaml" and "b.yaml" in catalog.read("Kptfile.b-yaml")
 
 
 @pytest.fixture

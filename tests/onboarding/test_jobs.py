@@ -113,7 +113,7 @@ def test_a_changed_kptfile_starts_the_job_on_the_default_branch_only(
     branch = find_default_branch(tmp_path)
     texts = plan_jobs(tmp_path, "github", REQUIREMENT, (), default_branch=branch).texts
     workflow = YAML().load(texts[".github/workflows/package-updates.yml"])
-    assert workflow["on"]["push"] == {"branches": [expected], "paths": ["**/Kptfile"]}
+    assert workflow["on"]["push"] == {"branches": [expected], "paths": ["**/Kptfile*"]}
 
 
 @pytest.mark.parametrize("host", ["github", "gitea"])

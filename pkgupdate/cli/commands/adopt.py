@@ -30,6 +30,7 @@ from pkgupdate.operations.source_input import source_address
 from pkgupdate.planning.update_options import UpdateRequest
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.secrets.printable import printable, redact
+from pkgupdate.util.package_site import package_folder, site_on_disk
 
 _MAX_LINES = 30
 _LEGEND = """\
@@ -190,10 +191,11 @@ def _report_lines(found: Adoption, dry_run: bool, remember: bool) -> Iterator[st
         yield "\nNothing was written. To record this base, run the command without --dry-run."
         return
     yield ""
-    git, places = git_prefix_and_paths([found.root])
+    folder, site = package_folder(found.root), site_on_disk(found.root)
+    git, places = git_prefix_and_paths([folder])
     if git:
         paths = [*(change.path for change in found.changes), *found.files] if found.files else [""]
-        unique = dict.fromkeys(str(Path(places[found.root], path)) for path in paths)
+        unique = dict.fromkeys(str(Path(places[folder], site.stored_name(path))) for path in paths)
         names = printable(shlex.join(unique))
         yield f"next: {git} add -- {names} && {git} commit --message 'Track upstream'"
     option = " --remember" if found.rules and not remember else ""

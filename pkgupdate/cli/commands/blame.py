@@ -12,8 +12,8 @@ from pkgupdate import __version__
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import run_options, warn_if_interrupted
-from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.target import enclosing_package
+from pkgupdate.util.package_site import is_package
 
 
 class BlameFormat(StrEnum):
@@ -51,7 +51,7 @@ def blame(
     """
     around = enclosing_package(Path())
     words = place or []
-    if not package.is_dir() and (around / KPTFILE).is_file():
+    if not (package.is_dir() or is_package(package)) and is_package(around):
         package, words = around, [str(package), *words]
     target = " ".join(words)
     package = around if package == Path() else package

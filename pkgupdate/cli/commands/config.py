@@ -35,7 +35,6 @@ def show(
             help="The package's folder.",
             autocompletion=complete_package,
             exists=True,
-            file_okay=False,
         ),
     ] = Path(),
     form: Annotated[

@@ -334,11 +334,11 @@ def _compare_and_format(
         return FormattedDiff(text, bool(found.patches or found.others))
     from pkgupdate.inspect.text_trees import trees_for_text_diff
     from pkgupdate.report.unified import REFUSED, color_diff, has_masked_hunks, render_diff
-    from pkgupdate.util.repository import path_in_repository
+    from pkgupdate.util.repository import site_in_repository
 
     texts = trees_for_text_diff(versions.trees)
-    place = path_in_repository(versions.package.root)
-    text = render_diff(file_changes(texts[before], texts[after]), place)
+    site = site_in_repository(versions.package.root)
+    text = render_diff(file_changes(texts[before], texts[after]), site.folder, file=site.file)
     if has_masked_hunks(text):
         console.print_note(REFUSED)
     return FormattedDiff(color_diff(text, console.style), bool(text))

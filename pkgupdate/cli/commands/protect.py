@@ -21,7 +21,6 @@ PackageOption = Annotated[
         metavar="PKG",
         help="The package's folder.",
         exists=True,
-        file_okay=False,
         autocompletion=complete_package,
     ),
 ]

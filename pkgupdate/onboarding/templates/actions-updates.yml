@@ -1,7 +1,7 @@
 name: package updates
 on:
   schedule: [{cron: "17 6 * * *"}]
-  push: {branches: [%{default_branch}], paths: ["**/Kptfile"]}
+  push: {branches: [%{default_branch}], paths: ["**/Kptfile*"]}
   workflow_dispatch:
 permissions: {contents: read}
 concurrency: package-updates

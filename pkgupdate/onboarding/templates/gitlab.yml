@@ -20,7 +20,7 @@ update-packages:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $PACKAGE_UPDATES == "true"
     - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
-      changes: ["**/Kptfile"]
+      changes: ["**/Kptfile*"]
       allow_failure: true
   script:
     - conda create --quiet --yes --prefix /tmp/tools %{conda_packages}

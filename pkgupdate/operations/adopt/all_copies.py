@@ -67,7 +67,8 @@ def plan_suggestion(
     elif not suggestion.has_variants:
         address = suggestion.address
     request = UpdateRequest(source=given, remember=remember)
-    return adopt_package(Path(suggestion.path), address, run, settings, request, dry_run=True)
+    path, sharing = Path(suggestion.path), suggestion.sharing
+    return adopt_package(path, address, run, settings, request, dry_run=True, sharing=sharing)
 
 
 def _try_adoption(suggestion: Suggestion, plan_adoption: PlanAdoption) -> Adoption | Suggestion:

@@ -29,6 +29,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
+from pkgupdate.package.model.shared_folders import files_of_neighbours
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.customizing.package_rules import PackageRules, applied_rules, record_rules
@@ -48,6 +49,7 @@ from pkgupdate.settings.policy_file import (
 )
 from pkgupdate.sources.addresses import release_repository
 from pkgupdate.upstream.versions import parse_version
+from pkgupdate.util.package_site import is_package, package_folder, package_path, site_on_disk
 from pkgupdate.util.repository import find_repository
 
 MIN_EXPLAINED: Final = 0.85
@@ -90,14 +92,17 @@ class LocalCopy:
     """The local files. `path` is a folder, or one file in the folder that gets the Kptfile.
 
     remembers: store the `customize` rules that the files follow.
+    root: the package's address, if it shares its folder.
     """
 
-    def __init__(self, path: Path, *, remembers: bool = False) -> None:
+    def __init__(self, path: Path, *, remembers: bool = False, root: Path | None = None) -> None:
         self.remembers = remembers
         self.value_reader = FeatureReader(parses=True)  # releases have most documents in common
-        self.path, self.root = path, path.parent if path.is_file() else path
-        self.is_file, self.is_addition = self.path != self.root, False
-        if not self.root.is_dir() or os.path.lexists(self.root / KPTFILE):
+        self.path, self.is_file, self.is_addition = path, path.is_file(), False
+        self.root = root or (path.parent if self.is_file else path)
+        self.shares_folder = bool(site_on_disk(self.root).file)
+        kptfile_path = package_path(self.root, KPTFILE)
+        if not package_folder(self.root).is_dir() or os.path.lexists(kptfile_path):
             check_package(self.root)
         self.checkout = Checkout(self.root)
         self.tree, self.left_out = own_files(self.checkout)
@@ -105,13 +110,13 @@ class LocalCopy:
         if KPTFILE not in self.workspace:
             # The folder of a clone has any name, and pull requests show this one.
             is_top_file = self.is_file and os.path.lexists(self.root / ".git")
-            name = path.stem if is_top_file else self.root.resolve().name
+            name = path.stem if is_top_file or root else self.root.resolve().name
             named = set_name(read_kptfile(NEW_KPTFILE), name)
             self.workspace.set_file(KPTFILE, FileState.whole(FileKind.FILE, named))
-        self.kptfile = read_kptfile(self.workspace.read(KPTFILE), str(self.root / KPTFILE))
+        self.kptfile = read_kptfile(self.workspace.read(KPTFILE), str(kptfile_path))
         listed = self.kptfile.tracking.get("files") or self.kptfile.tracking.get("file")
         self.tracked = listed.split("\n") if listed else []
-        skipped = {KPTFILE, BASE_FILE, *POLICY_FILES}
+        skipped = {KPTFILE, BASE_FILE, *POLICY_FILES, *files_of_neighbours(self.tree)}
         names = [name for name in self.tree.entries if name not in skipped]
         if path.is_file():
             names = [name for name in names if name == path.name]
@@ -181,9 +186,12 @@ class LocalCopy:
         if release_repository(source):  # its tags list the versions
             del targets["url"]
         target = targets.get(kptfile.source_type, "@latest" * bool(is_pinned))
-        command = f"pkgupdate update {quote(str(self.path))}{target}"
+        root = self._final_root(files)
+        command = (
+            f"pkgupdate update {quote(str(root if self.shares_folder else self.path))}{target}"
+        )
         return Adoption(
-            self.root,
+            root,
             source,
             candidates[0],
             list(candidates[1:]),
@@ -194,6 +202,23 @@ class LocalCopy:
             notes=[f"{name} now follows the package's customize rules" for name in customized],
             rules=rules,
         )
+
+    def _final_root(self, files: Sequence[str]) -> Path:
+        """A new package that shares its folder is named after its main file."""
+        if not self.shares_folder or KPTFILE in self.tree.entries:
+            return self.root
+        addresses = [self.root.parent / name for name in files if "/" not in name]
+        address = next(filter(is_free_address, addresses), None)
+        if address is None:
+            raise PackageError(
+                "base-not-found",
+                f"{self.root.parent} holds several copies, and the files of this one are not clear",
+                hint="adopt its files one by one: pkgupdate adopt FILE REPO.git/PATH",
+            )
+        if not self.is_file:
+            kptfile = read_kptfile(self.workspace.read(KPTFILE))
+            self.workspace.rewrite_file(KPTFILE, set_name(kptfile, address.stem))
+        return address
 
     def _apply_recorded_rules(
         self, base: Tree, kptfile: Kptfile, files: Sequence[str]
@@ -225,6 +250,11 @@ class LocalCopy:
         """Infer the rules that the copy follows, except those that a policy has already."""
         declared = inherited_rules(policy.customize for policy in read_policy_files(self.root))
         return infer_rules(original, local, applied_rules(kptfile).overridden_by(declared))
+
+
+def is_free_address(file: Path) -> bool:
+    """Return whether a file can become the address of a package."""
+    return bool(site_on_disk(file).file) and not (file.is_symlink() or is_package(file))
 
 
 def require_good_match(

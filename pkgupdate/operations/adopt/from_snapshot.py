@@ -14,7 +14,7 @@ from pkgupdate.adoption.scoring import Documents, Scorer, copied_files
 from pkgupdate.adoption.well_known import rendered_chart
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PackageError, UpstreamError, UsageError
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.operations.adopt.copy import Adoption, LocalCopy, require_good_match
 from pkgupdate.planning.repositories import Repositories
@@ -94,6 +94,9 @@ def adopt_snapshot(
         require_good_match(copy, source, candidates)
     tracking = snapshot.tracking | copy.tracking_annotations(files) | {"base": new.content_hash}
     store_new_merge_base(copy.workspace, snapshot._replace(new=new, tracking=tracking))
+    if copy.shares_folder and ATTRIBUTES_FILE not in copy.tree.entries:
+        of_all_bases = GENERATED_BASE.replace(BASE_FILE, f"{BASE_FILE}*")
+        copy.workspace.rewrite_file(ATTRIBUTES_FILE, f"{of_all_bases}\n".encode())
     adoption = copy.compare_with_base(source, candidates, files, snapshot.upstream)
     adoption.notes, adoption.doubts = notes, doubts
     return adoption

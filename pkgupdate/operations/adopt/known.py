@@ -35,7 +35,7 @@ def known_addresses(copy: LocalCopy, original: str | None) -> tuple[list[str], s
         raise UsageError(
             "usage",
             "the address of the upstream is missing",
-            why=f"it holds {names}, and each needs its own folder"
+            why=f"it holds {names}, so adopt the file of each"
             if found
             else "the files are no copy of a well-known add-on",
             hint=f"{command} REPO.git/PATH",

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections import Counter
 from collections.abc import Iterator
+from functools import partial
 from itertools import product
 from pathlib import Path
 from shlex import quote
@@ -24,6 +25,7 @@ from pkgupdate.operations.adopt.copy import Adoption, LocalCopy
 from pkgupdate.operations.adopt.from_git import adopt_from_git, git_address
 from pkgupdate.operations.adopt.from_snapshot import adopt_snapshot
 from pkgupdate.operations.adopt.known import known_addresses
+from pkgupdate.operations.adopt.owner import Sharing, new_address, possible_owner
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.model.file_types import Route, file_type
@@ -46,6 +48,7 @@ def adopt_package(
     *,
     dry_run: bool = False,
     whole_folder: bool = False,
+    sharing: Sharing = Sharing.DETECT,
 ) -> Adoption:
     """Find the base of a copy and record it. Without an address, the Kptfile supplies one,
     or else the table of well-known add-ons.
@@ -53,15 +56,39 @@ def adopt_package(
     whole_folder: follow the upstream folder even if few of its files were copied.
     Raises PackageError `base-not-found` or `already-tracked`, and UpstreamError.
     """
-    with convert_read_errors(path), Repositories(run) as repositories:
-        copy = LocalCopy(path, remembers=request.remember)
-        if not address and not copy.kptfile.upstream:
-            adoption = _adopt_known_copy(copy, run, settings, request, whole_folder)
-            if not dry_run:
-                apply_changes(copy.root, adoption.changes)
-            return adoption
-        if isinstance(address, str):
-            address = parse_source(address) or address
+    if isinstance(address, str):
+        address = parse_source(address) or address
+    plan = partial(_plan_adoption, address=address, run=run, settings=settings, request=request)
+    with convert_read_errors(path):
+        owner = possible_owner(path, address, sharing)
+        copy = LocalCopy(path, remembers=request.remember, root=owner)
+        try:
+            adoption = plan(copy, whole_folder=whole_folder, sharing=sharing)
+        except PackageError as error:
+            # The package has that upstream file already, so this is a second copy of it.
+            is_second_copy = error.code == "already-tracked" and copy.is_addition and copy.is_file
+            if not (is_second_copy and (own_address := new_address(path))):
+                raise
+            copy = LocalCopy(path, remembers=request.remember, root=own_address)
+            adoption = plan(copy, whole_folder=whole_folder, sharing=sharing)
+    if not dry_run:
+        apply_changes(adoption.root, adoption.changes)
+    return adoption
+
+
+def _plan_adoption(
+    copy: LocalCopy,
+    *,
+    address: str | SourceAddress | None,
+    run: RunOptions,
+    settings: PackageSettings,
+    request: UpdateRequest,
+    whole_folder: bool,
+    sharing: Sharing,
+) -> Adoption:
+    if not address and not copy.kptfile.upstream:
+        return _adopt_known_copy(copy, run, settings, request, whole_folder, sharing)
+    with Repositories(run) as repositories:
         if copy.kptfile.lock:
             _adds_to_tracked_package(copy, address, replaces_base=request.original is not None)
         if isinstance(address, SourceAddress):
@@ -69,7 +96,8 @@ def adopt_package(
         else:
             keeps_shape = copy.kptfile.upstream and copy.kptfile.source_type != GIT_FILES
             coverage = Coverage.WHOLE if whole_folder or keeps_shape else Coverage.DETECT
-            coverage = Coverage.COPIED if copy.is_addition else coverage
+            is_among_others = copy.shares_folder and not (copy.is_file or copy.kptfile.upstream)
+            coverage = Coverage.COPIED if copy.is_addition or is_among_others else coverage
             adoption = adopt_from_git(copy, address, repositories, request.original, coverage)
         if request.original is None:
             if not isinstance(address, SourceAddress):
@@ -78,8 +106,6 @@ def adopt_package(
             doubts = list(_unmatched_workloads(adoption))
             adoption.doubts += doubts
             adoption.notes += doubts
-    if not dry_run:
-        apply_changes(copy.root, adoption.changes)
     return adoption
 
 
@@ -89,6 +115,7 @@ def _adopt_known_copy(
     settings: PackageSettings,
     request: UpdateRequest,
     whole_folder: bool,
+    sharing: Sharing,
 ) -> Adoption:
     """Plan the adoption from each variant of a well-known add-on, and return the best fit."""
     addresses, note = known_addresses(copy, request.original)
@@ -106,6 +133,7 @@ def _adopt_known_copy(
                     request,
                     dry_run=True,
                     whole_folder=whole_folder,
+                    sharing=sharing,
                 )
             )
         except (PackageError, UpstreamError) as error:  # not every release has every variant
@@ -142,7 +170,7 @@ def _adds_to_tracked_package(
         raise PackageError(
             "already-tracked",
             f"{copy.root} already follows {format_upstream(lock)}",
-            hint=f"{how} base; a second upstream needs its own folder",
+            hint=f"{how} base; for a second upstream, adopt its file, or move it to its own folder",
         )
     elif kptfile.source_type == GIT_JOINED:  # a new base must not turn it into a whole folder
         copy.is_file = True

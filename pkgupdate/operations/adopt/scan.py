@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
@@ -16,13 +16,15 @@ from pkgupdate.adoption.scan import Scan
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PackageError, PkgUpdateError
 from pkgupdate.git.process import Git, work_tree_root
-from pkgupdate.kptfile import is_kptfile
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
-from pkgupdate.package.model.sources import is_below, path_in
+from pkgupdate.operations.adopt.owner import Sharing
+from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.package_site import PackageSite, site_of_kptfile
 from pkgupdate.util.repository import find_repository
 
 
@@ -43,6 +45,7 @@ class Suggestion(NamedTuple):
     is_chart: bool = False
     has_variants: bool = False
     is_refused: bool = False
+    sharing: Sharing = Sharing.DETECT
 
 
 class ScanReport(NamedTuple):
@@ -82,18 +85,18 @@ def scan_for_copies(folder: Path) -> ScanReport:
 
     inside = "/".join(folder.resolve().relative_to(top.resolve()).parts)
     candidates = {path for path in paths if is_below(path, inside)}
-    followed = {}
-    for kptfile in filter(is_kptfile, paths):
-        candidates -= _files_of_package(kptfile, read(kptfile), candidates)
+    followed = set()
+    for site in filter(None, map(site_of_kptfile, paths)):
+        text = read(site.path(KPTFILE))
+        candidates -= _files_of_package(site, text, candidates)
         with suppress(PkgUpdateError):
-            if follows := read_kptfile(read(kptfile).encode(), kptfile).upstream:
-                followed[posixpath.dirname(kptfile)] = follows.repo
-    result = Scan(paths, candidates, read, first_commits, followed.keys()).run()
+            if read_kptfile(text.encode()).upstream:
+                followed.add(site.address)
+    result = Scan(paths, candidates, read, first_commits, followed).run()
     own_addresses = _origin_addresses(top) if is_repository else []
     # A README may link to the team's own manifests.
     proposals = [p for p in result.proposals if not _is_from(p, own_addresses)]
-    displaced = _displaced(proposals, paths, followed, read)
-    suggestions = [_suggest(p, top, is_displaced=p in displaced) for p in proposals]
+    suggestions = [_suggest(p, top, _sharing(p, proposals, paths)) for p in proposals]
     charts = {_from_here(top, path): chart for path, chart in result.charts.items()}
     return ScanReport(suggestions, [_from_here(top, path) for path in result.unknown], charts)
 
@@ -103,34 +106,19 @@ def _is_from(proposal: Proposal, repositories: Iterable[str]) -> bool:
     return bool(git and any(same_repo(git.repo, repository) for repository in repositories))
 
 
-def _displaced(
-    proposals: Iterable[Proposal],
-    files: Set[str],
-    followed: Mapping[str, str],
-    read: Callable[[str], str],
-) -> list[Proposal]:
-    """Return the copies of files whose folder follows another upstream, or will follow one.
+def _sharing(proposal: Proposal, proposals: Iterable[Proposal], files: Set[str]) -> Sharing:
+    """Decide whether a copy needs a package that shares its folder with those of other copies."""
 
-    A folder has one Kptfile. It goes to the largest copy, so that all commands work in any order.
-    """
+    def folder_of(copy: Proposal) -> str:
+        return posixpath.dirname(copy.path) if copy.path in files else copy.path
 
-    def size(proposal: Proposal) -> int:
-        return sum(len(read(file)) for file in proposal.files or [proposal.path])
-
-    displaced: list[Proposal] = []
-    owners: dict[str, Proposal] = {}
-    for proposal in sorted((p for p in proposals if p.path in files), key=size, reverse=True):
-        folder = posixpath.dirname(proposal.path)
-        if folder in followed:
-            fits = _is_from(proposal, [followed[folder]])
-        elif owner := owners.get(folder):
-            repositories = [owner.source.git.repo] if owner.source.git else []
-            fits = _is_from(proposal, repositories) and not (proposal.competes and owner.competes)
-        else:
-            owners[folder], fits = proposal, True
-        if not fits:
-            displaced.append(proposal)
-    return displaced
+    others = [p for p in proposals if p.files != proposal.files or p.path != proposal.path]
+    neighbours = [other for other in others if folder_of(other) == folder_of(proposal)]
+    repositories = [proposal.source.git.repo] if proposal.source.git else []
+    if proposal.competes and any(other.competes for other in neighbours):
+        return Sharing.SEPARATE
+    is_one_package = all(_is_from(other, repositories) for other in neighbours)
+    return Sharing.DETECT if is_one_package else Sharing.SHARED
 
 
 def _origin_addresses(top: Path) -> list[str]:
@@ -138,16 +126,15 @@ def _origin_addresses(top: Path) -> list[str]:
     return plain_lines(Git(top).run("config", "--get-all", "remote.origin.url").text)
 
 
-def _files_of_package(path: str, text: str, candidates: Set[str]) -> set[str]:
-    folder = posixpath.dirname(path)
+def _files_of_package(site: PackageSite, text: str, candidates: Set[str]) -> set[str]:
+    whole = {name for name in candidates if name == site.address or is_below(name, site.address)}
     try:
-        kptfile = read_kptfile(text.encode(), path)
+        kptfile = read_kptfile(text.encode())
         if kptfile.upstream is None:
             return set()
     except PkgUpdateError:  # `check` reports it; it is no copy that waits for adoption
-        return {name for name in candidates if is_below(name, folder)}
-    listed = {path_in(folder, name) for name in tracked_files(kptfile)}
-    return listed or {name for name in candidates if is_below(name, folder)}
+        return whole
+    return set(map(site.path, tracked_files(kptfile))) or whole
 
 
 def _commits_adding(top: Path, files: Set[str]) -> Iterator[tuple[str, tuple[str, str]]]:
@@ -173,7 +160,7 @@ def _commits_adding(top: Path, files: Set[str]) -> Iterator[tuple[str, tuple[str
                 yield name, (commit, message)
 
 
-def _suggest(proposal: Proposal, top: Path, *, is_displaced: bool) -> Suggestion:
+def _suggest(proposal: Proposal, top: Path, sharing: Sharing) -> Suggestion:
     source, path = proposal.source, _from_here(top, proposal.path)
     command = ["pkgupdate", "adopt", f"./{path}" if path.startswith("-") else path]
     is_chart = source.kind == "chart"
@@ -184,8 +171,6 @@ def _suggest(proposal: Proposal, top: Path, *, is_displaced: bool) -> Suggestion
     options = [(n, _from_here(top, v) if n == "--values" else v) for n, v in source.options]
     command += (word for option in options for word in option)
     notes = list(proposal.doubts)
-    if is_displaced:
-        notes.append("its folder is for another upstream; move it to its own folder, and run again")
     if UNKNOWN_VERSION in source.address:
         notes.append(f"replace {UNKNOWN_VERSION} with the version that was copied")
     if source.has_inline_values:
@@ -203,7 +188,7 @@ def _suggest(proposal: Proposal, top: Path, *, is_displaced: bool) -> Suggestion
         options,
         is_chart,
         proposal.has_variants,
-        is_displaced,
+        sharing=sharing,
     )
 
 

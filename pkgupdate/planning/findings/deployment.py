@@ -20,9 +20,10 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.package.tree import DiskTree
+from pkgupdate.package.tree import DiskTree, translated_tree
 from pkgupdate.planning.trees import Workspace, changed_tree
-from pkgupdate.util.repository import find_repository, path_in_repository
+from pkgupdate.util.package_site import PackageSite, package_folder
+from pkgupdate.util.repository import find_repository, site_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
@@ -69,28 +70,34 @@ def check_deployment(
 
     others: the unwritten changes to other packages, by folder.
     """
-    package, repository = path_in_repository(root), find_repository(root)
+    site, repository = site_in_repository(root), find_repository(root)
     listing = checkout.ls_files_output
-    top = repository[0] if repository else root
+    top = repository[0] if repository else package_folder(root)
     paths = [*parse_ls_files(listing), *untracked_links(listing, top)]
     disk = disk_reader(top)
     for other, changes in others.items():
         if repository and find_repository(other) == repository:
-            tree = changed_tree(DiskTree(other), changes)
-            disk = reader_with_tree(disk, path_in_repository(other), tree)
+            other_site = site_in_repository(other)
+            tree = translated_tree(changed_tree(DiskTree(other), changes), other_site)
+            disk = reader_with_tree(disk, other_site.folder, tree)
 
     def add_gitops_users(users: Users, in_package: list[str]) -> Users:
         all_paths = (*all_listed_paths(listing), *in_package)
-        return with_gitops_users(users, package, all_paths, checkout.search_output)
+        return with_gitops_users(users, site.folder, all_paths, checkout.search_output)
 
     files = RepositoryFiles(disk, paths, add_gitops_users)
-    return check_in_repository(package, files, planned, settings)
+    return check_in_repository(site, files, planned, settings)
 
 
 def check_in_repository(
-    package: str, files: RepositoryFiles, planned: PlannedFiles, settings: PackageSettings
+    site: PackageSite, files: RepositoryFiles, planned: PlannedFiles, settings: PackageSettings
 ) -> BuildReport | None:
     """Like `check_deployment`, for the package in a folder of any repository."""
+    package = site.folder
+    planned = planned._replace(
+        before=translated_tree(planned.before, site),
+        changes=[c._replace(path=site.stored_name(c.path)) for c in planned.changes],
+    )
     changed = [change.path for change in planned.changes]
     in_package = [path_in(package, path) for path in (*planned.before.entries, *changed)]
     paths = {*files.kustomizations, *filter(is_kustomization, in_package)}

@@ -21,7 +21,7 @@ from pkgupdate.settings.policy_file import (
     find_policy_file,
     is_policy_file,
     parse_policy,
-    policy_path,
+    policy_name,
 )
 
 
@@ -51,7 +51,7 @@ def add_protection_changes(
     from pkgupdate.settings.policy_edit import with_protection
 
     planned, before, now = _planned_policy_change(root, changes)
-    name, content = policy_path(root).name, now.content if now else b""
+    name, content = policy_name(root), now.content if now else b""
     text = settings_text(content, name)
     for target in dict.fromkeys(targets):
         text = with_protection(text, root, target)
@@ -111,7 +111,7 @@ def _planned_policy_change(
     root: Path, changes: Sequence[FileChange]
 ) -> tuple[FileChange | None, FileState | None, FileState | None]:
     """Return the policy file's planned change, and its state before and after."""
-    name = policy_path(root).name
+    name = policy_name(root)
     planned = next((change for change in changes if change.path == name), None)
     before = planned.before if planned else read_file_state(DiskTree(root), name)
     return planned, before, planned.after if planned else before

@@ -15,6 +15,7 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import KIND, POLICY_FILE, POLICY_FILES, folder_and_parents
 from pkgupdate.util.limits import read_limited
 from pkgupdate.util.locks import open_file
+from pkgupdate.util.package_site import plain_name
 from pkgupdate.util.regex import regex
 from pkgupdate.util.repository import find_repository
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -106,7 +107,7 @@ def _misnamed_policies_in_package(tree: Tree) -> Iterator[str]:
 
 def _is_likely_policy(name: str) -> bool:
     is_backup = name.endswith(("~", ".bak", ".orig", ".swp"))
-    is_known = name in (*POLICY_FILES, BASE_FILE)
+    is_known = plain_name(name) in (*POLICY_FILES, BASE_FILE)
     return bool(_LIKELY_NAME.search(name)) and not is_known and not is_backup
 
 

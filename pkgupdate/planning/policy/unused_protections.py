@@ -14,6 +14,7 @@ from pkgupdate.planning.packages import find_updatable_packages
 from pkgupdate.planning.policy.package_places import PackagePlaces
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import SettingsFile, find_policy_file, parse_policy, read_policy
+from pkgupdate.util.package_site import package_folder, packages_sharing, split_own_file
 from pkgupdate.verdict.notes import NamedNote, Note
 
 
@@ -87,13 +88,19 @@ def file_protection_notes(
 def unmatched_protection_notes(policy: SettingsFile) -> Iterator[str]:
     """Yield a message for each protection that matches nothing in any package."""
     folder = policy.path.parent
-    packages = [folder] if (folder / KPTFILE).is_file() else find_updatable_packages(folder)
+    own = split_own_file(policy.path.name)
+    if own and own[0].file:
+        packages = [folder / own[0].file]
+    elif (folder / KPTFILE).is_file():
+        packages = [folder, *packages_sharing(folder)]
+    else:
+        packages = find_updatable_packages(folder)
     places = {package: PackagePlaces(package) for package in packages if policy.protected}
     for target in policy.protected:
         hints = []
         for package in packages:
-            below = package.relative_to(folder).as_posix()
-            if here := target if package == folder else target.inside(below):
+            below = package_folder(package).relative_to(folder).as_posix()
+            if here := target if below == "." else target.inside(below):
                 hints.append(places[package].explain_no_match(here))
             if hints and not hints[-1]:
                 break

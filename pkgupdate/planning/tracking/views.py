@@ -17,10 +17,12 @@ from pkgupdate.kptfile.kptfile import (
 from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.file_types import Route, file_type
+from pkgupdate.package.model.shared_folders import files_of_neighbours
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import EMPTY_TREE, MemoryTree, Overlay, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
+from pkgupdate.util.package_site import split_own_file
 
 
 def tracked_sides(sides: Sides[Tree], kptfile: Kptfile) -> Sides[Tree]:
@@ -48,12 +50,18 @@ def upstream_view(tree: Tree, tracking: Mapping[str, str]) -> Tree:
         state = read_file_state(tree, next(iter(tree.entries)))
         assert state
         return MemoryTree({tracking["file"]: state})
-    if BASE_FILE in tree.entries:
-        tree = FilteredTree(tree, lambda path: path != BASE_FILE)
+    if any(map(_is_never_fetched, tree.entries)):
+        tree = FilteredTree(tree, lambda path: not _is_never_fetched(path))
     theirs = find_kptfile(tree)
     if theirs is None or theirs.tracking == tracking:
         return tree
     return Overlay(tree, MemoryTree({KPTFILE: set_tracking(theirs, tracking)}))
+
+
+def _is_never_fetched(path: str) -> bool:
+    """Upstream must not write a base, or add or steer a package that shares a folder."""
+    own = split_own_file(path)
+    return path == BASE_FILE or bool(own and own[0].file)
 
 
 def customized_view(tree: Tree, kptfile: Kptfile) -> Tree:
@@ -80,8 +88,8 @@ def local_view(tree: Tree, kptfile: Kptfile, original: Tree, upstream: Tree = EM
 
 def tracked_files(kptfile: Kptfile) -> set[str]:
     """Return the files that the package is limited to; empty if it owns its whole folder."""
-    listed = kptfile.tracking.get("files")
-    return {*listed.split("\n"), KPTFILE, BASE_FILE} if listed else set()
+    listed = kptfile.listed_files
+    return {*listed, KPTFILE, BASE_FILE} if listed else set()
 
 
 def _files_with_moved_resources(tree: Tree, members: set[str], original: Tree) -> set[str]:
@@ -91,7 +99,8 @@ def _files_with_moved_resources(tree: Tree, members: set[str], original: Tree) -
     missing = keys(original, original.entries) - keys(tree, members & tree.entries.keys())
     if not missing:
         return set()
-    others = {p: keys(tree, [p]) for p in tree.entries if file_type(p) is Route.RESOURCES}
+    unowned = tree.entries.keys() - files_of_neighbours(tree)
+    others = {p: keys(tree, [p]) for p in unowned if file_type(p) is Route.RESOURCES}
     holders = ([path for path, held in others.items() if key in held] for key in missing)
     return {paths[0] for paths in holders if len(paths) == 1}
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Iterable, Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PackageError
@@ -15,6 +16,7 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import SHORT_ID_LENGTH, ResolvedRef
 from pkgupdate.upstream.versions import higher_version
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.package_site import package_path
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.versions import version_of
 
@@ -76,7 +78,7 @@ def describe_missing(missing: MissingFiles, package: str) -> Mismatch:
         return Mismatch(
             "nothing of the copy is left beside its Kptfile, so no update reaches it",
             "move the Kptfile to where the manifests are, or stop tracking them",
-            _command("git", "rm", f"{package}/Kptfile"),
+            _command("git", "rm", str(package_path(Path(package), "Kptfile"))),
             is_moved=True,
         )
     old, new = (abbreviate_names(list(paths)) for paths in zip(*missing.moves, strict=True))

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.kptfile import BASE_FILE, KPTFILE, is_kptfile
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import read_package_kptfile
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import Tree
@@ -19,6 +19,7 @@ from pkgupdate.planning.versions.answers import MissingFiles
 from pkgupdate.planning.versions.signs import has_content
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.package_site import package_path, site_of_kptfile
 from pkgupdate.util.repository import find_repository
 
 if TYPE_CHECKING:
@@ -55,10 +56,12 @@ def find_missing_files(base: Tree, copy: LocalCopy) -> MissingFiles | None:
     if not (places and copy.root):
         return MissingFiles() if is_gone else None
     root = copy.root
-    moves = tuple((os.path.relpath(root / old), new) for old, new in places.items())
+    moves = tuple((os.path.relpath(package_path(root, old)), new) for old, new in places.items())
     new_folder = _common_new_folder(places) if is_gone else ""
     own_files = (name for name in (KPTFILE, BASE_FILE, *POLICY_FILES) if name in copy.tree.entries)
-    return MissingFiles(moves, new_folder, tuple(os.path.relpath(root / n) for n in own_files))
+    return MissingFiles(
+        moves, new_folder, tuple(os.path.relpath(package_path(root, n)) for n in own_files)
+    )
 
 
 def _is_manifest(path: str) -> bool:
@@ -100,9 +103,10 @@ def _files_of_no_package(root: Path) -> Iterator[Path]:
     listing = Checkout(top).search_output("ls-files", "-z", "-c", "-o", "--exclude-standard")
     paths = sorted(set(os.fsdecode(listing).split("\0")))
     owned_folders, owned_files = set(), set[Path]()
-    for folder in ((top / path).parent for path in filter(is_kptfile, paths)):
+    for site in filter(None, map(site_of_kptfile, paths)):
+        folder = top / site.folder
         with suppress(PkgUpdateError, OSError):
-            kptfile = read_package_kptfile(folder)
+            kptfile = read_package_kptfile(top / site.address)
             if listed := tracked_files(kptfile):
                 owned_files.update(folder / name for name in listed)
             elif kptfile.upstream:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import posixpath
 from collections.abc import Iterable, Iterator
 from typing import Final
 
@@ -54,7 +53,7 @@ def _render_waivers(report: Report) -> Iterator[str]:
     if not entries:
         return
     name, exists = report.policy_file
-    path = inline_code(posixpath.join(report.directory, name))
+    path = inline_code(report.site.path(name))
     how = f"add these entries to the lists in {path}" if exists else f"create {path}"
     yield (
         f"To accept such changes from now on, {how} in a separate pull request. "
