@@ -38,14 +38,26 @@ NEARLY: Final = 0.9
 SHOWN: Final = 4
 GOOD_VARIANT: Final = 0.5
 """If a known variant fits this share of the copy's lines, no other path is searched."""
+MAX_FOLDERS: Final = 3
 _VENDORED = {"vendor", "node_modules", "third_party"}
 
 
 class PathMatch(NamedTuple):
-    """A folder or file of the repository, and how well it fits the copy."""
+    """A folder or file of the repository, and how well it fits the copy, which has `copied`."""
 
     path: str
     fit: float
+    copied: Sequence[CopiedFile] = ()
+
+    def local_files_by_folder(self) -> dict[str, list[str]]:
+        """Group the copy by upstream folder; empty if it is scattered, or joins several folders."""
+        groups: dict[str, list[str]] = {}
+        for file in self.copied:
+            names = groups.setdefault(f"/{file.name.rpartition('/')[0]}", [])
+            names += (name for name in file.local if name not in names)
+        names = [name for group in groups.values() for name in group]
+        is_clear = 1 < len(groups) <= MAX_FOLDERS and len(names) == len(set(names))
+        return groups if is_clear and "/" not in groups else {}
 
 
 class PathSearch:
@@ -110,7 +122,7 @@ class PathSearch:
 
         # A variant at the repository's root is a file too, and does not stand for the whole root.
         variants = sorted(self._rank_paths(versions, is_file=True), key=rank)
-        if not variants or variants[0].path == "/":
+        if not variants or (variants[0].path == "/" and not variants[0].local_files_by_folder()):
             return []
         lines = sum(d.masked.total() for documents in self._local.values() for d in documents)
         if variants[0].fit >= GOOD_VARIANT * lines:
@@ -129,7 +141,8 @@ class PathSearch:
         )
         matches: list[PathMatch] = []
         while len(matches) < SHOWN and (copied := self._match_within_one_folder(version)):
-            matches.append(PathMatch(_copied_path(copied, is_file=is_file), coverage_score(copied)))
+            path = _copied_path(copied, is_file=is_file)
+            matches.append(PathMatch(path, coverage_score(copied), copied))
             for file in copied:  # what still fits without these files is the runner-up
                 del version[file.name]
         return matches

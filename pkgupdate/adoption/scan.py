@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from itertools import pairwise, takewhile
 from typing import Final, NamedTuple
 
+from pkgupdate import profiles
 from pkgupdate.adoption.clones import copies_from_clones
 from pkgupdate.adoption.features import is_manifest
 from pkgupdate.adoption.known_copies import known_copies, patch_files
@@ -89,7 +90,7 @@ class Scan:
         self._charts = _chart_folders(self._paths)
         self._manifests = set()
         for path in filter(is_manifest, candidates):
-            if not self._is_in_chart(path) and _RESOURCE.search(read(path)):
+            if not self._is_part_of_chart(path) and _RESOURCE.search(read(path)):
                 self._manifests.add(path)
         self._below: dict[str, set[str]] = defaultdict(set)
         for path in self._manifests:
@@ -169,8 +170,17 @@ class Scan:
         return folder if is_text and folder and is_below(proposal.path, folder) else proposal.path
 
     def _is_in_chart(self, path: str) -> bool:
-        """A chart's templates and examples are not deployed as they are, nor is its README ours."""
+        """A chart's README and scripts are not ours."""
         return not self._charts.isdisjoint(ancestors(path))
+
+    def _is_part_of_chart(self, path: str) -> bool:
+        """Templates and examples are not deployed as they are. Teams keep manifests beside them."""
+        own_folders = profiles.names("upstreams", "chart_folder")
+        for chart in self._charts.intersection(ancestors(path)):
+            first, _, rest = path.removeprefix(f"{chart}/").partition("/")
+            if first in own_folders or not rest:
+                return True
+        return False
 
     def _is_text(self, path: str) -> bool:
         if self._is_in_chart(path):

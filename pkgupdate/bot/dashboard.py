@@ -8,6 +8,7 @@ This hidden line is the only state: when each package began to need what it need
 from __future__ import annotations
 
 import re
+import shlex
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final, NamedTuple
@@ -18,6 +19,7 @@ from pkgupdate.bot.hosts.host import Host, Issue
 from pkgupdate.bot.records import key_of
 from pkgupdate.bot.summary import Outcome, version_text
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.operations.adopt.scan import DISMISSED, Suggestion
 from pkgupdate.report.markdown import escape, escape_prose, inline_code, table_lines
 from pkgupdate.secrets.printable import printable
 
@@ -53,6 +55,7 @@ class Dashboard(NamedTuple):
     job: Sequence[str]
     base: str
     log_url: str = ""
+    untracked: Sequence[Suggestion] = ()
 
     def publish(
         self, outcomes: Sequence[Outcome], notes: Sequence[str], *, is_complete: bool = True
@@ -68,7 +71,9 @@ class Dashboard(NamedTuple):
         dates = _dates_to_store(rows, known, is_complete=is_complete)
         since = ",".join(f"{key}:{date}" for key, date in sorted(dates.items()))
         state = f"<!-- pkgupdate-dashboard: v=1 job={job_key} since={since} -->\n"
-        text = shorten(_render(rows, notes, self.log_url), BODY_LIMIT - len(state) - 1)
+        text = shorten(
+            _render(rows, notes, self.log_url, self.untracked), BODY_LIMIT - len(state) - 1
+        )
         body = f"{text}\n{state}"
         if issue and issue.is_open and _content(issue.body) == _content(body):
             return issue.url
@@ -129,7 +134,9 @@ def _content(body: str) -> list[str]:
     return _LOG_LINK.sub("", body).split()
 
 
-def _render(rows: Sequence[_Row], notes: Sequence[str], log_url: str) -> str:
+def _render(
+    rows: Sequence[_Row], notes: Sequence[str], log_url: str, untracked: Sequence[Suggestion]
+) -> str:
     order = list(Need)
     due = sorted((r for r in rows if r.is_due), key=lambda r: (order.index(r.entry.need), r.since))
     lines = ["Nothing needs a person.", ""]
@@ -140,10 +147,21 @@ def _render(rows: Sequence[_Row], notes: Sequence[str], log_url: str) -> str:
     for title, needs in _FOLDS.items():
         if folded := [row for row in rows if not row.is_due and row.entry.need in needs]:
             lines += _fold(f"{title} ({len(folded)})", list(map(_folded_line, folded)))
+    if untracked:
+        lines += _fold(f"Not tracked ({len(untracked)})", list(_untracked_lines(untracked)))
     if notes:
         lines += _fold(f"Notes ({len(notes)})", [f"- {note}" for note in notes])
     lines.append("pkgupdate rewrites this issue when something changes. It reads no replies.")
     return "\n".join(lines) + "\n"
+
+
+def _untracked_lines(copies: Sequence[Suggestion]) -> Iterator[str]:
+    for copy in copies:
+        notes = escape_prose(printable("; ".join(copy.notes)))
+        command = inline_code(printable(shlex.join(copy.command)))
+        yield f"- {' · '.join(filter(None, (command, notes)))}"
+    yield ""
+    yield f"To dismiss a copy, add the line `FILE {DISMISSED}` to `.gitattributes`."
 
 
 def _fold(summary: str, lines: Sequence[str]) -> list[str]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import cached_property
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -23,6 +23,7 @@ from pkgupdate.bot.summary import Outcome
 from pkgupdate.bot.updating import JobUpdates
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.commit import commit_title
+from pkgupdate.operations.adopt.scan import scan_for_copies
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.report.markdown import escape_prose
@@ -87,6 +88,9 @@ class Job:
         name = (self._options.branch, *self._options.packages)
         dashboard = Dashboard(self._host, name, self._checkout.base, job_url())
         rows = [*self._other_failures, *outcomes]
+        if not self._options.packages:  # a job for some packages does not answer for the others
+            with suppress(PkgUpdateError):
+                dashboard = dashboard._replace(untracked=scan_for_copies(Path()).suggestions)
         try:
             url = dashboard.publish(rows, self.notes, is_complete=is_complete)
         except PkgUpdateError as error:

@@ -48,8 +48,9 @@ def scan_lines(report: ScanReport, *, has_adopted: bool = False) -> Iterator[str
         yield "" if suggestion.is_refused else f"  next: {command}\n"
     if console.is_quiet():
         return
+    yield from (printable(f"Not read: {path}: {why}") for path, why in report.unread.items())
     yield from without_upstream_lines(report)
-    if not (report.unknown or report.suggestions or has_adopted):
+    if not (report.unread or report.unknown or report.suggestions or has_adopted):
         yield "No untracked manifests were found."
     if report.suggestions and has_adopted:
         yield "The copies with evidence above were not adopted. Their notes say why."
@@ -89,4 +90,5 @@ def scan_json(report: ScanReport) -> dict[str, Any]:
         "proposals": proposals,
         "unknown": report.unknown,
         "charts": report.charts,
+        "unread": dict(report.unread),
     }

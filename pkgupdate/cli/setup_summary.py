@@ -64,6 +64,8 @@ def _package_row(package: TrackedPackage) -> tuple[str, str, str]:
 
 def _first(package: TrackedPackage) -> str:
     choice, lock = package.choice, package.followed.lock
+    if package.obstacle:
+        return f"none: {package.obstacle}"
     if choice is None:
         return f"unknown: {package.error.what}" if package.error else "unknown"
     if choice.is_waiting or (lock and choice.target.commit.startswith(lock.commit)):
@@ -76,13 +78,17 @@ def _first(package: TrackedPackage) -> str:
 
 
 def _left(result: SetupResult) -> Iterator[str]:
-    if result.left.suggestions:
+    if result.left.suggestions or result.left.unread:
         yield _title("Left for you to decide")
     for suggestion in result.left.suggestions:
         yield from _indented([f"{suggestion.path}: {'; '.join(suggestion.notes)}"])
         if not suggestion.is_refused:
             yield f"    {printable(shlex.join([*suggestion.command, '--remember']))}"
-    yield from without_upstream_lines(result.left)
+    yield from _indented(f"{path}: not read: {why}" for path, why in result.left.unread.items())
+    yield from without_upstream_lines(result.left._replace(unknown=[]))
+    if result.left.unknown:
+        folders = count(len(result.left.unknown), "folder")
+        yield f"No copy was recognized in {folders}; to list them: pkgupdate adopt --scan"
 
 
 def _written(result: SetupResult, is_dry_run: bool) -> Iterator[str]:

@@ -10,12 +10,14 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from pkgupdate.errors import PkgUpdateError
+from pkgupdate.errors import PkgUpdateError, UpstreamError
+from pkgupdate.inspect.status import require_path_or_successor
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
+from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.repositories import Repositories, for_each_upstream
+from pkgupdate.planning.tracking.selected_files import files_for_next_version, selected_files
 from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import RunOptions
@@ -25,6 +27,8 @@ from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import package_roots
+from pkgupdate.upstream.address import normalize_directory
+from pkgupdate.upstream.refs import ResolvedRef, package_versions
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import LATEST
 from pkgupdate.util.package_site import package_path
@@ -32,7 +36,10 @@ from pkgupdate.util.package_site import package_path
 
 @dataclass
 class TrackedPackage:
-    """A package with an upstream. choice: its first update, unless there is an `error`."""
+    """A package with an upstream. choice: its first update, unless there is an `error`.
+
+    obstacle: why that update would fail.
+    """
 
     folder: str
     kptfile: Kptfile
@@ -41,6 +48,7 @@ class TrackedPackage:
     tree: Tree
     choice: VersionChoice | None = None
     error: PkgUpdateError | None = None
+    obstacle: str = ""
 
     @property
     def files(self) -> list[str]:
@@ -106,5 +114,33 @@ def _choose(
             state = examine_copy(copy, package.followed.lock, repositories)
             followed = package.followed._replace(copy=state)
             package.choice = choose_version(upstream, followed, settings, request)
+            package.obstacle = _obstacle(upstream, package.kptfile, package.choice.target)
         except PkgUpdateError as error:
             package.error = error
+
+
+def _obstacle(upstream: Upstream, kptfile: Kptfile, target: ResolvedRef) -> str:
+    """Say if a version no longer has the package's files, and which release had them last."""
+    lock = kptfile.lock
+    if kptfile.stores_base or lock is None or target.commit.startswith(lock.commit):
+        return ""
+    paths = [normalize_directory(lock.directory)]
+    upstream.cache_history_trees([target.commit])
+    try:
+        if kptfile.source_type == GIT_FILES:
+            paths = [file.path for file in selected_files(kptfile.tracking)]
+            if files_for_next_version(upstream, kptfile, target.commit, {}):
+                return ""
+        else:
+            require_path_or_successor(upstream, kptfile, target)
+            return ""
+    except UpstreamError as error:
+        if error.code != "directory-missing":
+            raise
+    upstream.cache_all_history()
+    refs = upstream.refs()
+    missing = next((p for p in paths if not upstream.content_id(target.commit, p)), paths[0])
+    releases = [v.tag for v in package_versions(refs, missing, lock.ref) if not v.is_prerelease]
+    having = (tag for tag in reversed(releases) if upstream.content_id(refs.tags[tag], missing))
+    last = next(having, "")
+    return f"{target.ref} no longer has {missing}" + f"; {last} had it last" * bool(last)

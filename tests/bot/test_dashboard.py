@@ -173,3 +173,13 @@ def test_a_clean_update_that_does_not_merge_is_shown_after_two_days(
         commit = gitea.ask("config/pulls/2")["head"]["sha"]
         gitea.ask(f"config/statuses/{commit}", state="failure", context="ci")
         assert "the check `ci` failed" in after_a_day()
+
+
+def test_an_untracked_copy_is_listed_until_it_is_dismissed(runner, host):
+    address = "https://example.com/v1.0.0/shop.yaml"
+    runner.push({"../shop/shop.yaml": f"# from {address}\n{config_map(a='b')}"})
+    runner.job(*WORDS)
+    assert "`pkgupdate adopt shop/shop.yaml " in host.dashboard_issues()[0].body
+    runner.push({"../.gitattributes": "shop/** pkgupdate-ignore\n"})
+    runner.job(*WORDS)
+    assert "Not tracked" not in host.dashboard_issues()[0].body

@@ -9,6 +9,7 @@ import pytest
 from pkgupdate.onboarding.hosting import choose_host
 from tests.adoption.test_well_known import REPO, manifest, shop
 from tests.onboarding.conftest import ADDRESS, SETUP, commit_files
+from tests.support.adoption import resource
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
 
@@ -208,3 +209,12 @@ def test_a_check_that_would_block_every_update_is_reported(cluster):
 
 def test_github_with_data_residency_is_recognized(tmp_path):
     assert choose_host(None, "acme@acme.ghe.com:platform/cluster.git", tmp_path) == "github"
+
+
+def test_a_first_update_that_would_fail_is_not_announced(cluster, monkeypatch):
+    cluster.release(dict.fromkeys(("one.yaml", "ha.yaml", "test/one.yaml")) | {"x": ""}, "v1.2.0")
+    commit_files(cluster, {"shop/all.yaml": shop("v1.1.0"), "own/a.yaml": resource("own")})
+    monkeypatch.setenv("PKGUPDATE_MINIMUM_RELEASE_AGE", "0")
+    output = " ".join(cluster.ok(*SETUP).split())
+    assert "none: v1.2.0 no longer has /p/one.yaml; v1.1.0 had it last" in output
+    assert "No copy was recognized in 1 folder" in output

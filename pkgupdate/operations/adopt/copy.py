@@ -129,6 +129,11 @@ class LocalCopy:
                 hint="fetch a new copy with: pkgupdate get",
             )
 
+    def continue_with_planned_package(self) -> None:
+        """Let the next search add files to the package that the last one planned."""
+        self.kptfile = read_kptfile(self.workspace.read(KPTFILE))
+        self.tracked, self.is_addition = self.kptfile.listed_files, True
+
     def tracking_annotations(self, files: Sequence[str]) -> dict[str, str]:
         """Return the annotations for the local layout. A kpt package keeps its policy file name."""
         found = {"file": files[0], "files": "\n".join(files)} if files else {}
@@ -205,7 +210,7 @@ class LocalCopy:
 
     def _final_root(self, files: Sequence[str]) -> Path:
         """A new package that shares its folder is named after its main file."""
-        if not self.shares_folder or KPTFILE in self.tree.entries:
+        if not self.shares_folder or self.is_addition or KPTFILE in self.tree.entries:
             return self.root
         addresses = [self.root.parent / name for name in files if "/" not in name]
         address = next(filter(is_free_address, addresses), None)

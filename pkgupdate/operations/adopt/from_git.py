@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from shlex import quote
 from typing import Final
@@ -13,6 +14,7 @@ from pkgupdate.adoption.features import FeatureReader
 from pkgupdate.adoption.locate import MIN_LEAD, PathMatch, PathSearch
 from pkgupdate.adoption.scoring import Scorer
 from pkgupdate.adoption.well_known import Recognition
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PackageError, PkgUpdateError, UpstreamError, UsageError
 from pkgupdate.inspect.status import require_path_or_successor
 from pkgupdate.kptfile import KPTFILE
@@ -42,6 +44,7 @@ from pkgupdate.planning.tracking.selected_files import (
 )
 from pkgupdate.planning.tracking.views import local_view, record_git_upstream
 from pkgupdate.planning.trees import CommitTree
+from pkgupdate.references.image_fields import container_images
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import (
     Address,
@@ -59,6 +62,13 @@ MIN_EXPLAINED_BY_NAME: Final = 0.4
 """The same share for a copy whose resources have upstream's kinds and names."""
 MAX_ROOT_FILES: Final = 500
 """The root of a larger repository is followed only on request, or if most of it was copied."""
+
+
+class _SeveralFolders(Exception):
+    """The copy comes from these upstream folders, which share no parent but the root."""
+
+    def __init__(self, local_files: dict[str, list[str]]) -> None:
+        self.local_files = local_files
 
 
 def git_address(copy: LocalCopy, text: str | None) -> Address:
@@ -97,6 +107,9 @@ def adopt_from_git(
     """
     try:
         return _search_and_record(copy, text, repositories, base_ref, coverage)
+    except _SeveralFolders as found:
+        address = git_address(copy, text)
+        return _adopt_by_folder(copy, address, found.local_files, repositories, base_ref)
     except PackageError as error:
         address = git_address(copy, text)
         is_open = address.directory == "/" and base_ref is None
@@ -106,7 +119,7 @@ def adopt_from_git(
         tag = _release_named_by(known, repositories.open(address.repo))
         if not tag or not all(each.is_sure for each in known):
             raise
-        with suppress(PackageError):
+        with suppress(PackageError, _SeveralFolders):
             adoption = _search_and_record(copy, text, repositories, tag, coverage)
             if adoption.base.explained >= MIN_EXPLAINED_BY_NAME:
                 doubt = (
@@ -117,6 +130,42 @@ def adopt_from_git(
                 adoption.doubts.append(doubt)
                 return adoption
         raise
+
+
+def _adopt_by_folder(
+    copy: LocalCopy,
+    address: Address,
+    local_files: dict[str, list[str]],
+    repositories: Repositories,
+    base_ref: str | None,
+) -> Adoption:
+    """Adopt the files of one upstream folder, and add those of the others to its package."""
+    contents = copy.contents
+
+    def has_workload(folder: str) -> bool:
+        return bool(container_images(decode_lenient(contents[n]) for n in local_files[folder]))
+
+    parts: list[Adoption] = []
+    # The first folder gives the lock, and workloads show best which release was copied.
+    for folder in sorted(local_files, key=has_workload, reverse=True):
+        copy.contents = {name: contents[name] for name in local_files[folder]}
+        of_folder = address._replace(directory=folder)
+        parts.append(_search_at(copy, of_folder, None, repositories, base_ref, Coverage.COPIED))
+        copy.continue_with_planned_package()
+    copy.contents = contents
+    first, last = parts[0], parts[-1]
+    return replace(
+        last,
+        root=first.root,
+        source=address._replace(ref="").redacted(),
+        base=first.base._replace(explained=min(part.base.explained for part in parts)),
+        runners_up=first.runners_up,
+        files=[name for part in parts for name in part.files],
+        update_command=first.update_command,
+        notes=[note for part in parts for note in part.notes],
+        doubts=[doubt for part in parts for doubt in part.doubts],
+        upstream_paths={name: p for part in parts for name, p in part.upstream_paths.items()},
+    )
 
 
 def _release_named_by(known: Iterable[Recognition], upstream: Upstream) -> str:
@@ -132,7 +181,17 @@ def _search_and_record(
     base_ref: str | None,
     coverage: Coverage,
 ) -> Adoption:
-    address = git_address(copy, text)
+    return _search_at(copy, git_address(copy, text), text, repositories, base_ref, coverage)
+
+
+def _search_at(
+    copy: LocalCopy,
+    address: Address,
+    text: str | None,
+    repositories: Repositories,
+    base_ref: str | None,
+    coverage: Coverage,
+) -> Adoption:
     upstream = repositories.open(address.repo)
     address = move_path_prefix_into_ref(address, [*upstream.refs().branches, *upstream.refs().tags])
     original, notes, progress = None, list[str](), repositories.run.progress
@@ -307,6 +366,8 @@ def _locate_upstream_path(
         size = max((len(upstream.tree(commit, "/")) for commit in commits), default=0)
         if size <= max(MAX_ROOT_FILES, 2 * len(copy.contents)):
             return address, []
+        if not copy.kptfile.upstream and (folders := best.local_files_by_folder()):
+            raise _SeveralFolders(folders)
         raise PackageError(
             "base-not-found",
             f"no single folder of {address._replace(ref='').redacted()} fits {copy.path}",

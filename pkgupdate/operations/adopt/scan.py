@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION
 from pkgupdate.adoption.proposals import Evidence, Proposal
 from pkgupdate.adoption.scan import Scan
-from pkgupdate.document.encoding import decode
+from pkgupdate.document.encoding import decode, decoding_problem
 from pkgupdate.errors import PackageError, PkgUpdateError
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.kptfile import KPTFILE
@@ -23,9 +23,13 @@ from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.upstream.remote import same_repo
+from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import PackageSite, site_of_kptfile
 from pkgupdate.util.repository import find_repository
+
+DISMISSED: Final = "pkgupdate-ignore"
+"""The Git attribute of the files that a team does not want tracked."""
 
 
 class Suggestion(NamedTuple):
@@ -49,11 +53,15 @@ class Suggestion(NamedTuple):
 
 
 class ScanReport(NamedTuple):
-    """The suggestions, and the folders of manifests without one. charts: see `ScanResult`."""
+    """The suggestions, and the folders of manifests without one. charts: see `ScanResult`.
+
+    unread: why each manifest could not be scanned.
+    """
 
     suggestions: list[Suggestion]
     unknown: list[str]
     charts: dict[str, str]
+    unread: Mapping[str, str] = {}
 
 
 def scan_for_copies(folder: Path) -> ScanReport:
@@ -92,13 +100,44 @@ def scan_for_copies(folder: Path) -> ScanReport:
         with suppress(PkgUpdateError):
             if read_kptfile(text.encode()).upstream:
                 followed.add(site.address)
+    if is_repository:
+        candidates -= _dismissed(top, candidates)
     result = Scan(paths, candidates, read, first_commits, followed).run()
     own_addresses = _origin_addresses(top) if is_repository else []
     # A README may link to the team's own manifests.
     proposals = [p for p in result.proposals if not _is_from(p, own_addresses)]
     suggestions = [_suggest(p, top, _sharing(p, proposals, paths)) for p in proposals]
     charts = {_from_here(top, path): chart for path, chart in result.charts.items()}
-    return ScanReport(suggestions, [_from_here(top, path) for path in result.unknown], charts)
+    unknown = [_from_here(top, path) for path in result.unknown]
+    reasons = ((path, _why_unread(disk, path, read)) for path in sorted(_yaml_files(candidates)))
+    unread = {_from_here(top, path): reason for path, reason in reasons if reason}
+    return ScanReport(suggestions, unknown, charts, unread)
+
+
+def _yaml_files(paths: Iterable[str]) -> list[str]:
+    return [path for path in paths if path.lower().endswith(YAML_SUFFIXES)]
+
+
+def _dismissed(top: Path, paths: Iterable[str]) -> set[str]:
+    listed = b"".join(os.fsencode(f"{path}\0") for path in paths)
+    fields = Git(top).run("check-attr", "-z", "--stdin", DISMISSED, stdin=listed).output_names
+    return {path for path, value in zip(fields[::3], fields[2::3], strict=False) if value == "set"}
+
+
+def _why_unread(disk: DiskTree, path: str, read: Callable[[str], str]) -> str:
+    """Return why a file that may hold resources was not scanned; empty if it was, or has none."""
+    if text := read(path):
+        has_other_case = not path.endswith(YAML_SUFFIXES) and "apiVersion" in text
+        return "its suffix is not in lower case, so it is not merged as YAML" * has_other_case
+    try:
+        content = disk.read(path)
+    except FileNotFoundError:  # deleted, or outside a sparse checkout
+        return ""
+    except OSError as error:
+        return error.strerror or "it cannot be read"
+    except PkgUpdateError as error:
+        return error.what
+    return decoding_problem(content)[1] if b"apiVersion" in content else ""
 
 
 def _is_from(proposal: Proposal, repositories: Iterable[str]) -> bool:
