@@ -54,6 +54,11 @@ def _ask_origin(*words: str) -> str:
     return output.strip()
 
 
+def exists_on_origin(branch: str) -> bool:
+    """Ask the server, since a job's checkout has only its own branch."""
+    return bool(_ask_origin("ls-remote", "origin", f"refs/heads/{branch}"))
+
+
 def head_commit() -> str:
     """Return the commit that is checked out."""
     return _git("rev-parse", "HEAD")

@@ -13,6 +13,7 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final, NamedTuple
 
+from pkgupdate.bot.branches import exists_on_origin
 from pkgupdate.bot.dashboard_entries import Entry, Need, entry_for, entry_for_stuck_merge
 from pkgupdate.bot.description import BODY_LIMIT, shorten
 from pkgupdate.bot.hosts.host import Host, Issue
@@ -66,7 +67,10 @@ class Dashboard(NamedTuple):
         Raises PkgUpdateError `hand-in-failed`.
         """
         job_key = key_of(self.base, *self.job)
-        issue, known = _find_issue(self.host.dashboard_issues(), job_key)
+        issues = self.host.dashboard_issues()
+        issue, known = _find_issue(issues, job_key)
+        if issue is None:
+            issue, known = self._find_issue_of_renamed_branch(issues)
         rows = list(self._rows(outcomes, known))
         dates = _dates_to_store(rows, known, is_complete=is_complete)
         since = ",".join(f"{key}:{date}" for key, date in sorted(dates.items()))
@@ -79,6 +83,22 @@ class Dashboard(NamedTuple):
             return issue.url
         title = printable(f"Package updates for {self.base}" if self.base else "Package updates")
         return self.host.save_dashboard(issue, issue.title if issue else title, body)
+
+    def _find_issue_of_renamed_branch(
+        self, issues: Sequence[Issue]
+    ) -> tuple[Issue | None, dict[str, int]]:
+        """Return this job's issue for a branch that is gone, with the new name in its title.
+
+        The hidden line has only a hash, which confirms which word of the title is the branch.
+        """
+        for issue in (issue for issue in issues if issue.is_open):
+            words = issue.title.split()
+            for index, old_name in enumerate(words):
+                is_ours, known = _find_issue([issue], key_of(old_name, *self.job))
+                if is_ours and self.base and not exists_on_origin(old_name):
+                    words[index] = printable(self.base)
+                    return issue._replace(title=" ".join(words)), known
+        return None, {}
 
     def _rows(self, outcomes: Sequence[Outcome], known: Mapping[str, int]) -> Iterator[_Row]:
         now = int(time.time())
@@ -144,6 +164,7 @@ def _render(
         head = ("package", "since", "why", "next step")
         lines = ["### Needs a person", ""]
         lines += [*table_lines(head, (_due_cells(row, log_url) for row in due)), ""]
+    lines += [_last_run_line(), ""]
     for title, needs in _FOLDS.items():
         if folded := [row for row in rows if not row.is_due and row.entry.need in needs]:
             lines += _fold(f"{title} ({len(folded)})", list(map(_folded_line, folded)))
@@ -151,8 +172,20 @@ def _render(
         lines += _fold(f"Not tracked ({len(untracked)})", list(_untracked_lines(untracked)))
     if notes:
         lines += _fold(f"Notes ({len(notes)})", [f"- {note}" for note in notes])
-    lines.append("pkgupdate rewrites this issue when something changes. It reads no replies.")
+    lines.append("pkgupdate rewrites this issue. It reads no replies.")
     return "\n".join(lines) + "\n"
+
+
+def _last_run_line() -> str:
+    """A dead job cannot report itself. The date costs one edit a day, which notifies nobody."""
+    return (
+        f"Last run: {_date(time.time())} (UTC). If a scheduled run is missing since then, this "
+        "page is out of date: check that the job's token is valid and that its schedule is on."
+    )
+
+
+def _date(seconds: float) -> str:
+    return time.strftime("%Y-%m-%d", time.gmtime(seconds))
 
 
 def _untracked_lines(copies: Sequence[Suggestion]) -> Iterator[str]:
@@ -171,7 +204,7 @@ def _fold(summary: str, lines: Sequence[str]) -> list[str]:
 def _due_cells(row: _Row, log_url: str) -> tuple[str, ...]:
     link = _request_link(row.outcome) or (f"[log](<{log_url}>)" if log_url else "")
     package = "<br>".join(filter(None, (_package(row.outcome), link)))
-    date = time.strftime("%Y-%m-%d", time.gmtime(row.since))
+    date = _date(row.since)
     return package, date, escape_prose(row.entry.cause), escape_prose(row.entry.next_step)
 
 

@@ -31,7 +31,7 @@ def wait(monkeypatch):
 
 
 def unfolded(body):
-    return body.replace("\\", "").partition("<details>")[0]
+    return body.replace("\\", "").partition("Last run: ")[0]
 
 
 def test_a_review_keeps_its_date_through_releases_and_failures(runner, host, wait, monkeypatch):
@@ -39,7 +39,7 @@ def test_a_review_keeps_its_date_through_releases_and_failures(runner, host, wai
     runner.job(*WORDS)
     wait(5)
     runner.job(*WORDS)
-    assert host.calls.count("dashboard") == 1
+    assert host.calls.count("dashboard") == 2
 
     runner.push({"../pkgupdate.yaml": POLICY + "range: [\n"})
     monkeypatch.setenv("CI_JOB_URL", "https://ci.example.com/1")
@@ -49,7 +49,7 @@ def test_a_review_keeps_its_date_through_releases_and_failures(runner, host, wai
     )
     monkeypatch.setenv("CI_JOB_URL", "https://ci.example.com/2")
     runner.job(*WORDS, code=1)
-    assert host.calls.count("dashboard") == 2
+    assert host.calls.count("dashboard") == 3
 
     monkeypatch.delenv("CI_JOB_URL")
     runner.push({"../pkgupdate.yaml": None})
@@ -120,6 +120,35 @@ def test_a_closed_dashboard_is_reopened_and_another_job_has_its_own(runner, host
     runner.job(*WORDS)
     runner.job(*WORDS, "--branch=other")
     assert [issue.is_open for issue in host.issues] == [True, True]
+
+
+def test_an_idle_job_writes_the_date_of_its_run_once_a_day(runner, host, wait):
+    runner.job(*WORDS)
+    runner.job(*WORDS)
+    assert "Last run: 2030-01-01 (UTC). If a scheduled run is missing" in host.issues[0].body
+    wait(1)
+    runner.job(*WORDS)
+    assert "Last run: 2030-01-02" in host.issues[0].body
+    assert host.calls.count("dashboard") == 2
+
+
+@pytest.mark.parametrize(
+    ("old_branch_stays", "branches"), [(False, ["trunk"]), (True, ["main", "trunk"])]
+)
+def test_the_dashboard_follows_a_renamed_branch(runner, host, wait, old_branch_stays, branches):
+    runner.publish("v2.0.0")
+    runner.job(*WORDS)
+    wait(3)
+    git(runner.local, "switch", "-q", "-c", "trunk", "main")
+    git(runner.local, "push", "-q", "origin", "trunk")
+    origin = runner.local.parent / "origin"
+    git(origin, "symbolic-ref", "HEAD", "refs/heads/trunk")
+    if not old_branch_stays:
+        git(origin, "branch", "-q", "-D", "main")
+    runner.step(*WORDS)
+    runner.step(*WORDS)
+    assert [issue.title for issue in host.issues] == [f"Package updates for {b}" for b in branches]
+    assert "| 2030-01-01 | it needs a review" in host.issues[0].body
 
 
 def test_without_permission_the_job_says_so_and_goes_on(runner, host, monkeypatch):
