@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import subprocess
 import sys
 from pathlib import Path
 
@@ -175,6 +176,24 @@ def test_kustomize_builds_the_folder_with_the_updated_copy(shared, monkeypatch):
     write(shared, {"addons/kustomization.yaml": "resources: [a.yaml, b.yaml]\n"})
     report = json.loads(shared.ok("update", f"{A}@v1.0.1", "--format", "json"))
     assert [build["path"] for build in report["builds"]] == ["addons"]
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
+def test_kpt_and_kustomize_find_only_the_manifests(shared, assets):  # noqa: F811
+    assets["v1.0.0"] = copy_text("c", "v1.0.0")
+    write(shared, {"addons/c.yaml": assets["v1.0.0"]})
+    shared.ok("adopt", "addons/c.yaml", f"{RELEASES}/download/v1.0.0/c.yaml")
+    shared.ok("protect", "--package", A, "ConfigMap/a", "data.version")
+
+    def output(*words):
+        return subprocess.run(words, cwd="addons", check=True, capture_output=True).stdout
+
+    from_kpt = yaml.safe_load(output("kpt", "fn", "source"))["items"]
+    output(program("kustomize"), "create", "--autodetect")
+    from_kustomize = yaml.safe_load_all(output(program("kustomize"), "build"))
+    for resources in (from_kpt, from_kustomize):
+        assert [each["metadata"]["name"] for each in resources] == ["a", "b", "c"]
 
 
 @pytest.mark.slow
