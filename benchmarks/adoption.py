@@ -104,9 +104,8 @@ def accuracy(address, copies, rng, changes):
                 pass
             change = CHANGES[changes[number % len(changes)]]
             local = {p: text.encode() for p, text in change(edited(dict(files), rng), rng).items()}
-            releases = Releases(
-                upstream, revisions, releases_referenced_by_copy(upstream, path, local.values())
-            )
+            named = releases_referenced_by_copy(upstream, path, local.values())
+            releases = Releases(upstream, revisions, named, path)
             found, explained, _ = (
                 BaseSearch(upstream, local).rank_revisions(revisions, releases).best[0]
             )

@@ -77,17 +77,17 @@ class FoundBase:
     """The result of a search. The first candidate is the base.
 
     files: see `Ranking`. parts: the copied files, if only those of a folder are to be tracked.
-    is_first: the project has releases before the base, but the path is newer than those.
     named: the releases that the copy or the address names.
+    earlier_tag: the last tag before the base, if the path is newer than that.
     """
 
     candidates: list[Candidate]
     files: list[str]
     has_same_names: bool
-    is_first: bool
     parts: list[FileBase] = field(default_factory=list)
     omitted: int = 0
     named: list[str] = field(default_factory=list)
+    earlier_tag: str = ""
 
 
 class BaseFinder:
@@ -140,22 +140,28 @@ class BaseFinder:
             named = releases_referenced_by_copy(
                 self._upstream, revisions[-1].path, contents, self._address.ref
             )
-            releases = Releases(self._upstream, revisions, named)
+            releases = Releases(self._upstream, revisions, named, self._address.directory)
         ranking = self._search.rank_revisions(revisions, releases, paths)
         candidates = [self._describe_revision(ranked, releases) for ranked in ranking.best]
-        found = FoundBase(candidates, ranking.files, ranking.has_same_names, is_first=False)
+        found = FoundBase(candidates, ranking.files, ranking.has_same_names)
         if releases:
             found.named = [version.tag for version in releases.named]
-            previous_tag = candidates[0].nearest_tag
-            is_oldest = ranking.best[0].revision is revisions[0]
-            starts_after_a_release = is_oldest and self._follows_a_tag(revisions[0].commit)
-            is_before_first_release = bool(previous_tag) and releases.lacks_path(previous_tag)
-            found.is_first = starts_after_a_release or is_before_first_release
+            plausible = [ranking.best[0].revision]
+            if candidates[0].tag not in found.named:
+                plausible.append(ranking.closest)  # the release may only have won a tie
+            tags = (self._tag_before_path(each, revisions[0], releases) for each in plausible)
+            found.earlier_tag = next(filter(None, tags), "")
         return found, ranking
 
-    def _follows_a_tag(self, commit: str) -> bool:
-        parents = self._upstream.parents([commit]).get(commit, ())
-        return any(map(self._upstream.nearest_tag, parents))
+    def _tag_before_path(self, revision: Revision, oldest: Revision, releases: Releases) -> str:
+        """Return the tag before a revision, unless that has the path already."""
+        upstream, commit = self._upstream, revision.commit
+        if revision is oldest:
+            parents = upstream.parents([commit]).get(commit, ())
+            if tag := next(filter(None, map(upstream.nearest_tag, parents)), ""):
+                return tag
+        tag = "" if releases.release_of(revision) else upstream.nearest_tag(commit)
+        return tag if tag and releases.lacks_path(tag) else ""
 
     def _score_copied_files(
         self, revisions: Sequence[Revision], coverage: Coverage

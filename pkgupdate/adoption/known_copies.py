@@ -77,10 +77,9 @@ def _separate_copies(recognition: Recognition, read: Callable[[str], str]) -> li
         copy.resources == recognition.resources for copy in own
     )
     # Different releases of one workload are not deployed together.
-    are_releases = all(copy.images and copy.version for copy in own) and (
-        len({copy.version for copy in own}) > 1
-        and bool(set.intersection(*(c.resources for c in own)))
-    )
+    versions = {copy.version for copy in own if copy.version}
+    common = set.intersection(*(copy.resources for copy in own))
+    are_releases = all(copy.images for copy in own) and len(versions) > 1 and bool(common)
     return own if are_whole or are_releases else [recognition]
 
 
@@ -189,7 +188,10 @@ def _proposal(path: str, recognition: Recognition, read: Callable[[str], str]) -
     if not recognition.is_sure:
         doubts += ("only the image fits; the manifests may be your own",)
     doubts += (upstream.note,) if upstream.note else ()
-    return Proposal(path, source, evidence, files, doubts, bool(variants and recognition.version))
+    has_variants = bool(variants and recognition.version)
+    may_be_in_git = source.kind == "download" and upstream.paths and not doubts
+    repository = f"{upstream.source}.git" if may_be_in_git else ""
+    return Proposal(path, source, evidence, files, doubts, has_variants, repository=repository)
 
 
 def _chart_source(address: str, chart: RenderedChart) -> Source:

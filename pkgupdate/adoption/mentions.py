@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.scripts import Command
@@ -11,6 +11,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.secrets.printable import redact
 from pkgupdate.sources.addresses import parse_source
 from pkgupdate.upstream.address import Address, from_web_url, parse_address
+from pkgupdate.upstream.remote import same_repo
 
 UNKNOWN_VERSION: Final = "VERSION"
 """Stands for a version that the repository does not name, and that the user must supply."""
@@ -22,6 +23,10 @@ _UNSET_VARIABLE: Final = re.compile(r"v?\$+(?:\(\w+\)|\{\w+\}|\w+)|\bv?X\.Y\.Z\b
 _REPOSITORY: Final = re.compile(r"https://(?:github|gitlab)\.com/[\w.-]+/[\w.-]+/?")
 _DEFAULT_BRANCH_ROOT: Final = re.compile(r"(https://[^?#]+?)(?:/-)?/tree/(?:main|master|HEAD)/?")
 """A repository's front page, which says no more than the repository's address."""
+_GITHUB_PROXY: Final = re.compile(
+    r"^https?://(?:(?:cdn\.)?rawgit\.com|raw(?:cdn)?\.githack\.com|raw\.github\.com)/"
+)
+"""These serve the files of GitHub's repositories under the same paths. RawGit has shut down."""
 _HELM_VERBS: Final = ("template", "install", "upgrade", "pull", "fetch")
 _SHOW_CRDS: Final = ("show", "crds")
 _HELM_OPTIONS: Final = {
@@ -59,6 +64,11 @@ class Source(NamedTuple):
         """The parts of a Git address."""
         return parse_address(self.address) if self.kind in ("git", "repository") else None
 
+    def is_in(self, repositories: Iterable[str]) -> bool:
+        """Return whether this is a Git address in one of some repositories."""
+        git = self.git
+        return bool(git and any(same_repo(git.repo, repository) for repository in repositories))
+
 
 def sources_in(command: Command, chart_repositories: Mapping[str, str]) -> Iterator[Source]:
     """Yield the upstreams that a command names.
@@ -81,7 +91,7 @@ def source_of_url(url: str) -> Source | None:
     """Classify a URL. Links to documentation, issues and programs are no source."""
     url = redact(url if "://" in url else f"https://{url}")
     try:
-        return _classify_url(url)
+        return _classify_url(_GITHUB_PROXY.sub("https://raw.githubusercontent.com/", url))
     except PkgUpdateError:
         return None
 

@@ -22,6 +22,7 @@ class Proposal(NamedTuple):
 
     doubts: what a person has to settle first. has_variants: `adopt` chooses the address.
     competes: no package can track it together with another copy in its folder.
+    repository: for a download, the Git repository in which earlier releases had the manifests.
     """
 
     path: str
@@ -31,3 +32,4 @@ class Proposal(NamedTuple):
     doubts: tuple[str, ...] = ()
     has_variants: bool = False
     competes: bool = False
+    repository: str = ""

@@ -36,13 +36,20 @@ class Release(NamedTuple):
 
 
 class Releases:
-    """The releases that contain some revisions. named: see `releases_referenced_by_copy`."""
+    """The releases that contain some revisions. named: see `releases_referenced_by_copy`.
+
+    path: the searched one, which may have got its name only after the last revision.
+    """
 
     def __init__(
-        self, upstream: Upstream, revisions: Sequence[Revision], named: Collection[Version]
+        self,
+        upstream: Upstream,
+        revisions: Sequence[Revision],
+        named: Collection[Version],
+        path: str,
     ) -> None:
         self._upstream, self.named = upstream, named
-        self._paths = list(dict.fromkeys(each.path for each in reversed(revisions)))
+        self._paths = list(dict.fromkeys([*(each.path for each in reversed(revisions)), path]))
         self._only = revisions[-1].only
 
     def release_of(self, revision: Revision) -> Release | None:
@@ -89,6 +96,12 @@ class Releases:
             if self.release_of(revision):
                 lines = _compare_on_shared_resources(scorer, versions[revision], versions[best])
                 if lines.extra_distance < 0 and not lines.stale:
+                    return index
+        # A branch has `latest` where its release has a number, and the copy may have neither.
+        for index, revision in enumerate(ranked):
+            if self.release_of(revision):
+                lines = scorer.compare_with_base(versions[revision], versions[best])
+                if lines.has_other_values and not (lines.differs_beyond_versions or lines.stale):
                     return index
         return 0
 

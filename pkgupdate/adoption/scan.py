@@ -75,6 +75,7 @@ class Scan:
     candidates: the files that no package tracks, in the folder to scan.
     first_commits: returns the id and message of the commit that added each of some files.
     packages: the folders that follow an upstream already.
+    own_addresses: those of the repository itself.
     """
 
     def __init__(
@@ -84,8 +85,10 @@ class Scan:
         read: Callable[[str], str],
         first_commits: Callable[[Set[str]], Mapping[str, tuple[str, str]]],
         packages: Set[str] = frozenset(),
+        *,
+        own_addresses: Sequence[str] = (),
     ) -> None:
-        self._packages = packages
+        self._packages, self._own_addresses = packages, own_addresses
         self._paths, self._read, self._first_commits = sorted(paths), read, first_commits
         self._charts = _chart_folders(self._paths)
         self._manifests = set()
@@ -117,7 +120,9 @@ class Scan:
             self._from_commits,
             self._from_links,
         ):
-            candidates = [p for p in find(unclaimed) if unclaimed & self._covered_by(p)]
+            # A README may link to the team's own manifests, which must not hide the copies in them.
+            foreign = (p for p in find(unclaimed) if not p.source.is_in(self._own_addresses))
+            candidates = [p for p in foreign if unclaimed & self._covered_by(p)]
             for proposal in _join_paths_of_one_repository(candidates):
                 # A script may name two sources for one file, and a link may be tied already.
                 is_repeated = any(

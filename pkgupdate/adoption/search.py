@@ -45,11 +45,13 @@ class Ranking(NamedTuple):
 
     files: the local files that came from upstream, if that is a single file.
     has_same_names: see `Scorer.has_same_resources`.
+    closest: the revision that would be the best if releases were not preferred.
     """
 
     best: list[Ranked]
     files: list[str]
     has_same_names: bool
+    closest: Revision
 
 
 class BaseSearch:
@@ -116,7 +118,8 @@ class BaseSearch:
             closest = sorted(contenders, key=lambda revision: sort_key(revision, scorer))
             shortlist = list(dict.fromkeys([*closest[:SHORTLIST], *named]))
         shortlist.sort(key=lambda revision: sort_key(revision, scorer))
-        is_verbatim_copy = self._ids.issuperset(shortlist[0].blobs.values())
+        leader = shortlist[0]
+        is_verbatim_copy = self._ids.issuperset(leader.blobs.values())
         if releases and not is_verbatim_copy:
             index = releases.index_of_best_base(shortlist, scorer, versions)
             shortlist.insert(0, shortlist.pop(index))
@@ -126,7 +129,7 @@ class BaseSearch:
         for other in runners_up:
             contrast = scorer.compare_with_base(versions[other], versions[best])
             ranked.append(Ranked(other, scorer.matched_line_share(versions[other]), str(contrast)))
-        return Ranking(ranked, files, scorer.has_same_resources(versions[best]))
+        return Ranking(ranked, files, scorer.has_same_resources(versions[best]), leader)
 
     def _scorer_of_values(
         self, paths: Iterable[str], best: Revision, needed: float

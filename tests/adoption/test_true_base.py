@@ -161,3 +161,19 @@ def test_a_workload_without_a_counterpart_puts_the_base_in_doubt(fork):
     write(fork, {"p/a.yaml": joined([old, *others])})
     (doubt,) = pkgupdate.adopt("p", f"{fork.address}/a.yaml").doubts
     assert doubt.startswith("apps/Deployment/addons/app has no counterpart")
+
+
+@pytest.mark.parametrize(("image", "tag"), [("v1.4.0", "v1.0.0"), ("latest", "")])
+def test_a_release_wins_over_its_branch_if_the_copy_has_the_image_of_neither(fork, image, tag):
+    fork.release({"a.yaml": joined(release("latest", []))})
+    fork.release({"a.yaml": joined(release("v1.0.0", []))}, "v1.0.0")
+    fork.edit({"a.yaml": joined(release(image, []))})
+    assert pkgupdate.adopt("p", f"{fork.address}/a.yaml").base.tag == tag
+
+
+def test_a_base_is_named_by_a_release_that_renamed_the_file(fork):
+    text = joined(release("latest", []))
+    fork.release({"next.yaml": text})
+    fork.release({"next.yaml": None, "a.yaml": text}, "v1.0.0")
+    fork.edit({"a.yaml": text})
+    assert pkgupdate.adopt("p", f"{fork.address}/a.yaml").base.tag == "v1.0.0"

@@ -1,13 +1,20 @@
 """A copy is tracked, or named with the reason, unless the team has dismissed it."""
 
 import json
+from functools import partial
 from pathlib import Path
 
 import pytest
 
+import pkgupdate
+from pkgupdate.journal.journal import apply_changes
+from pkgupdate.operations.adopt.all_copies import adopt_sure_copies, plan_suggestion
+from pkgupdate.operations.adopt.scan import ScanReport, scan_for_copies
+from pkgupdate.planning.update_options import PackageSettings, RunOptions
 from tests.adoption.test_scan import commands, write
-from tests.adoption.test_well_known import known, shop  # noqa: F401
+from tests.adoption.test_well_known import REPO, TABLE, known, manifest, shop  # noqa: F401
 from tests.support.adoption import resource
+from tests.support.example import git
 
 
 @pytest.mark.parametrize(
@@ -50,3 +57,72 @@ def test_files_from_two_upstream_folders_become_one_package(fork, monkeypatch):
     fork.ok("update", "p@v1.1.0", "--allow-dirty")
     for name in "ab":
         assert fork.read(f"{name}.yaml") == resource(name, step="v1.1.0")
+
+
+def test_a_link_to_the_repository_itself_hides_no_copy(fork, known):  # noqa: F811
+    git(fork.local, "remote", "add", "origin", "https://github.com/team/cluster.git")
+    link = "https://raw.githubusercontent.com/team/cluster/main/shop/all.yaml"
+    write(fork, {"shop/all.yaml": shop("v1.0.0"), "get.sh": f"curl {link} > shop/all.yaml\n"})
+    assert commands(fork) == [f"shop {REPO}.git"]
+
+
+@pytest.mark.parametrize("proxy", ["rawgit.com", "cdn.rawgit.com", "raw.githack.com"])
+def test_a_link_through_a_proxy_of_github_leads_to_git(fork, proxy):
+    path = "acme/shop/v1.0.0/shop.yaml"
+    write(fork, {"shop.yaml": f"# from https://{proxy}/{path}\n{shop('v1.0.0')}"})
+    assert commands(fork) == [f"shop.yaml https://raw.githubusercontent.com/{path}"]
+
+
+def test_releases_in_one_folder_are_separate_although_one_has_no_version(fork, known):  # noqa: F811
+    write(fork, {f"shop/{tag}.yaml": shop(tag) for tag in ("latest", "v1.0.0", "v1.1.0")})
+    paths = [command.split()[0] for command in commands(fork)]
+    assert paths == ["shop/latest.yaml", "shop/v1.0.0.yaml", "shop/v1.1.0.yaml"]
+
+
+def test_a_file_that_another_package_took_is_not_left(fork, known, monkeypatch):  # noqa: F811
+    dns = manifest("Deployment/dns", "acme/dns:v3.0.0")
+    other = known._replace(
+        name="dns", source=f"{REPO}-dns", resources=["Deployment/dns"], images=["acme/dns"]
+    )
+    monkeypatch.setattr(TABLE, lambda: [known, other._replace(note="check it")])
+    rbac = manifest("ClusterRole/shop")
+    fork.release({"dns.yaml": dns, "rbac.yaml": rbac, "one.yaml": shop("v1.2.0")}, "v1.2.0")
+    write(fork, {"shop/dns.yaml": dns, "shop/one.yaml": shop("v1.2.0"), "shop/rbac.yaml": rbac})
+    suggestions = scan_for_copies(Path()).suggestions
+    assert [suggestion.path for suggestion in suggestions] == ["shop/dns.yaml", "shop/one.yaml"]
+    whole = suggestions[1]._replace(path="shop", address=f"{REPO}.git/p")
+    plan = partial(
+        plan_suggestion, run=RunOptions.load(), settings=PackageSettings(), remember=False
+    )
+    report = ScanReport([suggestions[0], whole], [], {})
+    ((_, adoption),), left = adopt_sure_copies(report, plan, apply_changes)
+    assert "dns.yaml" in adoption.files and left.suggestions == []
+
+
+@pytest.mark.parametrize(("added", "is_tracked"), [("", True), ("  newer: line\n", False)])
+def test_git_is_tried_for_a_download_that_shows_no_release(
+    fork,
+    known,  # noqa: F811
+    monkeypatch,
+    added,
+    is_tracked,
+):
+    row = known._replace(assets=["shop.yaml"], assets_since="2.0.0")
+    monkeypatch.setattr(TABLE, lambda: [row])
+    write(fork, {"shop/all.yaml": shop("latest") + added})
+    output = fork.run("adopt", "--scan", "--all").out
+    assert Path("shop/Kptfile").exists() == is_tracked
+    assert ("replace VERSION" in output) != is_tracked
+
+
+@pytest.mark.parametrize(("new_resources", "is_in_doubt"), [("bcd", False), ("", True)])
+def test_a_new_path_is_in_doubt_unless_the_former_one_fits_worse(
+    fork,
+    known,  # noqa: F811
+    new_resources,
+    is_in_doubt,
+):
+    fork.release({"new.yaml": shop("v2.0.0", *new_resources)}, "v2.0.0")
+    write(fork, {"shop/all.yaml": shop("v2.0.0", *new_resources) + "  own: line\n"})
+    doubts = pkgupdate.adopt("shop/all.yaml", f"{REPO}.git/p/new.yaml").doubts
+    assert any("no release before the base" in doubt for doubt in doubts) == is_in_doubt

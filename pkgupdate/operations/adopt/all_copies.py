@@ -16,6 +16,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.sources.addresses import SourceAddress
 from pkgupdate.util.lines import plain_lines
+from pkgupdate.util.package_site import package_folder
 
 PlanAdoption = Callable[[Suggestion], Adoption]
 """Plans an adoption without writing, as `plan_suggestion` does."""
@@ -43,11 +44,16 @@ def adopt_sure_copies(
     # Inner folders come first, so that an outer package leaves them out.
     for suggestion in sorted(report.suggestions, key=lambda each: -each.path.count("/")):
         outcome = _try_adoption(suggestion, plan_adoption)
+        if isinstance(outcome, Suggestion) and (from_git := _try_git(outcome, plan_adoption)):
+            suggestion, outcome = from_git
         if isinstance(outcome, Adoption):
             apply(outcome.root, outcome.changes)
             adopted.append((suggestion, outcome))
         else:
             left.append(outcome)
+    # A package may have taken the file of another suggestion, from the same upstream folder.
+    tracked = {package_folder(a.root) / name for _, a in adopted for name in a.files}
+    left = [suggestion for suggestion in left if Path(suggestion.path) not in tracked]
     adopted.sort(key=lambda pair: pair[0].path)
     return adopted, report._replace(suggestions=sorted(left, key=lambda each: each.path))
 
@@ -88,3 +94,23 @@ def _try_adoption(suggestion: Suggestion, plan_adoption: PlanAdoption) -> Adopti
         share = f"the base explains only {adoption.base.explained:.0%}"
         return suggestion._replace(notes=adoption.doubts or [share])
     return adoption
+
+
+def _try_git(
+    download: Suggestion, plan_adoption: PlanAdoption
+) -> tuple[Suggestion, Adoption] | None:
+    """Try the repository for a copy that fits no download, or does not show its release.
+
+    Only a base with all of its lines counts: a newer download also resembles the last file in Git,
+    which gets no more updates.
+    """
+    has_no_download = download.is_refused or UNKNOWN_VERSION in download.address
+    if not (download.repository and has_no_download):
+        return None
+    suggestion = download._replace(
+        address=download.repository, notes=[], has_variants=False, is_refused=False
+    )
+    outcome = _try_adoption(suggestion, plan_adoption)
+    if isinstance(outcome, Adoption) and outcome.base.explained == 1:
+        return suggestion, outcome
+    return None

@@ -11,7 +11,7 @@ from typing import Final
 
 from pkgupdate.adoption.base import BaseFinder, Candidate, Coverage, FileBase, FoundBase
 from pkgupdate.adoption.features import FeatureReader
-from pkgupdate.adoption.locate import MIN_LEAD, PathMatch, PathSearch
+from pkgupdate.adoption.locate import MIN_LEAD, NEARLY, PathMatch, PathSearch
 from pkgupdate.adoption.scoring import Scorer
 from pkgupdate.adoption.well_known import Recognition
 from pkgupdate.document.encoding import decode_lenient
@@ -207,7 +207,7 @@ def _search_at(
     base, source = found.candidates[0], address._replace(ref="").redacted()
     is_extended = _extends_named_release(copy, upstream, found)
     doubts = (
-        [] if original else list(_reasons_to_review(copy, upstream, source, found, is_extended))
+        [] if original else list(_reasons_to_review(copy, upstream, address, found, is_extended))
     )
     if base.path != address.directory:
         notes.append(f"in that version the path is {base.path}; updates follow its renames")
@@ -406,10 +406,10 @@ def _extends_named_release(copy: LocalCopy, upstream: Upstream, found: FoundBase
 
 
 def _reasons_to_review(
-    copy: LocalCopy, upstream: Upstream, source: str, found: FoundBase, is_extended: bool
+    copy: LocalCopy, upstream: Upstream, address: Address, found: FoundBase, is_extended: bool
 ) -> Iterator[str]:
     """Yield the reasons to review a base. Raises `base-not-found` if it is not credible."""
-    base = found.candidates[0]
+    base, source = found.candidates[0], address._replace(ref="").redacted()
     has_same_resources = found.has_same_names or is_extended
     if not (has_same_resources and MIN_EXPLAINED_BY_NAME <= base.explained < MIN_EXPLAINED):
         require_good_match(copy, source, found.candidates)
@@ -425,11 +425,30 @@ def _reasons_to_review(
                 "because kinds and names match. Check that the local changes are yours"
             )
     release_path = path_for_release(upstream.refs, base.path, base.commit, base.commit)
-    if found.is_first and base.explained < 1 and release_path != base.path:
+    may_be_older = found.earlier_tag and base.explained < 1 and release_path != base.path
+    if may_be_older and not _former_path_fits_worse(copy, upstream, address.repo, found):
         yield (
             "no release before the base has this path. If the copy is older, "
             "upstream's earlier changes look like yours and will not be applied"
         )
+
+
+def _former_path_fits_worse(
+    copy: LocalCopy, upstream: Upstream, repo: str, found: FoundBase
+) -> bool:
+    """Heuristic: return whether an add-on's manifests before the base are clearly not the source.
+
+    Argo CD Image Updater 1.0 has a new path, and a CRD that no earlier release has.
+    If no known variant is found, the copy may be from a web site, as Calico's once were.
+    """
+    known = recognize_in_repository(copy, repo)
+    patterns = [pattern for each in known for pattern in each.path_patterns()]
+    search = PathSearch(upstream, copy.contents)
+    before, at_base = (
+        search.best_matching_variants([commit], patterns, is_file=copy.is_file)
+        for commit in (upstream.refs().tags[found.earlier_tag], found.candidates[0].commit)
+    )
+    return bool(before and at_base) and before[0].fit < NEARLY * at_base[0].fit
 
 
 def _select_copied_files(found: FoundBase) -> tuple[list[SelectedFile], list[str]]:

@@ -22,7 +22,6 @@ from pkgupdate.operations.adopt.owner import Sharing
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.tracking.views import tracked_files
-from pkgupdate.upstream.remote import same_repo
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import PackageSite, site_of_kptfile
@@ -38,6 +37,7 @@ class Suggestion(NamedTuple):
     options: those of a chart, as the command has them.
     has_variants: the command has no address, since `adopt` chooses among an add-on's variants.
     is_refused: the command cannot work as it is, and is not offered.
+    repository: see `Proposal`.
     """
 
     path: str
@@ -50,6 +50,7 @@ class Suggestion(NamedTuple):
     has_variants: bool = False
     is_refused: bool = False
     sharing: Sharing = Sharing.DETECT
+    repository: str = ""
 
 
 class ScanReport(NamedTuple):
@@ -102,10 +103,10 @@ def scan_for_copies(folder: Path) -> ScanReport:
                 followed.add(site.address)
     if is_repository:
         candidates -= _dismissed(top, candidates)
-    result = Scan(paths, candidates, read, first_commits, followed).run()
     own_addresses = _origin_addresses(top) if is_repository else []
-    # A README may link to the team's own manifests.
-    proposals = [p for p in result.proposals if not _is_from(p, own_addresses)]
+    scan = Scan(paths, candidates, read, first_commits, followed, own_addresses=own_addresses)
+    result = scan.run()
+    proposals = result.proposals
     suggestions = [_suggest(p, top, _sharing(p, proposals, paths)) for p in proposals]
     charts = {_from_here(top, path): chart for path, chart in result.charts.items()}
     unknown = [_from_here(top, path) for path in result.unknown]
@@ -140,11 +141,6 @@ def _why_unread(disk: DiskTree, path: str, read: Callable[[str], str]) -> str:
     return decoding_problem(content)[1] if b"apiVersion" in content else ""
 
 
-def _is_from(proposal: Proposal, repositories: Iterable[str]) -> bool:
-    git = proposal.source.git
-    return bool(git and any(same_repo(git.repo, repository) for repository in repositories))
-
-
 def _sharing(proposal: Proposal, proposals: Iterable[Proposal], files: Set[str]) -> Sharing:
     """Decide whether a copy needs a package that shares its folder with those of other copies."""
 
@@ -156,7 +152,7 @@ def _sharing(proposal: Proposal, proposals: Iterable[Proposal], files: Set[str])
     repositories = [proposal.source.git.repo] if proposal.source.git else []
     if proposal.competes and any(other.competes for other in neighbours):
         return Sharing.SEPARATE
-    is_one_package = all(_is_from(other, repositories) for other in neighbours)
+    is_one_package = all(other.source.is_in(repositories) for other in neighbours)
     return Sharing.DETECT if is_one_package else Sharing.SHARED
 
 
@@ -228,6 +224,7 @@ def _suggest(proposal: Proposal, top: Path, sharing: Sharing) -> Suggestion:
         is_chart,
         proposal.has_variants,
         sharing=sharing,
+        repository=proposal.repository,
     )
 
 
