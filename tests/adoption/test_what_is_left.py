@@ -22,8 +22,9 @@ from tests.support.example import git
     [
         ("a.yaml", shop("v1.0.0").encode() + b"# ge\xe4ndert\n", "0xE4"),
         ("a.YAML", shop("v1.0.0"), "lower case"),
+        ("a.yaml", shop("v1.0.0").replace("\n", "\r"), "CR alone"),
     ],
-    ids=["Latin-1", "suffix"],
+    ids=["Latin-1", "suffix", "CR"],
 )
 def test_a_manifest_that_cannot_be_read_is_named(fork, name, content, reason):
     write(fork, {f"shop/{name}": content, "shop/binary.yaml": b"\xff\0"})

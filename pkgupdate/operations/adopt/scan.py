@@ -128,7 +128,11 @@ def _dismissed(top: Path, paths: Iterable[str]) -> set[str]:
 def _why_unread(disk: DiskTree, path: str, read: Callable[[str], str]) -> str:
     """Return why a file that may hold resources was not scanned; empty if it was, or has none."""
     if text := read(path):
-        has_other_case = not path.endswith(YAML_SUFFIXES) and "apiVersion" in text
+        if "apiVersion" not in text:
+            return ""
+        if text.count("\r") > 1 and "\n" not in text:
+            return "its lines end in CR alone; convert them to LF"
+        has_other_case = not path.endswith(YAML_SUFFIXES)
         return "its suffix is not in lower case, so it is not merged as YAML" * has_other_case
     try:
         content = disk.read(path)
