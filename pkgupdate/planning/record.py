@@ -184,17 +184,26 @@ class Caution(StrEnum):
     HOLDS_DATA = "holds-data"
     IN_USE = "in-use"
     KUSTOMIZED = "kustomized"
-    """A kustomization may rename it, or use its document only as a patch."""
+    """It needs no other care than `ClusterObject.is_kustomized` describes."""
 
 
 class ClusterObject(NamedTuple):
-    """An object in the cluster. namespace: empty if it has none, or if the context decides."""
+    """An object in the cluster.
+
+    namespace: empty if it has none, or if the context decides.
+    is_kustomized: a kustomization may rename it, or use its document only as a patch.
+    """
 
     group: str
     kind: str
     namespace: str
     name: str
     caution: str = ""
+    is_kustomized: bool = False
+
+    def as_kustomized(self) -> ClusterObject:
+        """Mark the object, and keep any caution that it has of its own."""
+        return self._replace(caution=self.caution or Caution.KUSTOMIZED.value, is_kustomized=True)
 
 
 class ObjectChanges(NamedTuple):

@@ -58,7 +58,7 @@ def report_json(report: Report, *, is_stored: bool = False) -> dict[str, Any]:
     if is_stored:
         data["facts"]["note_names"] = note_names_json(report.notes)
     else:  # a plan has them among its facts
-        data["deletions"] = [deletion._asdict() for deletion in report.deletions]
+        data["deletions"] = value_json(report.deletions, is_stored=False)
     if report.steps:
         data["steps"] = [_step_json(step) for step in report.steps]
     if has_verdict(report):

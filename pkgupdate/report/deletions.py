@@ -13,8 +13,15 @@ from pkgupdate.planning.record import Caution, ClusterObject
 TITLE: Final = "Left in the cluster"
 EXPLANATION: Final = "unless your deployer prunes, delete these after you apply the update"
 CUSTOM_RISK: Final = "its controller may delete what it manages, such as a database"
-KUSTOMIZED_ADVICE: Final = (
+_KUSTOMIZED_ADVICE: Final = (
     "a kustomization may rename these or use them as patches, so compare its builds first"
+)
+_ORDER: Final = (
+    Caution.NONE,
+    Caution.CUSTOM,
+    Caution.HOLDS_DATA,
+    Caution.KUSTOMIZED,
+    Caution.IN_USE,
 )
 
 
@@ -35,24 +42,34 @@ class DeletionStep(NamedTuple):
 
 def deletion_steps(deletions: Iterable[ClusterObject]) -> Iterator[DeletionStep]:
     """Yield the delete commands. Those that can destroy data are separate, and say so."""
-    by_caution: dict[str, list[ClusterObject]] = defaultdict(list)
-    for deletion in deletions:
-        by_caution[deletion.caution].append(deletion)
-    if plain := by_caution[Caution.NONE]:
-        yield DeletionStep("removes what the package no longer has", delete_command(plain))
-    if custom := by_caution[Caution.CUSTOM]:
-        yield DeletionStep(f"removed, but check first: {CUSTOM_RISK}", delete_command(custom))
-    effects = profiles.rows("lifecycle", "destructive")[0]["effects"]
-    with_data = by_caution[Caution.HOLDS_DATA]
-    for kind in sorted({deletion.kind for deletion in with_data}):
-        command = delete_command(deletion for deletion in with_data if deletion.kind == kind)
-        yield DeletionStep(f"removed, but back it up first: this {effects[kind]}", command)
-    if kustomized := by_caution[Caution.KUSTOMIZED]:
-        names = ", ".join(sorted(map(_name_with_namespace, kustomized)))
-        yield DeletionStep(KUSTOMIZED_ADVICE, names=names)
-    if in_use := by_caution[Caution.IN_USE]:
+    groups: dict[tuple[str, bool], list[ClusterObject]] = defaultdict(list)
+    in_use = []
+    for old in sorted(deletions, key=lambda old: (_ORDER.index(old.caution), old.kind)):
+        if old.caution == Caution.IN_USE:
+            in_use.append(old)
+        else:
+            groups[_risk(old), old.is_kustomized or old.caution == Caution.KUSTOMIZED].append(old)
+    for (risk, is_kustomized), objects in groups.items():
+        if is_kustomized:
+            names = ", ".join(sorted(map(_name_with_namespace, objects)))
+            yield DeletionStep("; ".join(filter(None, (risk, _KUSTOMIZED_ADVICE))), names=names)
+        else:
+            advice = risk or "removes what the package no longer has"
+            yield DeletionStep(advice, delete_command(objects))
+    if in_use:
         advice = "removed from the package but still in use, so keep in the cluster"
         yield DeletionStep(advice, names=join(sorted(map(_kubectl_name, in_use))))
+
+
+def effect_of_deleting(kind: str) -> str:
+    """Return what happens to data if an object of a kind that holds some is deleted."""
+    return str(profiles.rows("lifecycle", "destructive")[0]["effects"][kind])
+
+
+def _risk(old: ClusterObject) -> str:
+    if old.caution == Caution.HOLDS_DATA:
+        return f"removed, but back it up first: this {effect_of_deleting(old.kind)}"
+    return f"removed, but check first: {CUSTOM_RISK}" if old.caution == Caution.CUSTOM else ""
 
 
 def delete_command(objects: Iterable[ClusterObject]) -> str:

@@ -38,7 +38,7 @@ def test_the_json_report_lists_the_objects(fork):
     fork.release({"agent.yaml": None}, "v1.0.1")
     (deletion,) = json.loads(fork.ok("update", "p@v1.0.1", "--format=json"))["deletions"]
     identity = {"group": "apps", "kind": "DaemonSet", "namespace": "kube-system", "name": "agent"}
-    assert deletion == identity | {"caution": ""}
+    assert deletion == identity | {"caution": "", "isKustomized": False}
 
 
 def test_a_stored_plan_keeps_the_command(fork, tmp_path):
@@ -66,6 +66,41 @@ def test_an_object_that_kustomize_may_rename_is_named_without_a_command(fork, pa
     fork.release({"agent.yaml": None, "cm.yaml": config_map(a=2)}, "v1.0.1")
     report = fork.ok("update", "p@v1.0.1")
     assert "daemonset.apps/agent in kube-system" in report
+    assert "kubectl delete" not in report
+
+
+@pytest.mark.parametrize("own_namespace", ["", "elsewhere"])
+@pytest.mark.parametrize("path", ["kustomization.yaml", "../overlay/kustomization.yaml"])
+def test_a_kustomization_never_leads_to_deleting_a_namespace(fork, path, own_namespace):
+    namespace = "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: shop\n"
+    kept = config_map(a=1).replace("metadata:", f"metadata:\n  namespace: '{own_namespace}'")
+    fork.release({"ns.yaml": namespace, "cm.yaml": kept}, "v1.0.1")
+    fork.ok("update", "p@v1.0.1", "--commit")
+    is_inside = path == "kustomization.yaml"
+    fork.edit({path: f"namespace: shop\nresources: [{'' if is_inside else '../p/'}cm.yaml]\n"})
+    fork.release({"ns.yaml": None, "cm.yaml": kept.replace("1", "2")}, "v1.0.2")
+    report = fork.ok("update", "p@v1.0.2", "--format=markdown")
+    is_known_to_be_used = is_inside or not own_namespace
+    advice = "Keep it in the cluster" if is_known_to_be_used else "Back up or migrate first"
+    assert f"The update removes Namespace `shop`. **{advice}" in report
+    assert "kubectl delete" not in report
+
+
+@pytest.mark.parametrize("form", ["text", "markdown"])
+@pytest.mark.parametrize(
+    ("kind", "caution"),
+    [
+        ("db.example.com/v1\nkind: Cluster", "such as a database"),
+        ("v1\nkind: PersistentVolumeClaim", "may delete its data"),
+    ],
+)
+def test_a_kustomization_keeps_the_caution_for_data(fork, form, kind, caution):
+    fork.release({"db.yaml": f"apiVersion: {kind}\nmetadata:\n  name: db\n"}, "v1.0.1")
+    fork.ok("update", "p@v1.0.1", "--commit")
+    fork.edit({"kustomization.yaml": "resources: [cm.yaml]\n"})
+    fork.release({"db.yaml": None}, "v1.0.2")
+    report = fork.ok("update", "p@v1.0.2", f"--format={form}")
+    assert caution in report.partition("<details>")[0]
     assert "kubectl delete" not in report
 
 

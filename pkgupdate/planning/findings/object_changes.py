@@ -12,7 +12,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import FileState, Tree, read_file_state
-from pkgupdate.planning.record import Caution, ClusterObject, ObjectChanges
+from pkgupdate.planning.record import ClusterObject, ObjectChanges
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 
@@ -26,11 +26,7 @@ def object_changes(before: Tree, changes: Sequence[FileChange]) -> ObjectChanges
 
 def as_kustomized(objects: ObjectChanges) -> ObjectChanges:
     """Mark the removed objects of a package that a kustomization outside it builds."""
-    removed = (
-        old if old.caution == Caution.IN_USE else old._replace(caution=Caution.KUSTOMIZED.value)
-        for old in objects.removed
-    )
-    return objects._replace(removed=tuple(removed))
+    return objects._replace(removed=tuple(old.as_kustomized() for old in objects.removed))
 
 
 def _objects_in_file(path: str, state: FileState | None) -> Iterator[ClusterObject]:

@@ -124,11 +124,21 @@ class PackageManifests:
     def depends_on(self, resource: Manifest) -> bool:
         """Return whether Kubernetes would delete some of these resources along with an object."""
         if resource.kind == "Namespace":
-            return any(self.namespace_of(m) == resource.name for m in self.documents)
+            return any(self._may_deploy_to(m, resource.name) for m in self.documents)
         if resource.kind == _CRD:
             defined_type = _defined_type(resource)
             return any((m.group, m.kind) == defined_type for m in self.documents)
         return False
+
+    def _may_deploy_to(self, document: Manifest, namespace: str) -> bool:
+        if is_kustomization(document.file):
+            # kustomize also renames a Namespace to the one that it sets.
+            return bool(value_at_path(document.data, "namespace"))
+        if own := self.namespace_of(document):
+            return own == namespace
+        # An overlay, a deployer or `kubectl -n` decides, and usually takes the package's own.
+        has_namespace = self.has_known_scope(document) and self.is_namespaced(document)
+        return has_namespace and is_deployed(document)
 
     def references(self, kind: str, namespace: str, name: str) -> bool:
         """Return whether a resource names an object. An unknown namespace matches any."""
@@ -173,13 +183,12 @@ def find_deletions(old: PackageManifests, new: PackageManifests) -> Iterator[Clu
         is_referenced = new.references(resource.kind, old.namespace_of(resource), resource.name)
         if is_referenced or new.depends_on(resource):
             caution = Caution.IN_USE
-        elif old.kustomizations or new.kustomizations:
-            caution = Caution.KUSTOMIZED
         elif not resource.is_built_in:
             caution = Caution.CUSTOM
         else:
             caution = Caution.HOLDS_DATA if resource.kind in effects else Caution.NONE
-        yield old.cluster_object(resource, caution.value)
+        removed = old.cluster_object(resource, caution.value)
+        yield removed.as_kustomized() if old.kustomizations or new.kustomizations else removed
 
 
 def _removed_resources(old: PackageManifests, new: PackageManifests) -> Iterator[Manifest]:

@@ -127,7 +127,8 @@ def _findings(report: Report) -> list[str]:
 
 
 def _warning_actions(report: Report) -> Iterator[str]:
-    with_data = {(o.kind, o.name) for o in report.deletions if o.caution == Caution.HOLDS_DATA}
+    cautions = (Caution.HOLDS_DATA, Caution.IN_USE)
+    with_data = {(old.kind, old.name) for old in report.deletions if old.caution in cautions}
 
     def is_among_deletions(warning: MergeWarning) -> bool:
         kind, _, name = kind_and_name(warning.resource)

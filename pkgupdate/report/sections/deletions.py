@@ -6,11 +6,10 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from pkgupdate import profiles
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.planning.record import Caution, ClusterObject
 from pkgupdate.references.importance import importance_rank
-from pkgupdate.report.deletions import CUSTOM_RISK, EXPLANATION, KUSTOMIZED_ADVICE, deletion_steps
+from pkgupdate.report.deletions import CUSTOM_RISK, EXPLANATION, deletion_steps, effect_of_deleting
 from pkgupdate.report.display import count
 from pkgupdate.report.markup import escape, fold, inline_code, omitted_count_line
 from pkgupdate.report.report import Report
@@ -53,18 +52,17 @@ def render_delete_commands(report: Report) -> str:
 
 def _sentence(caution: Caution, objects: Sequence[ClusterObject], names: str) -> str:
     them = "it" if len(objects) == 1 else "them"
-    delete = f"Delete {them} after you deploy, unless your deployer prunes."
     if caution is Caution.HOLDS_DATA:
-        effect = profiles.rows("lifecycle", "destructive")[0]["effects"][objects[0].kind]
+        effect = effect_of_deleting(objects[0].kind)
         advice = f"**Back up or migrate first:** deleting or pruning one {effect}."
     elif caution is Caution.IN_USE:
         advice = f"**Keep {them} in the cluster,** since the package still uses {them}."
     elif caution is Caution.CUSTOM:
-        advice = f"{delete} **Check first:** {CUSTOM_RISK}."
+        advice = f"**Check before you delete or prune {them}:** {CUSTOM_RISK}."
     elif caution is Caution.KUSTOMIZED:
-        advice = f"{delete} But {KUSTOMIZED_ADVICE}."
+        advice = f"Unless your deployer prunes, delete {them} if your kustomize build loses {them}."
     else:
-        advice = delete
+        advice = f"Delete {them} after you deploy, unless your deployer prunes."
     return f"The update removes {names}. {advice}"
 
 
