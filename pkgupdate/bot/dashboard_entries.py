@@ -80,13 +80,16 @@ def _entry_for_update(outcome: Outcome) -> Entry:
     cause = "; ".join(filter(None, (cause, *unread, outcome.reason)))
     if unread and len(unread) == len(verdict.reasons):
         return Entry(Need.REVIEW, cause, _UNREAD_NOTES_STEP)
+    is_broken = any(reason.check == "build-failed" for reason in verdict.reasons)
+    merge = "fix the kustomization on the branch, then merge" if is_broken else "merge"
     if outcome.state is UpdateState.IN_REVIEW:
-        step, package = "merge the pull request, or close it to decline", outcome.report.packages[0]
+        step = f"{merge} the pull request, or close it to decline"
+        package = outcome.report.packages[0]
         if package.steps > 1:
             step += f"; to jump, run `{update_command(outcome.folder, package.newest)}`"
         return Entry(Need.REVIEW, cause, step)
     if outcome.state is UpdateState.PUSHED:
-        return Entry(Need.REVIEW, cause, "merge the update branch")
+        return Entry(Need.REVIEW, cause, f"{merge} the update branch")
     return Entry(Need.REVIEW, cause, "run `pkgupdate update`, or let the job open pull requests")
 
 

@@ -116,10 +116,14 @@ def resource_location(decision: Decision) -> tuple[str, str, Path]:
 
 def short_name(resource: str) -> str:
     """Shorten ``apps/Deployment/shop/web`` to ``Deployment web``."""
-    kind, _, name = kind_and_name(resource)
-    if kind == CRD_KIND:
-        return f"CRD {name.partition('.')[0]}"
+    kind, name = short_kind_and_name(resource)
     return f"{kind} {name}" if name else kind
+
+
+def short_kind_and_name(resource: str) -> tuple[str, str]:
+    """Return the two parts of `short_name`."""
+    kind, _, name = kind_and_name(resource)
+    return ("CRD", name.partition(".")[0]) if kind == CRD_KIND else (kind, name)
 
 
 def kind_and_name(resource: str) -> tuple[str, str, str]:
@@ -153,14 +157,13 @@ def short_field_name(decision: Decision) -> str:
     return printable(redact(" ".join(words)))
 
 
-def argument_list_name(decision: Decision) -> str:
-    """Return ``args`` or ``sidecar command`` for such a list or an item of it; empty otherwise."""
+def value_list_name(decision: Decision) -> str:
+    """Return ``args`` or ``capabilities.add`` for an unnamed item of a list; empty otherwise."""
     path = decision.path
-    if path and isinstance(path[-1], int | Foreign) and not any(decision.names[-1:]):
-        path = path[:-1]
-    if decision.subject is not Subject.VALUE or path[-1:] not in (("args",), ("command",)):
+    is_item = path and isinstance(path[-1], int | Foreign) and not any(decision.names[-1:])
+    if decision.subject is not Subject.VALUE or not is_item or not path[:-1]:
         return ""
-    return short_field_name(decision._replace(path=path))
+    return short_field_name(decision._replace(path=path[:-1]))
 
 
 def variable_name(decision: Decision) -> str:
@@ -309,7 +312,7 @@ def _field_change(decision: Decision, sign: str) -> Change:
     if decision.subject is Subject.MODE:
         return Change(CHANGED, "mode", str(old), str(new))
     if sign == ADDED:
-        return Change(sign, what, "", _added_value(decision, new))
+        return Change(sign, what, "", value_text(decision, new))
     if sign == DELETED:
         return Change(sign, what, "" if isinstance(old, dict | list) else one_line(old, WHOLE))
     if texts := as_multiline_texts(old, new):
@@ -326,8 +329,8 @@ def change_sign(old: MaybeValue, new: MaybeValue) -> str:
     return DELETED if isinstance(new, Missing) else CHANGED
 
 
-def _added_value(decision: Decision, value: MaybeValue) -> str:
-    """Format an added value without the keys that its name already shows."""
+def value_text(decision: Decision, value: MaybeValue) -> str:
+    """Format an added or removed value without the keys that its name already shows."""
     end = decision.path[-1] if decision.path else ""
     if isinstance(value, dict) and isinstance(end, Keyed | Foreign):
         keys = {key for key, _ in end.pairs} if isinstance(end, Keyed) else set()

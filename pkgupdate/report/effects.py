@@ -7,9 +7,10 @@ from enum import StrEnum
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
+from pkgupdate.field_paths import Keyed
 from pkgupdate.merge.decisions import Decision, Kind, Subject, list_item_resource
 from pkgupdate.merge.resource_id import CRD_KIND, parse_resource_id
-from pkgupdate.references.image_ref import ImageRef, parse_image, split_prefixed_image
+from pkgupdate.references.image_ref import ImageRef, has_registry, parse_image
 from pkgupdate.report.alerts import changes_prometheus_rules
 from pkgupdate.report.brief import (
     ADDED,
@@ -102,12 +103,26 @@ def changed_image(decision: Decision) -> tuple[ImageRef, ImageRef] | None:
     old, new = decision.local, decision.result
     if not (isinstance(old, str) and isinstance(new, str)) or old == new:
         return None
-    if field_name(decision.path) != "image":
-        (old_flag, old), (new_flag, new) = split_prefixed_image(old), split_prefixed_image(new)
-        if old_flag != new_flag or "/" not in old:
-            return None
+    match decision.path:
+        case ("images", Keyed(pairs=(("name", name),)), "newTag"):
+            old, new = f"{name}:{old}", f"{name}:{new}"
+        case path if field_name(path) != "image":
+            return _image_in_setting(old, new)
     before, after = parse_image(old), parse_image(new)
     return (before, after) if before and after else None
+
+
+def _image_in_setting(old: str, new: str) -> tuple[ImageRef, ImageRef] | None:
+    (old_flag, _, old), (new_flag, _, new) = old.rpartition("="), new.rpartition("=")
+    before, after = parse_image(old), parse_image(new)
+    if old_flag != new_flag or not (before and after and "/" in before.name):
+        return None
+    if not (any(before.version) and any(after.version)):
+        return None
+    has_registries = has_registry(before.name) and has_registry(after.name)
+    # Without a registry, `team/db:5432` may as well be a Service and its port.
+    is_new_tag = before.name == after.name and not before.tag[1:].isdigit()
+    return (before, after) if has_registries or is_new_tag else None
 
 
 def is_crd(decision: Decision) -> bool:

@@ -1,11 +1,11 @@
 """The Markdown report, to be decided from its first screen. Each part is a module of `sections/`.
 
-The order is: why it asks, collisions, what to do, what changes, and then everything else, folded.
+The order is: why it asks, what to do, what changes, and then everything else, folded.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from typing import Final
 
 from pkgupdate.report.effects import classify_changes
@@ -18,6 +18,7 @@ from pkgupdate.report.markup import (
     join_blocks,
     table_lines,
 )
+from pkgupdate.report.not_routine import NotRoutine, match_not_routine
 from pkgupdate.report.report import Report, counts_line
 from pkgupdate.report.sections.actions import own_actions, render_actions, report_actions
 from pkgupdate.report.sections.all_changes import render_all_changes
@@ -69,33 +70,39 @@ def render_markdown(report: Report, *, has_heading: bool = True) -> str:
     notes = "\n".join(f"> **Note:** {escape_prose(note)}" for note in report.notes)
     # Without a verdict, as after `get`, nothing else would give the outcome.
     unfolded, folded = ([], [counts, notes]) if shows_verdict(report) else ([counts, notes], [])
-    details = _render_sections(report, _MAX_SIZE, render_summary(report), report_actions, folded)
-    blocks = [*heading, *unfolded, details, revise_collisions_hint([report])]
-    return join_blocks([*blocks, render_choices([report])]) + "\n"
+    details = _render_sections(report, _MAX_SIZE, folded, is_part=False)
+    return join_blocks([*heading, *unfolded, details, render_choices([report])]) + "\n"
 
 
 def render_details(report: Report, most: int = _PART_SIZE) -> str:
     """Render the report without its heading, verdict and notes, in about `most` characters."""
-    return _render_sections(report, most, "", own_actions, ())
+    return _render_sections(report, most, (), is_part=True)
 
 
 def _render_sections(
-    report: Report,
-    most: int,
-    summary: str,
-    actions: Callable[[Report, int], Sequence[str]],
-    introduction: Sequence[str],
+    report: Report, most: int, introduction: Sequence[str], *, is_part: bool
 ) -> str:
     # The order of the merge depends on which resources were edited.
     entries = sorted(classify_changes(report), key=lambda entry: entry.name)
     images, other_entries = render_images(report, entries)
-    opening = ["<br>".join(filter(None, (summary, images))), render_collisions(report, most)]
-    top = join_blocks([*opening, render_actions(actions(report, 0))])
-    changes = render_changes(report, other_entries, _UNFOLDED_WORDS - count_words(top))
+    opening = "<br>".join(filter(None, ("" if is_part else render_summary(report), images)))
+    marked = NotRoutine() if is_part else match_not_routine(report, other_entries)
+
+    def render_top(spare_words: int) -> str:
+        if is_part:
+            actions = own_actions(report, spare_words)
+        else:
+            actions = report_actions(report, spare_words, marked.reasons)
+        return join_blocks([opening, render_actions(actions)])
+
+    top = render_top(0)
+    words = _UNFOLDED_WORDS - count_words(top)
+    changes = render_changes(report, other_entries, words, marked.decisions)
     if any(package.breaking_items for package in report.packages):
-        spare_words = _MAX_UNFOLDED_WORDS - count_words(top) - count_words(changes)
-        top = join_blocks([*opening, render_actions(actions(report, spare_words))])
+        top = render_top(_MAX_UNFOLDED_WORDS - count_words(top) - count_words(changes))
+    collisions = render_collisions(report, most)
     commands, commits = render_delete_commands(report), render_commits(report)
-    room = most - len(top + changes + commands + commits)
+    room = most - len(top + changes + collisions + commands + commits)
     all_changes = render_all_changes(report, room, introduction)
-    return join_blocks([top, changes, commands, all_changes, render_notes(report), commits])
+    folds = [collisions, commands, all_changes, render_notes(report), commits]
+    return join_blocks([top, changes, *folds])

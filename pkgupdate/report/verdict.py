@@ -44,13 +44,13 @@ def decide_verdict(report: Report) -> UpdateVerdict:
     if report.stored_verdict is not None:
         return report.stored_verdict
     collided = (item.decision for item in report.items_of_kind(Kind.COLLISION))
-    collisions = Counter(each.file for each in collided if not _only_raises_versions(each))
+    collisions = Counter(each.file for each in collided if not is_settled(each))
     if report.totals and report.totals[Kind.COLLISION]:  # such a report has no items
         collisions[""] = report.totals[Kind.COLLISION]
     return decide(report, collisions, report.verdict_rules)
 
 
-def _only_raises_versions(collision: Decision) -> bool:
+def is_settled(collision: Decision) -> bool:
     """Return whether both sides raised a version, and `preferNewer` took the higher one.
 
     A local version below the original is a deliberate step back, so replacing it needs a review.

@@ -44,7 +44,7 @@ def test_pull_requests_are_opened_replaced_and_left_alone_after_manual_commits(
     assert "3 packages: 3 in review.\n" in run("update").out
     (pull,) = gitea.ask("team-2/pulls")
     assert pull["title"] == "Update apps/shop from shop/v1.0.0 to shop/v1.1.0"
-    assert "### ⚠ 1 collision" in pull["body"]
+    assert "<summary>1 collision" in pull["body"]
 
     clone = tmp_path / "clone"
 

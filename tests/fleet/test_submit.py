@@ -68,7 +68,7 @@ def test_pull_request_command_is_retried_until_it_succeeds(
     assert (
         f"{BASE}/team-2.git\npkgupdate/{SHOP}\nmain\nUpdate apps/shop from shop/v1.0.0 to" in asked
     )
-    assert "### ⚠ 1 collision" in asked
+    assert "<summary>1 collision" in asked
     Path("asked").unlink()
     assert "3 in review" in run("update").out
     told = 'a pull request for branch "x" into branch "main" already exists:\nhttps://host/7'

@@ -696,7 +696,7 @@ def test_long_lost_text_shows_only_the_edits(form: Callable[..., str]) -> None:
     )
     text = form(make_report("update", [lost], []))
     assert "NEW" in text and "OTHER" in text and "lines of the original" in text
-    assert len(re.findall("line [0-9]+ of many", text)) < 20
+    assert len(re.findall("line [0-9]+ of many", text.split("<details>", 1)[-1])) < 20
 
 
 def test_long_values_that_were_withheld_are_cut_where_they_differ() -> None:

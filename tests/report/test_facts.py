@@ -61,8 +61,9 @@ def read(data, report):
 
 def test_a_stored_plan_has_the_same_first_screen():
     note = NamedNote(Note.IMAGES_TO_MIRROR, "new to the mirror", images=("m.example/web:2",))
-    report = replace(with_admin("shop", "web"), warnings=(FAILED_BUILD,), notes=(note,))
-    assert "`m.example` is a mirror" in unfolded(report)
+    notes = (note, NamedNote(Note.RULES_CHANGED, "the rules changed"))
+    report = replace(with_admin("shop", "web"), warnings=(FAILED_BUILD,), notes=notes)
+    assert "New to the mirror" in unfolded(report)
     assert unfolded(read(stored(report), report)) == unfolded(report)
 
 

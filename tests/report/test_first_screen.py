@@ -9,14 +9,18 @@ from pkgupdate.bot.description import describe, is_titled_like
 from pkgupdate.bot.hosts.host import PullRequest
 from pkgupdate.bot.records import declining_request, with_revert_noted
 from pkgupdate.git.commit import commit_title
+from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import HINTS, MergeWarning
+from pkgupdate.package.checks.routine.files import files_not_routine
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.releases.project import BreakingItem, ReleaseNote, UnreadNotes
 from pkgupdate.report.markup import count_words
 from pkgupdate.report.reason_words import PLAIN_WORDS
 from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
+from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName
+from pkgupdate.verdict.rules import VerdictRules
 from tests.package.support import merge
 from tests.support.forks import config_map
 
@@ -216,9 +220,79 @@ def test_variant_files_repeat_neither_a_warning_nor_a_removal():
 def test_many_collisions_leave_room_for_the_changes():
     keys = [f"k{n}" for n in range(20)]
     old, new, local = ({"c.yaml": config_map(**{k: f"{v}{k}" for k in keys})} for v in "abc")
-    shown, folded = describe([report_of(old, new, local)]).split("15 more collisions")
-    assert len(re.findall(r"`ck\d+`", shown)) == 5
-    assert len(re.findall(r"`ck\d+`", folded)) == 15
+    shown, _, folded = describe([report_of(old, new, local)]).partition("<details>")
+    assert len(re.findall(r"`ck\d+`", shown)) == 4
+    assert "16 more collisions" in shown
+    assert len(re.findall(r"`ck\d+`", folded)) == 20
+
+
+@pytest.mark.parametrize(
+    ("upstream", "local", "words"),
+    [
+        ({"k": "b"}, {"k": "c"}, "**your `c` becomes upstream's `b`** (was `a`)."),
+        ({}, {"k": "c"}, "**your `c` stays, but upstream removes it.**"),
+        ({"k": "b"}, {}, "**your deletion stays;** upstream changes `a` → `b`."),
+    ],
+)
+def test_equal_open_collisions_are_one_line_with_the_values_and_the_command(upstream, local, words):
+    sides = ({"k": "a"}, upstream, local)
+    versions = ({f"{n}.yaml": config_map(n, other=1, **data) for n in "xy"} for data in sides)
+    (line,) = (line for line in unfolded(report_of(*versions)).splitlines() if "data.k" in line)
+    assert_in_order(line, "ConfigMap x, ConfigMap y", words, "`pkgupdate choose clusters/prod/web`")
+
+
+def test_a_collision_that_the_higher_version_settled_is_folded():
+    sides = (("1.0", "--a"), ("1.1", "--b"), ("1.2", "--a"))
+    versions = [{"w.yaml": deployment(image=f"e.io/web:{tag}", args=a)} for tag, a in sides]
+    result = merge(*versions, Policy(prefer_newer=True))
+    report = make_report("update", result.decisions, result.changes, packages=[PACKAGE])
+    shown, _, folded = describe([report]).partition("<details>")
+    assert "1.2" not in shown
+    assert "1 collision (1 settled by the higher version)" in folded
+
+
+def test_an_image_in_a_flag_or_a_kustomization_is_no_setting():
+    def version(n):
+        args = f"--engine, acme/engine:v{n}.0, --db=team/db:543{n}"
+        images = f"images:\n- name: e.io/side-car\n  newTag: v{n}.5\n"
+        return {"w.yaml": deployment(args=args), "kustomization.yaml": images}
+
+    opening, _, changes = unfolded(report_of(version(1), version(2))).partition("###")
+    assert "`acme/engine` v1.0 → v2.0" in opening
+    assert "`side-car` v1.5 → v2.5" in opening
+    assert "team/db" in changes
+    assert "engine" not in changes
+
+
+def test_added_and_removed_lists_and_maps_are_named_by_their_values():
+    old = deployment(args="--feature-gates=Beacon=false")
+    new = re.sub("args: .*", "securityContext: {capabilities: {drop: [ALL]}}", old)
+    files = ({"w.yaml": old, "kustomization.yaml": "resources: [w.yaml, gone.yaml]\n"},)
+    files += ({"w.yaml": new, "kustomization.yaml": "resources: [w.yaml]\n"},)
+    text = unfolded(report_of(*files))
+    assert "--feature-gates=Beacon=false" in text
+    assert "drop: [ALL]" in text
+    assert "resources `gone.yaml`" in text
+
+
+def test_a_change_that_is_not_routine_is_marked_and_said_once():
+    old, new = ({"w.yaml": deployment(args=f"--level={n}", port=80)} for n in (1, 2))
+    result = merge(old, new, old)
+    findings = tuple(files_not_routine(result.changes, lambda: None, ()))
+    report = replace(
+        report_of(old, new, package=PACKAGE._replace(to_ref="v1.0.1")),
+        review_reasons=findings,
+        verdict_rules=VerdictRules(is_strict=True),
+    )
+    assert "**Arguments and settings, not routine:**" in unfolded(report)
+    assert unfolded(report).count("--level=1") == 1
+
+
+def test_a_resource_that_the_copy_lacks_is_named_only_in_the_fold():
+    old, new = ({"w.yaml": deployment(), "c.yaml": config_map("extra", a=n)} for n in (1, 2))
+    report = report_of(old, new, {"w.yaml": deployment()})
+    assert "extra" not in unfolded(report)
+    assert "extra" in describe([report])
 
 
 def test_every_reason_has_plain_words():
@@ -312,10 +386,13 @@ def test_an_image_that_falls_behind_its_release_is_raised(tag, is_raised):
     assert (f"The image `web` is at {tag}" in unfolded(report_of(old, new))) is is_raised
 
 
-def test_the_reminder_of_a_mirror_names_it():
+def test_the_images_for_a_mirror_are_folded_unless_its_rule_is_new():
     images = ("example.com/web:1.0", "example.com/web:2.0", "corp.io/web:1.0")
     old, new, local = ({"a.yaml": deployment(image=image)} for image in images)
-    assert "If `corp.io` is a mirror that you fill" in unfolded(report_of(old, new, local))
+    assert "corp.io" not in unfolded(report_of(old, new, local))
+    assert "registry has corp.io/web:2.0" in describe([report_of(old, new, local)])
+    notes = [NamedNote(Note.RULES_CHANGED, "the rules changed")]
+    assert "corp.io/web:2.0" in unfolded(report_of(old, new, local, notes=notes))
 
 
 def settings_file(comment, level="info"):

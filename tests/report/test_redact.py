@@ -76,6 +76,7 @@ def test_password_only_difference_is_reported(render, number: int) -> None:
         for n in range(number)
     ]
     shown = render(make_report("update", collisions, []))
+    shown = shown.split("<details>", 1)[-1]  # Markdown has the values in its first fold
     assert shown.count("only hidden values differ") == number
     assert shown.count("(hidden)@example.com/x") == 3 * number
 

@@ -20,6 +20,10 @@ def boards(plugin, *, names=("board",), last=None, title="Ours"):
     return {f"{name}.yaml": resource(name, f"data:\n  {name}.json: |\n{text}\n") for name in names}
 
 
+def unfolded(text):
+    return text.partition("<details>")[0]
+
+
 def report_of(*versions):
     result = merge(*versions)
     return make_report("merge", result.decisions, result.changes)
@@ -28,7 +32,7 @@ def report_of(*versions):
 @pytest.mark.parametrize("names", [("board",), ("nodes", "pods")])
 def test_equal_collisions_appear_once_with_their_number_and_resources(render, names):
     text = render(report_of(*(boards(plugin, names=names) for plugin in ("p10", "p14", "p11"))))
-    assert text.count("p14") == 1
+    assert unfolded(text).count("p14") == 1
     assert f"plugin in {20 * len(names)} places" in text
     assert all(name in text for name in names)
 
@@ -36,7 +40,7 @@ def test_equal_collisions_appear_once_with_their_number_and_resources(render, na
 def test_a_collision_with_a_different_value_keeps_its_own_line(render):
     text = render(report_of(boards("p10"), boards("p14"), boards("p11", last="p12")))
     assert "plugin in 19 places" in text
-    assert (text.count("p11"), text.count("p12")) == (1, 1)
+    assert (unfolded(text).count("p11"), unfolded(text).count("p12")) == (1, 1)
 
 
 def test_equal_changes_beside_a_collision_appear_once(render):

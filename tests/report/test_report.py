@@ -330,7 +330,7 @@ def test_markdown_lists_collisions_first_and_counts_kept_changes() -> None:
         Kind.KEPT, Rule.LOCAL_ONLY, "spec.paused", **values(MISSING, MISSING, True, True)
     )
     text = render_markdown(report(APPLIED, COLLISION, kept, packages=[PACKAGE]))
-    assert text.index("⚠ 1 collision") < text.index("1 edit of yours is kept")
+    assert text.index("your `5` becomes upstream's `4`") < text.index("1 edit of yours is kept")
     assert "| `3` | **`4`** | `5` |" in text
     assert "paused" not in text
 

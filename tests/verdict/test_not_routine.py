@@ -43,7 +43,7 @@ def test_the_first_screen_names_the_change(fork):
     fork.get("v1.0.0", {"pkgupdate.yaml": STRICT})
     fork.release({"a.yaml": config_map(a="new")}, "v1.0.1")
     text = fork.ok("update", "p@v1.0.1", "--dry-run", "--format=markdown")
-    assert "ConfigMap cm: `data.a` changes from `old` to `new`" in text.partition("<details>")[0]
+    assert "not routine:** *ConfigMap cm:* `a` `old` → `new`" in text.partition("<details>")[0]
 
 
 def test_a_waived_file_that_steers_a_tool_gets_no_second_reason(fork):

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence, Set
 from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.record import Caution
-from pkgupdate.references.image_ref import parse_image
 from pkgupdate.report.brief import CHANGED, change_sign, kind_and_name, short_name
 from pkgupdate.report.image_inventory import images_behind_release
 from pkgupdate.report.images import abbreviate_digests
@@ -18,6 +17,7 @@ from pkgupdate.report.markup import escape, escape_prose, inline_code
 from pkgupdate.report.message import path_text
 from pkgupdate.report.reason_words import PLAIN_WORDS
 from pkgupdate.report.report import Report
+from pkgupdate.report.sections.collisions import collision_actions, revise_collisions_hint
 from pkgupdate.report.sections.deletions import deletion_actions
 from pkgupdate.report.sections.upstream_notes import breaking_items, guide_items, notable_items
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
@@ -30,6 +30,7 @@ from pkgupdate.verdict.reasons import ReasonName
 _MAX_FINDINGS: Final = 3
 """How many findings of one check or reason are unfolded. The folds have them all."""
 _MAX_PLACES: Final = 3
+_NONE: Final[frozenset[Reason]] = frozenset()
 _SHOWN_ELSEWHERE: Final = (
     ReasonName.COLLISION,
     ReasonName.WARNING,
@@ -57,15 +58,19 @@ def render_actions(actions: Sequence[str]) -> str:
     return "\n".join(["### Before you merge\n", *actions]) if actions else ""
 
 
-def report_actions(report: Report, spare_words: int = 0) -> list[str]:
-    """Return all list items for a report on one update. spare_words: for upstream's items."""
+def report_actions(report: Report, spare_words: int = 0, shown: Set[Reason] = _NONE) -> list[str]:
+    """Return all list items for a report on one update.
+
+    spare_words: for upstream's items. shown: the reasons that "What changes" marks.
+    """
     if not shows_verdict(report):
         return own_actions(report, spare_words)
     verdict = decide_verdict(report)
-    findings = _findings(report)
+    findings = _findings(report, revise_collisions_hint([report]))
     # Structural changes come late: they only point at what the next section describes.
     structural = [r for r in verdict.reasons if r.name == ReasonName.STRUCTURAL_CHANGE]
-    reasons = reason_actions(r for r in verdict.reasons if r.name != ReasonName.STRUCTURAL_CHANGE)
+    others = (r for r in verdict.reasons if r.name != ReasonName.STRUCTURAL_CHANGE)
+    reasons = reason_actions(reason for reason in others if reason not in shown)
     checks = reason_actions(_without_listed_resources(structural, report))
     if not (findings or checks) and len(structural) == len(verdict.reasons):
         checks = reason_actions(structural)  # nothing else would say why it asks
@@ -75,8 +80,10 @@ def report_actions(report: Report, spare_words: int = 0) -> list[str]:
     from_upstream = warned or guides or ([f"- {_READ_NOTES}"] if is_major else [])
     if verdict.reasons:  # a clean update needs no reading
         from_upstream = [*from_upstream, *notable_items(report), *_lagging_image_items(report)]
-    notes = [escape_prose(_as_sentence(n)) for n in report.notes if n.name in _NOTES_TO_ACT_ON]
-    notes += _mirror_sentence(report)
+    # A mirror needs new images with every update, which is news only when its rule is made.
+    has_new_rules = any(note.name is Note.RULES_CHANGED for note in report.notes)
+    to_act_on = (*_NOTES_TO_ACT_ON, Note.IMAGES_TO_MIRROR) if has_new_rules else _NOTES_TO_ACT_ON
+    notes = [escape_prose(_as_sentence(note)) for note in report.notes if note.name in to_act_on]
     return [*findings, *reasons, *from_upstream, *checks, *(f"- {note}" for note in notes)]
 
 
@@ -98,16 +105,6 @@ def reason_actions(reasons: Iterable[Reason]) -> list[str]:
     return [f"- {_request(name)} {_join_findings(findings)}" for name, findings in by_name.items()]
 
 
-def _mirror_sentence(report: Report) -> Iterator[str]:
-    """Name the registry: it may be a public one that upstream pushes to, and then all is well."""
-    notes = [note for note in report.notes if note.name is Note.IMAGES_TO_MIRROR]
-    images = (parse_image(image) for note in notes for image in note.images)
-    registries = dict.fromkeys(image.name.partition("/")[0] for image in images if image)
-    if notes:
-        named = abbreviate_names(list(map(inline_code, registries)), most=_MAX_PLACES)
-        yield f"If {named or 'your registry'} is a mirror that you fill, copy the new images there."
-
-
 def _lagging_image_items(report: Report) -> Iterator[str]:
     for name, tag in images_behind_release(report):
         yield (
@@ -122,8 +119,9 @@ def _request(name: str) -> str:
     return "**Check:**"
 
 
-def _findings(report: Report) -> list[str]:
-    return [f"- {action}" for action in (*_warning_actions(report), *deletion_actions(report))]
+def _findings(report: Report, collision_hint: str = "") -> list[str]:
+    actions = (*_warning_actions(report), *deletion_actions(report))
+    return [*collision_actions(report, collision_hint), *(f"- {action}" for action in actions)]
 
 
 def _warning_actions(report: Report) -> Iterator[str]:
@@ -180,7 +178,7 @@ def _join_findings(findings: Iterable[tuple[str, str]]) -> str:
         places_by_message[message][place] = None
     shown = list(places_by_message)[:_MAX_FINDINGS]
     messages_by_places: dict[str, list[str]] = defaultdict(list)
-    texts = abbreviate_digests(_with_shared_ending_once(shown))
+    texts = abbreviate_digests(shown)
     for message, text in zip(shown, texts, strict=True):
         where = abbreviate_names(list(filter(None, places_by_message[message])), most=_MAX_PLACES)
         messages_by_places[where].append(escape_prose(text.rstrip(".")))
@@ -191,13 +189,6 @@ def _join_findings(findings: Iterable[tuple[str, str]]) -> str:
     if (more := len(places_by_message) - _MAX_FINDINGS) > 0:
         sentences.append(f"The folds have {more} more.")
     return " ".join(sentences)
-
-
-def _with_shared_ending_once(messages: Sequence[str]) -> list[str]:
-    """Leave the clause that all messages end with, such as their cause, to the last one."""
-    splits = [message.rpartition("; ") for message in messages]
-    is_shared = len({end for _, _, end in splits}) == 1 and all(start for start, _, _ in splits)
-    return [*(start for start, _, _ in splits[:-1]), messages[-1]] if is_shared else [*messages]
 
 
 def _as_sentence(text: str) -> str:

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import posixpath
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Sequence, Set
 from typing import Final, NamedTuple
 
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.merge.decisions import Decision, Kind
+from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule
 from pkgupdate.references.importance import important_first
 from pkgupdate.report.applied import with_common_names
-from pkgupdate.report.brief import kind_and_name, short_field_name, short_name
+from pkgupdate.report.brief import kind_and_name, short_field_name, short_kind_and_name, short_name
 from pkgupdate.report.content_summary import CrdAspect
 from pkgupdate.report.display import count
 from pkgupdate.report.effects import Entry, Topic, has_profile_field, is_crd
@@ -50,20 +50,34 @@ _MAX_NAMED: Final = 2
 _MAX_CATEGORIES: Final = 4
 
 
-def render_changes(report: Report, entries: Sequence[Entry], words: int) -> str:
-    """Render the section in about that many words. No effect is ever left out entirely."""
+def render_changes(
+    report: Report, entries: Sequence[Entry], words: int, not_routine: Set[DecisionKey]
+) -> str:
+    """Render the section in about that many words. No effect is ever left out entirely.
+
+    not_routine: the changes that are a reason for the review. They come first.
+    """
     by_topic: dict[Topic, list[Entry]] = {topic: [] for topic in Topic}
+    marked: dict[Topic, list[Entry]] = {topic: [] for topic in Topic}
     deleted = {(old.kind, old.name) for old in report.deletions}
     for entry in entries:
         kind, _, name = kind_and_name(entry.resource_id)
-        if entry.topic is not Topic.REMOVED or (kind, name) not in deleted:  # else it is an action
+        is_action = entry.topic is Topic.REMOVED and (kind, name) in deleted
+        if entry.decision.key in not_routine:
+            marked[entry.topic].append(entry)
+        elif not is_action:
             by_topic[entry.topic].append(entry)
     routine = by_topic.pop(Topic.ROUTINE)
     rows = {topic: _rows(topic, found) for topic, found in by_topic.items() if found}
+    reasons = [
+        f"- **{topic}, not routine:** {_render_rows(topic, _rows(topic, its_entries), _DETAILS[0])}"
+        for topic, its_entries in marked.items()
+        if its_entries
+    ]
     room = max(words, _MIN_WORDS)
     for detail in _DETAILS:
         items = [_render_topic(topic, found, detail) for topic, found in rows.items()]
-        text = "\n".join([*items, *_withheld_item(report)])
+        text = "\n".join([*reasons, *items, *_withheld_item(report)])
         if count_words(text) <= room and len(text) <= room * _WORD_LENGTH:
             break
     if _changes_only_version_record(report):
@@ -81,7 +95,8 @@ def _changes_only_version_record(report: Report) -> bool:
 def _rows(topic: Topic, entries: Sequence[Entry]) -> dict[str, list[Phrase]]:
     """Return the phrases by the resources that they apply to. Equal changes appear once."""
     if topic in (Topic.REMOVED, Topic.ADDED):
-        return {"": list(map(_name_phrase, important_first(dict.fromkeys(map(_name, entries)))))}
+        named = {_name(entry): _name_phrase(entry) for entry in entries}
+        return {"": [named[name] for name in important_first(named)]}
     if topic is Topic.RULES:
         return {"": rule_phrases(entries)}
     rows: dict[str, list[Phrase]] = defaultdict(list)
@@ -100,9 +115,11 @@ def _rows(topic: Topic, entries: Sequence[Entry]) -> dict[str, list[Phrase]]:
     return rows
 
 
-def _name_phrase(name: str) -> Phrase:
-    kind, space, rest = name.partition(" ")
-    return Phrase(f"{escape(kind)} ", inline_code(rest)) if space else Phrase("", inline_code(name))
+def _name_phrase(entry: Entry) -> Phrase:
+    kind, name = short_kind_and_name(entry.resource_id)
+    if name and entry.name != entry.decision.file:
+        return Phrase(f"{escape(kind)} ", inline_code(name))
+    return Phrase("", inline_code(_name(entry)))
 
 
 def _rank(entry: Entry) -> tuple[bool, ...]:
@@ -129,6 +146,10 @@ def _name_resources(names: Sequence[str]) -> str:
 def _render_topic(topic: Topic, rows: dict[str, list[Phrase]], detail: _Detail) -> str:
     if topic in _LESSER:
         detail = min(detail, _LESSER_DETAIL)
+    return f"- **{topic}:** {_render_rows(topic, rows, detail)}"
+
+
+def _render_rows(topic: Topic, rows: dict[str, list[Phrase]], detail: _Detail) -> str:
     texts = []
     for names, phrases in list(rows.items())[: detail.rows]:
         if names:
@@ -138,12 +159,14 @@ def _render_topic(topic: Topic, rows: dict[str, list[Phrase]], detail: _Detail) 
             texts.append(f"{join_phrases(phrases, detail.changes + detail.rows, separator)}.")
     if omitted := sum(map(len, list(rows.values())[detail.rows :])):
         texts.append(f"And {omitted} more.")
-    return f"- **{topic}:** {' '.join(texts)}"
+    return " ".join(texts)
 
 
 def _withheld_item(report: Report) -> Iterator[str]:
     decisions = (item.decision for item in report.items_of_kind(Kind.WITHHELD))
-    places = dict.fromkeys(_place(d) for d in decisions if d.subject not in COMMENTS)
+    # A resource or file that the copy lacks would be named by every update that edits it.
+    news = (d for d in decisions if not (d.is_whole and d.rule is Rule.EDIT_DELETE))
+    places = dict.fromkeys(_place(d) for d in news if d.subject not in COMMENTS)
     if places:
         named = abbreviate_names(important_first(places), most=_MAX_NAMED + 1)
         yield f"- **Not taken from upstream:** {named}."

@@ -1,14 +1,15 @@
-"""The table of collisions: the only part where the reader's own value is at stake."""
+"""Collisions: a line for each that needs a decision, and a fold with the values of all."""
 
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from itertools import accumulate
 from shlex import quote
 from typing import Final
 
+from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.references.importance import important_first
 from pkgupdate.report.brief import Names, short_field_name
@@ -17,12 +18,13 @@ from pkgupdate.report.collided import (
     collision_explanation,
     compared_values,
     differing_word_spans,
+    differs_only_in_hidden_values,
     has_values,
     omitted_collisions_hint,
     urgency_key,
     value_lines,
 )
-from pkgupdate.report.display import count
+from pkgupdate.report.display import WHOLE, count, cut_around_difference
 from pkgupdate.report.grouping import (
     collision_location,
     group_collisions,
@@ -33,14 +35,16 @@ from pkgupdate.report.markup import (
     escape,
     fold,
     inline_code,
-    join_blocks,
     table_lines,
 )
+from pkgupdate.report.message import describe_outcome, format_value
 from pkgupdate.report.report import (
     Item,
     Report,
 )
+from pkgupdate.report.verdict import is_settled
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.listing import abbreviate_names
 
 _FULL_VALUES_SIZE: Final = 10_000
@@ -51,12 +55,76 @@ _MAX_NAMED: Final = 50
 """How many omitted collisions are still named."""
 _MAX_MEMBERS: Final = 8
 """How many resources with the same collision are named. A label may collide in dozens."""
-_MAX_UNFOLDED: Final = 5
-"""More rows would push the actions and the changes off the first screen."""
+_MAX_UNFOLDED: Final = 4
+"""More lines would push the other actions and the changes off the first screen."""
+_MAX_PLACES: Final = 2
+_PAIR_WIDTH: Final = 110
+"""The character budget for the two values of an unfolded collision."""
+
+
+def collision_actions(report: Report, hint: str = "") -> list[str]:
+    """Return a list item for each open collision, and for equal ones once. hint: ends the last."""
+    names = Names(report.items)
+    items = (item for item in report.items_of_kind(Kind.COLLISION) if not is_settled(item.decision))
+    groups = group_collisions(sorted(items, key=urgency_key))
+    places_by_outcome: dict[tuple[str, str], list[str]] = defaultdict(list)
+    for group in groups:
+        _, field = collision_location(group, names)
+        places = places_by_outcome[field, _outcome(group[0])]
+        places += (names.display_name(item.decision) for item in group)
+    lines = []
+    for (field, outcome), places in list(places_by_outcome.items())[:_MAX_UNFOLDED]:
+        where = escape(abbreviate_names(list(dict.fromkeys(places)), most=_MAX_PLACES))
+        lines.append(f"- {where}{field and f', {inline_code(field)}'}: {outcome}")
+    if omitted := sum(map(len, list(places_by_outcome.values())[_MAX_UNFOLDED:])):
+        lines.append(f"- **{count(omitted, 'more collision')}** in the fold below.")
+    if lines and hint:
+        lines[-1] += f"<br>{hint}"
+    return lines
+
+
+def _outcome(item: Item) -> str:
+    """Say which value was used, and which was lost."""
+    decision = item.decision
+    winner, values = compared_values(item)
+    is_visible = has_values(decision) and not differs_only_in_hidden_values(decision)
+    if not is_visible or winner not in values:
+        return f"**{escape(describe_outcome(decision, item.winner))}.**"
+    original, upstream, local = values["original"], values["upstream"], values["local"]
+    yours, theirs = _contrast(decision, local, upstream)
+    before, after = _contrast(decision, original, upstream)
+    is_kept = winner == "local"
+    if winner == "result":
+        result, _ = _contrast(decision, values["result"], local)
+        return f"**{result} is used** instead of your {yours} or upstream's {theirs}."
+    if isinstance(local, Missing):
+        effect = "your deletion stays" if is_kept else "it returns although you deleted it"
+        return f"**{effect};** upstream changes {before} → {after}."
+    if isinstance(upstream, Missing):
+        effect = "stays, but" if is_kept else "is lost, since"
+        return f"**your {yours} {effect} upstream removes it.**"
+    was = "" if isinstance(original, Missing) else f" (was {before})"
+    if is_kept:
+        return f"**your {yours} stays,** instead of upstream's {theirs}{was}."
+    return f"**your {yours} becomes upstream's {theirs}**{was}."
+
+
+def _contrast(decision: Decision, one: MaybeValue, other: MaybeValue) -> list[str]:
+    """Format two values as code, reduced to where they differ."""
+    texts = []
+    for value, opposite in ((one, other), (other, one)):
+        if isinstance(value, str) and "\n" in value:
+            shared = set(plain_lines(opposite)) if isinstance(opposite, str) else set()
+            lines = plain_lines(value)
+            own = [line for line in lines if line not in shared] or lines
+            texts.append(" ⏎ ".join(printable(line.strip()) for line in own))
+        else:
+            texts.append(format_value(decision, value, WHOLE))
+    return [inline_code(text) for text in cut_around_difference(texts[0], texts[1], _PAIR_WIDTH)]
 
 
 def render_collisions(report: Report, most: int) -> str:
-    """Render the most urgent collisions and fold the rest. Beyond `most` characters, name them."""
+    """Render the fold with all values of the collisions. Beyond `most` characters, name them."""
     items = report.items_of_kind(Kind.COLLISION)
     if not items:
         return ""
@@ -72,16 +140,12 @@ def render_collisions(report: Report, most: int) -> str:
 
     order = sorted(range(len(rows)), key=lambda n: (urgency_key(groups[n][0]), len(rows[n])))
     fitting = bisect_right(list(accumulate(len(rows[n]) for n in order)), most)
-    unfolded = min(fitting, _MAX_UNFOLDED)
     omitted = [item.decision for n in sorted(order[fitting:]) for item in groups[n]]
-    folded = table(order[unfolded:fitting]), _name_omitted(report, omitted, names)
-    return join_blocks(
-        [
-            f"### ⚠ {count(len(items), 'collision')}: both sides changed these; the result is bold",
-            table(order[:unfolded]),
-            fold(count(sum(len(groups[n]) for n in order[unfolded:]), "more collision"), folded),
-        ]
-    )
+    summary = count(len(items), "collision")
+    if settled := sum(is_settled(item.decision) for item in items):
+        summary += f" ({settled} settled by the higher version)"
+    legend = "Both sides changed these; the result is bold."
+    return fold(summary, [legend, table(order[:fitting]), _name_omitted(report, omitted, names)])
 
 
 def revise_collisions_hint(reports: Iterable[Report]) -> str:

@@ -15,15 +15,16 @@ from pkgupdate.report.brief import (
     CHANGED,
     DELETED,
     Change,
-    argument_list_name,
     differs_only_in_comments,
+    value_list_name,
+    value_text,
     variable_name,
 )
 from pkgupdate.report.display import count, cut_around_difference
 from pkgupdate.report.effects import Entry, Topic, is_crd
 from pkgupdate.report.markup import escape, inline_code
 from pkgupdate.report.message import COMMENTS
-from pkgupdate.secrets.printable import printable
+from pkgupdate.secrets.printable import printable, redact
 
 _VALUES_WIDTH: Final = 80
 """The character budget for the two values of a change."""
@@ -188,13 +189,19 @@ def _field_phrase(change: Change, topic: Topic, decision: Decision) -> Phrase:
     sign = "" if is_removed_setting else _SIGNS[change.sign]
     if change.is_counted:
         return Phrase("", f"{inline_code(change.what)} changes in many lines")
+    if change.sign == DELETED and isinstance(decision.local, dict | list):
+        change = change._replace(old=value_text(decision, decision.local))
     values = _values(change)
-    if values and (list_name := argument_list_name(decision)):
+    if values and (list_name := value_list_name(decision)):
+        list_name = list_name.replace("securityContext.", "")
         is_flag = (change.old or change.new).startswith("--")
         return Phrase(sign if is_flag else f"{sign}{escape(list_name)} ", values)
-    # An added map says little once it is cut, so the fold has it.
-    if is_removed_setting or (change.sign == ADDED and change.new.startswith("{")):
-        values = ""
+    # The name of a list item, such as a volume, says more than the start of its fields.
+    is_named_item = decision.path and not isinstance(decision.path[-1], str)
+    if is_named_item and isinstance(decision.result if change.new else decision.local, dict):
+        values = "" if (change.old or change.new).startswith("{") else values
+    if decision.path[:-1] == ("data",) and not decision.text:
+        return Phrase(sign, f"{inline_code(redact(str(decision.path[-1])))} {values}".rstrip())
     if variable := variable_name(decision):
         return Phrase(f"{sign}env ", f"{inline_code(variable)} {values}".rstrip())
     if values:
