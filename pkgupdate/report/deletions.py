@@ -62,8 +62,8 @@ def deletion_steps(deletions: Iterable[ClusterObject]) -> Iterator[DeletionStep]
 
 
 def effect_of_deleting(kind: str) -> str:
-    """Return what happens to data if an object of a kind that holds some is deleted."""
-    return str(profiles.rows("lifecycle", "destructive")[0]["effects"][kind])
+    """Return what happens to data if an object is deleted; empty if its kind holds none."""
+    return str(profiles.rows("lifecycle", "destructive")[0]["effects"].get(kind, ""))
 
 
 def _risk(old: ClusterObject) -> str:

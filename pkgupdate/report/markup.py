@@ -61,6 +61,11 @@ def escape(text: str) -> str:
     return _LINKS.sub(r"\g<0>&#8203;", _MARKUP.sub(r"\\\g<0>", printable(text)))
 
 
+def escape_name(text: str) -> str:
+    """Escape a name that a colon follows. Hosts show the end of `metallb:speaker:` as an emoji."""
+    return escape(text).replace(":", ":&#8203;")
+
+
 def escape_prose(text: str) -> str:
     """Escape a sentence, formatting the parts that it quotes in backticks as code."""
     parts = enumerate(_QUOTED.split(text))

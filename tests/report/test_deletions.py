@@ -83,6 +83,7 @@ def test_a_kustomization_never_leads_to_deleting_a_namespace(fork, path, own_nam
     is_known_to_be_used = is_inside or not own_namespace
     advice = "Keep it in the cluster" if is_known_to_be_used else "Back up or migrate first"
     assert f"The update removes Namespace `shop`. **{advice}" in report
+    assert "deletes everything in it" in report.partition("<details>")[0]
     assert "kubectl delete" not in report
 
 

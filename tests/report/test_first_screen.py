@@ -295,6 +295,13 @@ def test_a_resource_that_the_copy_lacks_is_named_only_in_the_fold():
     assert "extra" in describe([report])
 
 
+def test_a_name_with_a_colon_does_not_become_an_emoji():
+    old, new = ({"r.yaml": role(v).replace("name: r", "name: lb:speaker")} for v in ("get", "list"))
+    text = unfolded(report_of(old, new))
+    assert "speaker:" in text
+    assert ":speaker:" not in text
+
+
 def test_every_reason_has_plain_words():
     assert set(ReasonName) <= set(PLAIN_WORDS) <= {*ReasonName, *HINTS}
 
@@ -422,3 +429,10 @@ def test_builds_that_fail_for_one_cause_share_a_sentence():
     ]
     old, new = {"a.yaml": deployment()}, {"a.yaml": deployment(args="--b")}
     assert unfolded(report_of(old, new, warnings=warnings)).count("no such file") == 1
+
+
+def test_a_guessed_rename_is_worded_with_the_two_names():
+    old, new = ({"r.yaml": role(*verbs)} for verbs in (["get"], ["get", "list"]))
+    result = merge(old, new, {"r.yaml": role("get").replace("name: r", "name: ours")})
+    report = make_report("update", result.decisions, result.changes, warnings=result.warnings)
+    assert "assumed to be `r`, which you renamed to `ours`" in unfolded(report)

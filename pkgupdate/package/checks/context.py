@@ -45,6 +45,7 @@ class Finding(NamedTuple):
     path: Path = ()
     decision: Decision | None = None
     hint: str = ""
+    brief: str = ""
 
 
 class ChangedDocuments(NamedTuple):

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pkgupdate.merge.decisions import Place
+from pkgupdate.merge.decisions import MatchedBy, Place
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.package.checks.context import CheckContext, Finding
 
 
@@ -21,4 +22,13 @@ def heuristic_matches(ctx: CheckContext) -> Iterator[Finding]:
                 seen.add(key)
                 other = "local" if match.side == "upstream" else "upstream"
                 message = f"{match.assumption}, so {other} changes apply to it ({match.name})"
-                yield Finding(place, message, path)
+                yield Finding(place, message, path, brief=_brief(match))
+
+
+def _brief(match: MatchedBy) -> str:
+    """Word the guess that a resource was renamed, with only the two names."""
+    old, new = parse_resource_id(match.old), parse_resource_id(match.new)
+    if match.path or not (old.name and new.name) or old.kind != new.kind or old.name == new.name:
+        return ""
+    who = "upstream" if match.side == "upstream" else "you"
+    return f"assumed to be `{old.name}`, which {who} renamed to `{new.name}`"

@@ -13,7 +13,7 @@ from pkgupdate.planning.record import Caution
 from pkgupdate.report.brief import CHANGED, change_sign, kind_and_name, short_name
 from pkgupdate.report.image_inventory import images_behind_release
 from pkgupdate.report.images import abbreviate_digests
-from pkgupdate.report.markup import escape, escape_prose, inline_code
+from pkgupdate.report.markup import escape, escape_name, escape_prose, inline_code
 from pkgupdate.report.message import path_text
 from pkgupdate.report.reason_words import PLAIN_WORDS
 from pkgupdate.report.report import Report
@@ -67,7 +67,7 @@ def report_actions(report: Report, spare_words: int = 0, shown: Set[Reason] = _N
         return own_actions(report, spare_words)
     verdict = decide_verdict(report)
     findings = _findings(report, revise_collisions_hint([report]))
-    # Structural changes come late: they only point at what the next section describes.
+    # Structural changes are the last reasons: they only point at what the next section describes.
     structural = [r for r in verdict.reasons if r.name == ReasonName.STRUCTURAL_CHANGE]
     others = (r for r in verdict.reasons if r.name != ReasonName.STRUCTURAL_CHANGE)
     reasons = reason_actions(reason for reason in others if reason not in shown)
@@ -84,7 +84,7 @@ def report_actions(report: Report, spare_words: int = 0, shown: Set[Reason] = _N
     has_new_rules = any(note.name is Note.RULES_CHANGED for note in report.notes)
     to_act_on = (*_NOTES_TO_ACT_ON, Note.IMAGES_TO_MIRROR) if has_new_rules else _NOTES_TO_ACT_ON
     notes = [escape_prose(_as_sentence(note)) for note in report.notes if note.name in to_act_on]
-    return [*findings, *reasons, *from_upstream, *checks, *(f"- {note}" for note in notes)]
+    return [*findings, *reasons, *checks, *from_upstream, *(f"- {note}" for note in notes)]
 
 
 def own_actions(report: Report, spare_words: int = 0) -> list[str]:
@@ -167,7 +167,7 @@ def _with_path(warning: MergeWarning) -> str:
 
 def _place(resource: str, file: str) -> str:
     if resource:
-        return escape(short_name(resource))
+        return escape_name(short_name(resource))
     return inline_code(file) if file else ""
 
 

@@ -16,7 +16,7 @@ from pkgupdate.report.content_summary import CrdAspect
 from pkgupdate.report.display import count
 from pkgupdate.report.effects import Entry, Topic, has_profile_field, is_crd
 from pkgupdate.report.image_steps import group_image_steps, image_step
-from pkgupdate.report.markup import count_words, escape, inline_code, join_blocks
+from pkgupdate.report.markup import count_words, escape, escape_name, inline_code, join_blocks
 from pkgupdate.report.message import COMMENTS
 from pkgupdate.report.report import Report
 from pkgupdate.report.sections.phrases import (
@@ -111,7 +111,7 @@ def _rows(topic: Topic, entries: Sequence[Entry]) -> dict[str, list[Phrase]]:
         for phrase in resource_phrases(its_entries):
             names_by_phrase[phrase][name] = None
     for phrase, names in names_by_phrase.items():
-        rows[escape(_name_resources(list(names)))].append(phrase)
+        rows[escape_name(_name_resources(list(names)))].append(phrase)
     return rows
 
 

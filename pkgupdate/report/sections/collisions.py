@@ -33,6 +33,7 @@ from pkgupdate.report.grouping import (
 )
 from pkgupdate.report.markup import (
     escape,
+    escape_name,
     fold,
     inline_code,
     table_lines,
@@ -74,7 +75,7 @@ def collision_actions(report: Report, hint: str = "") -> list[str]:
         places += (names.display_name(item.decision) for item in group)
     lines = []
     for (field, outcome), places in list(places_by_outcome.items())[:_MAX_UNFOLDED]:
-        where = escape(abbreviate_names(list(dict.fromkeys(places)), most=_MAX_PLACES))
+        where = escape_name(abbreviate_names(list(dict.fromkeys(places)), most=_MAX_PLACES))
         lines.append(f"- {where}{field and f', {inline_code(field)}'}: {outcome}")
     if omitted := sum(map(len, list(places_by_outcome.values())[_MAX_UNFOLDED:])):
         lines.append(f"- **{count(omitted, 'more collision')}** in the fold below.")

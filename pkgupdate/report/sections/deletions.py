@@ -57,6 +57,9 @@ def _sentence(caution: Caution, objects: Sequence[ClusterObject], names: str) ->
         advice = f"**Back up or migrate first:** deleting or pruning one {effect}."
     elif caution is Caution.IN_USE:
         advice = f"**Keep {them} in the cluster,** since the package still uses {them}."
+        for kind in dict.fromkeys(old.kind for old in objects):
+            if effect := effect_of_deleting(kind):
+                advice += f" **Do not let your deployer prune the {kind}:** that {effect}."
     elif caution is Caution.CUSTOM:
         advice = f"**Check before you delete or prune {them}:** {CUSTOM_RISK}."
     elif caution is Caution.KUSTOMIZED:
