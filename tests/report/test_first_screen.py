@@ -415,6 +415,14 @@ def test_comments_in_an_embedded_file_are_routine_and_hide_no_setting():
     assert "`level info;` → `level debug;`" in text
 
 
+def test_a_comment_beside_a_changed_line_stays_in_the_fold():
+    new = settings_file("old", level="debug")["a.yaml"].replace("old 3", "reworded")
+    report = report_of(settings_file("old"), {"a.yaml": new})
+    assert "level debug" in unfolded(report)
+    assert "reworded" not in unfolded(report)
+    assert "reworded" in describe([report])
+
+
 def test_builds_that_fail_for_one_cause_share_a_sentence():
     warnings = [
         MergeWarning(

@@ -57,7 +57,8 @@ def resource_phrases(entries: Sequence[Entry]) -> Iterator[Phrase]:
         if notable := [part for part in change.crd_changes if part.is_notable]:
             yield from (Phrase("", _with_first_names(p.headline, p.names)) for p in notable)
         elif change.lines:
-            yield from map(_line_phrase, change.lines)
+            settings = [line for line in change.lines if not _is_comment(line)]
+            yield from map(_line_phrase, settings or change.lines)
         elif decision.function and isinstance(decision.result, dict) and "exec" in decision.result:
             yield Phrase(_SIGNS[change.sign], f"{inline_code(change.what)} (an `exec` step)")
         elif decision.is_whole:
@@ -167,6 +168,10 @@ def _with_first_names(headline: str, names: Iterable[str]) -> str:
     listed = ", ".join(map(inline_code, distinct[:_MAX_NAMES]))
     rest = ", …" if len(distinct) > _MAX_NAMES else ""
     return f"{escape(headline)} ({listed}{rest})" if distinct else escape(headline)
+
+
+def _is_comment(line: Change) -> bool:
+    return all(text.startswith("#") for text in (line.old, line.new) if text)
 
 
 def _line_phrase(change: Change) -> Phrase:
