@@ -113,14 +113,24 @@ def without_image_versions(text: str) -> str:
     """Blank the tag and digest of each word that surely is an image, unlike `host:8080`."""
 
     def blank(word: re.Match[str]) -> str:
-        image = parse_image(word[0]) if ":" in word[0] else None
-        if image is None:
-            return word[0]
-        has_numbered_tag = "/" in image.name and _NUMBERED_TAG.match(image.tag)
-        is_qualified = image.tag and has_registry(image.name)
-        return f"{image.name}:" if image.digest or has_numbered_tag or is_qualified else word[0]
+        image = _sure_image(word[0])
+        return f"{image.name}:" if image else word[0]
 
     return _WORD.sub(blank, text) if ":" in text else text
+
+
+def image_words(text: str) -> list[ImageRef]:
+    """Return the images whose versions `without_image_versions` blanks."""
+    return [image for word in _WORD.finditer(text) if (image := _sure_image(word[0]))]
+
+
+def _sure_image(word: str) -> ImageRef | None:
+    image = parse_image(word) if ":" in word else None
+    if image is None:
+        return None
+    has_numbered_tag = "/" in image.name and _NUMBERED_TAG.match(image.tag)
+    is_qualified = image.tag and has_registry(image.name)
+    return image if image.digest or has_numbered_tag or is_qualified else None
 
 
 def referenced_images(text: str) -> set[str]:

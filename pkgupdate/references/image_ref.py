@@ -85,3 +85,12 @@ def canonical_host(host: str) -> str:
     """Return a registry's host in lower case, and Docker Hub under its usual name."""
     host = host.lower()
     return "docker.io" if host in profiles.names("images", "docker_hub") else host
+
+
+def release_line(tag: str) -> tuple[int, ...]:
+    """Return the major and minor version that a tag starts with, as far as it has them.
+
+    Image tags are looser than Git tags: `16-alpine`, `7.2.4-debian-12-r9`. A year is no major.
+    """
+    numbers = regex(r":?v?(\d{1,3})(?:\.(\d{1,9})|[.-]|$)").match(tag)
+    return tuple(map(int, filter(None, numbers.groups()))) if numbers else ()

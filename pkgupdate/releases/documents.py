@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 if TYPE_CHECKING:
     from pkgupdate.releases.items import Item
     from pkgupdate.releases.notes_sections import Section
-    from pkgupdate.releases.notes_step import NotesStep
 
 CHART_CHANGES: Final = "Chart.yaml"
 """The path of the changes that a chart lists for Artifact Hub, under a heading that we add."""
@@ -43,12 +42,3 @@ class FoundNotes(NamedTuple):
 
     excerpts: Sequence[Excerpt]
     program: str = ""
-
-
-def find_excerpts(documents: Sequence[NotesDocument], step: NotesStep) -> list[Excerpt]:
-    """Return what documents say about a step."""
-    if not documents:
-        return []
-    from pkgupdate.releases.excerpts import select_excerpts
-
-    return select_excerpts(documents, step)

@@ -13,7 +13,7 @@ from weakref import WeakKeyDictionary
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.releases.documents import Excerpt, NotesDocument, find_excerpts
+from pkgupdate.releases.documents import Excerpt, NotesDocument
 from pkgupdate.releases.notes_files import (
     NotesScope,
     file_relation,
@@ -46,6 +46,15 @@ class _File(NamedTuple):
     old: str
     new: str
     previous_path: str = ""
+
+
+def find_excerpts(documents: Sequence[NotesDocument], step: NotesStep) -> list[Excerpt]:
+    """Return what documents say about a step. Without any, no parser is loaded."""
+    if not documents:
+        return []
+    from pkgupdate.releases.excerpts import select_excerpts
+
+    return select_excerpts(documents, step)
 
 
 class NotesFinder:

@@ -150,7 +150,9 @@ def _unmarked_items(sections: Sequence[Section]) -> Iterator[Item]:
                 cause = _unmarked_cause(paragraph, is_removal=is_removal and not number)
                 # Only the start of a breaking item is quoted, and a requirement may follow it.
                 if cause is not None and (is_plain or cause is Cause.KUBERNETES_VERSION):
-                    yield Item(cause, paragraph, entry.markdown, heading.version, titles)
+                    needs_heading = is_removal and not _unmarked_cause(paragraph, is_removal=False)
+                    summary = f"{heading.text}: {paragraph}" if needs_heading else paragraph
+                    yield Item(cause, summary, entry.markdown, heading.version, titles)
 
 
 def _unmarked_cause(paragraph: str, *, is_removal: bool) -> Cause | None:

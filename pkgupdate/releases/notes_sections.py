@@ -83,7 +83,8 @@ def split_sections(
         elif is_bare and _ends(heading, block, step) and _is_own_entry(heading):
             entry = Entry(f"- {heading.text}", (heading.text,), True)
             yield Section(parents[-1] if parents else whole, (entry,), tuple(parents[:-1]))
-        while path and _ends(path[-1], block, step):
+        is_subtitle = is_bare and heading.is_announcing and says("subtitle", block.text)
+        while path and not is_subtitle and _ends(path[-1], block, step):
             path.pop()
         if block.text:
             path.append(_read_heading(block, path[-1] if path else whole, step))
@@ -105,6 +106,8 @@ def _ends(heading: Heading, title: Title, step: NotesStep) -> bool:
     if heading.title[:2] == title[:2] and title.text and starts_with_version(heading.text):
         is_release = step.relation_of(title.text) is not Relation.NONE
         return is_release or says("unreleased", title.text)
+    if heading.title[:2] == (title.depth, EMPHASIS_LEVEL) and says("kind_of_change", title.text):
+        return True
     return heading.title[:2] >= title[:2]
 
 

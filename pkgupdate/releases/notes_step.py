@@ -15,7 +15,7 @@ _LINK_TARGET = regex(r"!\[[^\]\n]{0,200}\]\([^)\s]{0,500}\)|\]\([^)\s]{0,500}\)|
 _VERSION = r"(\d{1,9}(?:\.\d{1,9}){0,2})(?!\.?\d)"
 # A lone number is a version only after a `v`: "from v1 to v2", but not "up to 3 replicas".
 _DESTINATION = regex(rf"(?i)(?:\bto[ _-]|\d\.\d{{1,9}}-(?=v?\d+\.))(?:v|(?=\d+\.\d)){_VERSION}\b")
-_ORIGIN = regex(rf"(?i)\bfrom[ _-](?:v|(?=\d+\.\d)){_VERSION}\b")
+_ORIGIN = regex(rf"(?i)\b(?:from|since)[ _-](?:v|(?=\d+\.\d)){_VERSION}\b")
 _MAJOR_ONLY = regex(r"v(\d{1,9})(?:\.[a-z]+)?")
 _LEADING_VERSION = regex(r"(?i)[#*\s\[]*(?:(?:version|release)[ -]|[\w-]{1,40}-)?v?\d+\.\d+\.\d")
 _MAX_TITLE = 500

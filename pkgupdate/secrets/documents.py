@@ -172,8 +172,8 @@ def may_hold_secret(text: str) -> bool:
 
 def may_have_secret_fields(text: str) -> bool:
     """Check cheaply whether `secret_locations` could find anything in a document."""
-    may_patch_secret = STRING_DATA_POINTER in text or ("op:" in text and may_name_credential(text))
-    return may_hold_secret(text) or may_have_password_flag(text) or may_patch_secret
+    may_be_value = STRING_DATA_POINTER in text or ("value" in text and may_name_credential(text))
+    return may_hold_secret(text) or may_have_password_flag(text) or may_be_value
 
 
 def holds_secret(text: str) -> bool:
@@ -494,7 +494,9 @@ def _collect_secret_locations(value: Any, steps: _Steps, found: dict[_Steps, _Co
             found[steps] = part
             return
         for key, item in value.items():
-            if _patches_secret(key, value):
+            # The path has no `name` if the items of the list were matched by position.
+            is_named_value = key == "value" and _is_password(value.get("name"), item, value)
+            if is_named_value or _patches_secret(key, value):
                 _collect_hidden_values(item, (*steps, key), found)
             _collect_secret_locations(item, (*steps, _segment_key(key)), found)
     elif isinstance(value, list):

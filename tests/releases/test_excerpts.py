@@ -4,8 +4,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pkgupdate.releases.documents import NotesDocument, find_excerpts
+from pkgupdate.releases.documents import NotesDocument
 from pkgupdate.releases.excerpts import quote_excerpts
+from pkgupdate.releases.finder import find_excerpts
 from pkgupdate.releases.items import Cause
 from pkgupdate.releases.notes_files import NotesScope, is_notes_file
 from pkgupdate.releases.notes_step import notes_step

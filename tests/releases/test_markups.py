@@ -6,7 +6,8 @@ import pytest
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.releases import blocks
-from pkgupdate.releases.documents import CHART_CHANGES, FoundNotes, NotesDocument, find_excerpts
+from pkgupdate.releases.documents import CHART_CHANGES, FoundNotes, NotesDocument
+from pkgupdate.releases.finder import find_excerpts
 from pkgupdate.releases.notes_step import notes_step
 from pkgupdate.releases.ranked_items import ranked_items
 
@@ -179,3 +180,23 @@ def test_only_the_end_of_a_long_changelog_is_parsed(monkeypatch, is_newest_first
         "Tapes are gone."
     ]
     assert sum(map(len, parsed)) < 1_000
+
+
+def test_a_subtitle_continues_its_release():
+    def notes(version, earlier, text):
+        titles = f"# Release notes for {version}\n# Changelog since {earlier}\n"
+        return f"{titles}## Urgent Upgrade Notes\n- {text}\n"
+
+    old = notes("1.3.0", "1.2.0", "Of the old version.")
+    for earlier in ("1.3.0", "1.2.9"):
+        new = notes("1.3.1", earlier, ITEMS[0]) + old
+        assert items(NotesDocument("CHANGELOG.md", old, new)) == ITEMS[:1]
+
+
+def test_the_label_of_ordinary_changes_ends_a_bold_warning():
+    body = f"**Important**\n\n- {ITEMS[0]}\n\nFeatures:\n- A new page.\n"
+    assert items(changelog(body)) == ITEMS[:1]
+
+
+def test_an_entry_that_only_its_heading_makes_a_removal_is_quoted_with_it():
+    assert items(changelog("### Removed\n\n- The webhook.")) == ["Removed: The webhook."]

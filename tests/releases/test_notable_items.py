@@ -2,7 +2,8 @@
 
 import pytest
 
-from pkgupdate.releases.documents import FoundNotes, NotesDocument, find_excerpts
+from pkgupdate.releases.documents import FoundNotes, NotesDocument
+from pkgupdate.releases.finder import find_excerpts
 from pkgupdate.releases.notes_step import notes_step
 from pkgupdate.releases.ranked_items import ranked_items
 

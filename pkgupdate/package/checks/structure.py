@@ -13,14 +13,12 @@ from pkgupdate.package.model.resource_changes import ResourceChanges, resource_c
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.image_fields import parsed_tagged_images
-from pkgupdate.references.image_ref import ImageRef, base_name, parse_image
+from pkgupdate.references.image_ref import ImageRef, base_name, parse_image, release_line
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 
 _VERSION_IN_NAME: Final = regex(r"[-.]v?\d+(?:[-.]\d+)*(?=-|$)")
-_LEADING_NUMBER: Final = regex(r"v?(\d{1,3})(?:[.-]|$)")
-"""Image tags are looser than Git tags: `16-alpine`, `7.2.4-debian-12-r9`. A year is no major."""
 
 
 def structural_changes(
@@ -126,8 +124,7 @@ def _container_images(resource: Manifest) -> dict[str, ImageRef]:
 
 
 def _major(image: ImageRef) -> int | None:
-    number = _LEADING_NUMBER.match(image.tag.removeprefix(":"))
-    return int(number[1]) if number else None
+    return next(iter(release_line(image.tag)), None)
 
 
 def _image_majors(resource: Manifest) -> dict[str, set[int]]:

@@ -19,9 +19,8 @@ from pkgupdate.releases.documents import (
     CHART_CHANGES,
     FoundNotes,
     NotesDocument,
-    find_excerpts,
 )
-from pkgupdate.releases.finder import NotesFinder, finder_of_tags
+from pkgupdate.releases.finder import NotesFinder, find_excerpts, finder_of_tags
 from pkgupdate.releases.notes_step import NotesStep, notes_step
 from pkgupdate.releases.project import LocalFiles, ProjectStep, Release, ReleaseNote, UnreadNotes
 from pkgupdate.releases.project_tags import find_tag, tags_of_step

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Final
 
-from pkgupdate.document.values import MISSING, NULL, MaybeValue, Value
+from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Value, key_text
 from pkgupdate.field_paths import Keyed
 from pkgupdate.merge.match.cli_flags import is_flag
 from pkgupdate.package.checks.routine.differences import Difference
-from pkgupdate.references.image_fields import without_image_versions
-from pkgupdate.references.image_ref import parse_image, split_prefixed_image
+from pkgupdate.references.image_fields import image_words, without_image_versions
+from pkgupdate.references.image_ref import parse_image, release_line, split_prefixed_image
 from pkgupdate.util.lines import without_comment_lines
 from pkgupdate.verdict.versions import is_patch_step
 
@@ -41,11 +41,31 @@ def _is_tag_patch(difference: Difference) -> bool:
 
 def _is_same_image(difference: Difference) -> bool:
     old, new = parse_image(difference.old), parse_image(difference.new)
-    return bool(old and new and old.name == new.name and any(new.version))
+    if not (old and new and old.name == new.name and any(new.version)):
+        return False
+    return not _goes_back(old.tag, new.tag)
+
+
+def _goes_back(old_tag: str, new_tag: str) -> bool:
+    """A program may not read what its next minor version has stored."""
+    old, new = release_line(old_tag), release_line(new_tag)
+    return bool(new) and new < old[: len(new)]
+
+
+def _tags(difference: Difference) -> list[str]:
+    return ["" if isinstance(side, Missing) else key_text(side) for side in difference[1:3]]
+
+
+def _is_no_earlier_tag(difference: Difference) -> bool:
+    return not _goes_back(*_tags(difference))
 
 
 def _is_beside_image_name(difference: Difference) -> bool:
     """`tag` and `version` mean many things. Beside an image's name, they are its version."""
+    old, new = _tags(difference)
+    # The check for structural changes finds a major version only in a whole reference.
+    if _goes_back(old, new) or release_line(old)[:1] != release_line(new)[:1]:
+        return False
     parent = difference.new_parent
     is_in_image = difference.path[-2:-1] == ("image",)
     return is_in_image or (
@@ -56,11 +76,10 @@ def _is_beside_image_name(difference: Difference) -> bool:
 def _has_only_new_versions_or_comments(difference: Difference) -> bool:
     if not (sides := _strings(difference)):
         return False
-    old, new = (
-        without_image_versions(without_comment_lines(text) if "\n" in text else text)
-        for text in sides
-    )
-    return old == new
+    texts = [without_comment_lines(text) if "\n" in text else text for text in sides]
+    old, new = map(without_image_versions, texts)
+    pairs = zip(*map(image_words, texts), strict=False)
+    return old == new and not any(_goes_back(before.tag, after.tag) for before, after in pairs)
 
 
 def _is_empty(difference: Difference) -> bool:
@@ -68,9 +87,14 @@ def _is_empty(difference: Difference) -> bool:
     return difference.old in empty and difference.new in empty
 
 
-def _has_unique_name(difference: Difference) -> bool:
-    """A second variable of one name replaces the first."""
-    return isinstance(difference.path[-1], Keyed)
+def _is_new_variable(difference: Difference) -> bool:
+    """A variable replaces an earlier one of its name, also one that `envFrom` brings."""
+    return isinstance(difference.path[-1], Keyed) and not _list_of_owner(difference, "envFrom")
+
+
+def _list_of_owner(difference: Difference, key: str) -> list[Value]:
+    items = difference.owner.get(key) if isinstance(difference.owner, dict) else None
+    return items if isinstance(items, list) else []
 
 
 def _is_map_key(difference: Difference) -> bool:
@@ -78,12 +102,13 @@ def _is_map_key(difference: Difference) -> bool:
 
 
 def _is_new_flag(difference: Difference) -> bool:
-    """Accept a flag that the list did not have, and the value that follows it."""
+    """Accept a flag that the container did not have, and the value that follows it."""
     old, new, index = difference.old_parent, difference.new_parent, difference.path[-1]
     # The first arguments replace those that the image has by default.
     if not (old and isinstance(old, list) and isinstance(new, list) and isinstance(index, int)):
         return False
-    known = set(map(_flag_name, old))
+    other_list = _list_of_owner(difference, "command" if difference.path[-2] == "args" else "args")
+    known = set(map(_flag_name, (*old, *other_list)))
     previous = new[index - 1] if index else ""
     if not is_flag(new[index]):
         return _may_take_value(previous) and _flag_name(previous) not in known
@@ -109,10 +134,11 @@ CONDITIONS: Final[Mapping[str, Callable[[Difference], bool]]] = {
     "image-patch": _is_image_patch,
     "tag-patch": _is_tag_patch,
     "same-image": _is_same_image,
+    "no-earlier-tag": _is_no_earlier_tag,
     "beside-image-name": _is_beside_image_name,
     "only-image-versions-or-comments": _has_only_new_versions_or_comments,
     "empty": _is_empty,
-    "unique-name": _has_unique_name,
+    "new-variable": _is_new_variable,
     "map-key": _is_map_key,
     "new-flag": _is_new_flag,
 }

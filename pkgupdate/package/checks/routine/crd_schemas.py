@@ -1,4 +1,4 @@
-"""Find the changes to a CRD's schemas that are not routine: fields removed or made required.
+"""Find the changes to a CRD's schemas that are not routine: fields lost or made required.
 
 Schemas can be megabytes long, so the text that both versions share is cut before the parse.
 """
@@ -20,6 +20,7 @@ from pkgupdate.references.index import Manifest
 _ALWAYS_PRESENT: Final = ("apiVersion", "kind", "metadata")
 _NOT_SPEC: Final = (*_ALWAYS_PRESENT, "status")
 """Some CRDs have no `spec`, so every other field at the top counts as a part of it."""
+_OPENING: Final = ("x-kubernetes-preserve-unknown-fields", "additionalProperties")
 _UNREADABLE: Final = object()
 
 
@@ -77,6 +78,9 @@ def _parse_block(block: str) -> Any:
 
 
 def _lost_and_required_fields(old: Any, new: Any, path: tuple[str, ...]) -> Iterator[str]:
+    if loss := _lost_content(old, new):
+        yield f"the field `{'.'.join(path)}` {loss}" if path else f"the schema {loss}"
+        return
     old_fields, new_fields = _properties(old), _properties(new)
     names = [name for name in old_fields if path or name not in _NOT_SPEC]
     for name in names:
@@ -92,6 +96,19 @@ def _lost_and_required_fields(old: Any, new: Any, path: tuple[str, ...]) -> Iter
         before, after = value_at_path(old, keyword), value_at_path(new, keyword)
         if before != after:
             yield from _lost_and_required_fields(before, after, path)
+
+
+def _lost_content(old: Any, new: Any) -> str:
+    """Say why values that are stored in a field would be refused or pruned; else empty."""
+    before, after = value_at_path(old, "type"), value_at_path(new, "type")
+    if before and after and before != after and (before, after) != ("integer", "number"):
+        return f"changes its type from {before} to {after}"
+    return "no longer keeps arbitrary keys" if _is_open(old) and not _is_open(new) else ""
+
+
+def _is_open(schema: Any) -> bool:
+    fields = schema if isinstance(schema, dict) else {}
+    return any(fields.get(keyword, False) is not False for keyword in _OPENING)
 
 
 def _properties(schema: Any) -> dict[str, Any]:

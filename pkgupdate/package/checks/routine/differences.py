@@ -32,13 +32,18 @@ class Action(StrEnum):
 
 
 class Difference(NamedTuple):
-    """One value that differs. old_parent, new_parent: the map or list that holds it."""
+    """One value that differs.
+
+    old_parent, new_parent: the map or list that holds it.
+    owner: what holds `new_parent`, such as the container of a flag.
+    """
 
     path: Path
     old: MaybeValue
     new: MaybeValue
     old_parent: MaybeValue = MISSING
     new_parent: MaybeValue = MISSING
+    owner: MaybeValue = MISSING
 
     @property
     def action(self) -> Action:
@@ -58,19 +63,20 @@ def differences(old: MaybeValue, new: MaybeValue, path: Path = ()) -> Iterator[D
 
 def entries_of(difference: Difference) -> list[Difference]:
     """Break an added or removed map or list into its entries; none for other differences."""
-    path, old, new, _, _ = difference
+    path, old, new = difference[:3]
     present = new if isinstance(old, Missing) else old
     if MISSING not in (old, new) or not isinstance(present, dict | list):
         return []
     empty: Value = {} if isinstance(present, dict) else []
     entries = differences(old or empty, new or empty, path)
     # The entries must show that their parent was absent, not empty.
-    return [entry._replace(old_parent=old, new_parent=new) for entry in entries]
+    owner = difference.new_parent
+    return [entry._replace(old_parent=old, new_parent=new, owner=owner) for entry in entries]
 
 
 def embedded_differences(difference: Difference) -> list[Difference] | None:
     """Compare a file that is embedded under its name; None if either side cannot be parsed."""
-    path, old, new, _, _ = difference
+    path, old, new = difference[:3]
     name = path[-1] if path else None
     if not (isinstance(name, str) and isinstance(old, str) and isinstance(new, str)):
         return None
@@ -98,20 +104,23 @@ def _parse_embedded(name: str, text: str) -> dict[Value, Value] | None:
 
 
 def _refined(difference: Difference) -> Iterator[Difference]:
-    path, old, new, _, _ = difference
+    path, old, new = difference[:3]
+    owner = difference.new_parent
     if old == new:
         return
     if isinstance(old, dict) and isinstance(new, dict):
         for key in old | new:
             sides = old.get(key, MISSING), new.get(key, MISSING)
-            yield from _refined(Difference((*path, key_text(key)), *sides, old, new))
+            yield from _refined(Difference((*path, key_text(key)), *sides, old, new, owner))
     elif isinstance(old, list) and isinstance(new, list):
-        yield from _list_differences(path, old, new)
+        yield from _list_differences(path, old, new, owner)
     else:
         yield difference
 
 
-def _list_differences(path: Path, old: list[Value], new: list[Value]) -> Iterator[Difference]:
+def _list_differences(
+    path: Path, old: list[Value], new: list[Value], owner: MaybeValue
+) -> Iterator[Difference]:
     before, after = _items_by_name(old), _items_by_name(new)
     if before is None or after is None:
         items = _aligned_items(old, new)
@@ -120,7 +129,7 @@ def _list_differences(path: Path, old: list[Value], new: list[Value]) -> Iterato
         if [name for name in before if name in after] != [name for name in after if name in before]:
             yield Difference(path, old, new)
     for segment, old_item, new_item in items:
-        yield from _refined(Difference((*path, segment), old_item, new_item, old, new))
+        yield from _refined(Difference((*path, segment), old_item, new_item, old, new, owner))
 
 
 def _items_by_name(items: list[Value]) -> dict[Keyed, Value] | None:

@@ -65,7 +65,7 @@ def edits_not_routine(
     for difference in document_differences(old, new):
         is_rename = any((difference.old, difference.new) == names for names in renames)
         if not is_rename and not is_routine(new.group, new.kind, difference, reasons):
-            yield _finding(new, describe_difference(new, difference), difference.path)
+            yield _finding(new, describe_difference(old, new, difference), difference.path)
 
 
 def moves_not_routine(

@@ -9,7 +9,7 @@ from pkgupdate.field_paths import Keyed, Path, format_path
 from pkgupdate.merge.match.cli_flags import is_flag
 from pkgupdate.package.checks.routine.differences import Action, Difference
 from pkgupdate.references.index import Manifest
-from pkgupdate.secrets.documents import hide_secrets, secret_locations_of_kind
+from pkgupdate.secrets.documents import hide_secrets, secret_locations
 from pkgupdate.util.regex import regex
 
 _SHORT_VALUE: Final = regex(r"[\w.:/@=,+-]{1,80}")
@@ -23,12 +23,12 @@ _OWN_FIELDS: Final = 3
 """How many segments identify a field that is not in a named item."""
 
 
-def describe_difference(resource: Manifest, difference: Difference) -> str:
+def describe_difference(before: Manifest, after: Manifest, difference: Difference) -> str:
     """For example: `replicas` changes from `1` to `0`."""
     path, action = difference.path, difference.action
     if not path:
         return "its content changes"
-    old, new = (_shown_value(resource, difference, side) for side in difference[1:3])
+    old, new = _shown_value(before, path, difference.old), _shown_value(after, path, difference.new)
     if action is Action.CHANGED and old and new and old != new:
         return f"{_field(path)} changes from `{old}` to `{new}`"
     if action in (Action.ADDED, Action.REMOVED) and (value := old or new):
@@ -50,15 +50,15 @@ def _field(path: Path) -> str:
     return f"`{format_path(end)}`" if end else "the document"
 
 
-def _shown_value(resource: Manifest, difference: Difference, value: MaybeValue) -> str:
+def _shown_value(resource: Manifest, path: Path, value: MaybeValue) -> str:
     if isinstance(value, Missing | dict | list):
         return ""
     text = key_text(value)
-    is_in_list = isinstance(difference.path[-1], int)
+    is_in_list = isinstance(path[-1], int)
     # Only its context shows that a value is secret: the flag before it, or the generator above it.
     has_context = resource.name and (is_flag(value) or not is_in_list)
-    places = secret_locations_of_kind(resource.kind)
-    is_plain = has_context and hide_secrets(value, difference.path, places) is value
+    places = secret_locations([resource.value])
+    is_plain = has_context and hide_secrets(value, path, places) is value
     if is_plain and _SHORT_VALUE.fullmatch(text):
         return text
     return text.partition("=")[0].split()[0] if is_in_list and is_flag(value) else ""

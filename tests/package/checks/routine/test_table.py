@@ -30,6 +30,11 @@ def with_metadata(text, kind="Service", version="v1"):
     return resource("web", f"  {text}\n", kind=kind, version=version)
 
 
+def values(tag):
+    body = f"spec: {{values: {{image: {{repository: shop/db, tag: {tag}}}}}}}\n"
+    return resource("db", body, kind="HelmRelease", version="helm.toolkit.fluxcd.io/v2")
+
+
 def env(*pairs):
     return pod(env=[{"name": name, "value": value} for name, value in pairs])
 
@@ -55,6 +60,8 @@ ROUTINE = {
     "a new flag with its value": (pod(args=["--a=1"]), pod(args=["--b", "2", "--a=1"])),
     "a new variable": (env(("A", "1")), env(("B", "2"), ("A", "1"))),
     "a new key in a file": (config(a_ini="[s]\na=1\n"), config(a_ini="[s]\na=1\nb=2\n")),
+    "a patch that is taken back": (pod(image="shop/web:1.0.1"), pod()),
+    "a tag in its own field": (values("15.1.0"), values("15.2.0")),
     "a new account": ("", resource("a", "", kind="ServiceAccount")),
     "a new file name": ({"a.yaml": pod()}, {"b.yaml": pod()}),
     "documentation": ({}, {"README.md": "new"}),
@@ -67,6 +74,16 @@ NOT_ROUTINE = {
     "a selector": (pod(), pod({"nodeSelector": {"a": "b"}})),
     "a limit": (pod(), pod(resources={"limits": {"memory": "16Mi"}})),
     "another image": (pod(), pod(image="other/web:1.0.0")),
+    "an earlier minor version": (pod(image="shop/web:1.1.0"), pod()),
+    "an earlier one in a variable": (env(("A", "shop/b:v1.1")), env(("A", "shop/b:v1.0"))),
+    "a major version in its own field": (values("15.1.0"), values("17.0.0")),
+    "a flag of the command": tuple(
+        pod(command=["run", "--tls=true"], args=["--a=1", *more]) for more in ([], ["--tls=false"])
+    ),
+    "a variable that may replace an imported one": tuple(
+        pod(envFrom=[{"configMapRef": {"name": "a"}}], **more)
+        for more in ({}, {"env": [{"name": "A", "value": "1"}]})
+    ),
     "a removed flag": (pod(args=["--a", "--b"]), pod(args=["--a"])),
     "a changed flag": (pod(args=["--a=1"]), pod(args=["--a=2"])),
     "a repeated flag": (pod(args=["--a=1"]), pod(args=["--a=1", "--a=2"])),
@@ -129,6 +146,10 @@ def test_a_finding_names_the_change():
     [
         lambda secret: resource("a", f"stringData: {{a: {secret}}}\n", kind="Secret"),
         lambda secret: env(("DB_PASSWORD", secret)),
+        lambda secret: env(("DB_PASSWORD", secret), ("A", "1"), ("A", "2")),
+        lambda secret: resource(
+            "a", f"objects: [{{kind: Secret, stringData: {{a: {secret}}}}}]\n", kind="Template"
+        ),
         lambda secret: pod(args=["--password", secret]),
         lambda secret: pod(args=[f"--password={secret}"]),
         lambda secret: {"kustomization.yaml": f"secretGenerator: [{{literals: [a={secret}]}}]\n"},
@@ -183,6 +204,16 @@ def in_list(schema):
             crd(in_list(fields("a", "b"))),
             crd(in_list(fields("a", "b", required=["b"]))),
             ["the field `spec.list.b` becomes required"],
+        ),
+        (
+            crd({"x-kubernetes-preserve-unknown-fields": True}),
+            crd(fields("a")),
+            ["the field `spec` no longer keeps arbitrary keys"],
+        ),
+        (
+            crd(fields("a")),
+            crd({"properties": {"a": {"type": "integer"}}}),
+            ["the field `spec.a` changes its type from string to integer"],
         ),
         (crd({}), crd({}, deprecated=True), ["`versions[name=v1].deprecated` is set to `true`"]),
     ],
