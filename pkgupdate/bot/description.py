@@ -11,6 +11,7 @@ from pkgupdate.git.commit import known_titles
 from pkgupdate.report.markdown import escape_prose, render_markdown, render_verdict
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
+from pkgupdate.util.subjects import without_prefix
 from pkgupdate.verdict.decide import UpdateVerdict, combine_verdicts
 
 BODY_LIMIT: Final = 65_536
@@ -75,7 +76,14 @@ def with_notice(text: str, notice: str) -> str:
 def is_titled_like(request: PullRequest, title: str, reports: Sequence[Report]) -> bool:
     """Return whether a title names the same update, also if the package has moved since."""
     earlier = known_titles(reports[0]) if len(reports) == 1 else ()
-    return _FOLDERS.sub("", request.title) in (_FOLDERS.sub("", t) for t in (title, *earlier))
+    own, *known = (_FOLDERS.sub("", without_prefix(t)) for t in (request.title, title, *earlier))
+    return own in known
+
+
+def without_draft_prefix(title: str) -> str:
+    """Return a title without the host's mark of a draft."""
+    mark = _DRAFT_PREFIX.match(title)
+    return title[mark.end() :] if mark else title
 
 
 def title_for(request: PullRequest, title: str) -> str:

@@ -29,6 +29,7 @@ from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.report.markdown import escape_prose
 from pkgupdate.report.report import Report, with_reason
 from pkgupdate.settings.config import load_config
+from pkgupdate.util.subjects import with_prefix
 from pkgupdate.verdict.reasons import ReasonName
 
 _WHOLE_JOB: Final = "the job"
@@ -241,7 +242,7 @@ class Job:
         branch.updated = updated
         reports = branch.reports
         if len(reports) > 1:
-            branch.title = f"Update {len(reports)} packages"
+            branch.title = with_prefix(reports[0].subject_prefix, f"Update {len(reports)} packages")
         elif reports[0].steps:
             branch.title = commit_title(reports)
         else:

@@ -17,7 +17,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from enum import Enum, auto
 from typing import Final, NamedTuple, TypeAlias
 
-from pkgupdate.bot.description import title_for, with_notice
+from pkgupdate.bot.description import title_for, with_notice, without_draft_prefix
 from pkgupdate.bot.hosts.host import LABELS, Description, PullRequest
 from pkgupdate.bot.records import (
     RETRY,
@@ -29,6 +29,7 @@ from pkgupdate.bot.records import (
     with_record,
     without_record,
 )
+from pkgupdate.util.subjects import prefix_of, with_prefix
 from pkgupdate.verdict.decide import CLEAN, REVIEW
 
 _HOLD_TEXTS: Final = {
@@ -335,7 +336,8 @@ def _during_push(request: PullRequest, wanted: Record, is_withdrawn: bool) -> De
     if is_withdrawn or wanted.status is Status.REVIEW:
         record = record._replace(status=Status.PAUSED)
     is_same_update = record.versions == wanted.versions
-    title = request.title if is_same_update else title_for(request, _NEUTRAL_TITLE)
+    neutral = with_prefix(prefix_of(without_draft_prefix(request.title)), _NEUTRAL_TITLE)
+    title = request.title if is_same_update else title_for(request, neutral)
     return Description(request.base, title, with_record(_NEUTRAL_TEXT, record))
 
 

@@ -21,6 +21,7 @@ from pkgupdate.git.commit import known_titles
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.report.report import Report, with_reason
 from pkgupdate.upstream.versions import higher_version
+from pkgupdate.util.subjects import without_prefix
 from pkgupdate.verdict.decide import CLEAN, REVIEW
 from pkgupdate.verdict.reasons import ReasonName
 
@@ -197,15 +198,14 @@ def _has_same_start(request: PullRequest, report: Report) -> bool:
     if starts := read_record(request).starts:
         return not set(starts).isdisjoint(_start_keys(report))
     beginnings = (title.rpartition(" to ")[0] for title in known_titles(report))
-    return any(
-        " from " in start and request.title.startswith(f"{start} to ") for start in beginnings
-    )
+    title = without_prefix(request.title)
+    return any(" from " in start and title.startswith(f"{start} to ") for start in beginnings)
 
 
 def _proposes(request: PullRequest, report: Report) -> bool:
     record, subpackages = read_record(request), _moved_subpackages(report)
     if not record.versions:  # someone rewrote the description
-        return _moves(report.packages[0]) and request.title in known_titles(report)
+        return _moves(report.packages[0]) and without_prefix(request.title) in known_titles(report)
     if _update_key(report, subpackages) in record.versions:
         return True
     # The keys of earlier releases leave out subpackages, but their descriptions name the commits.

@@ -35,6 +35,7 @@ from pkgupdate.secrets.printable import escape_ci_commands, printable
 from pkgupdate.settings.policy_file import policy_schema_path
 from pkgupdate.util.package_site import package_folder, package_path, site_on_disk
 from pkgupdate.util.regex import regex
+from pkgupdate.util.subjects import with_prefix
 from pkgupdate.verdict.versions import version_of
 
 if TYPE_CHECKING:
@@ -322,7 +323,9 @@ def stepwise_commit_message(report: Report, commit: Commit, ref: str) -> str:
         for name, value in trailers.items()
         if printable(value) == value and not has_skip_marker(value)  # exact, or omitted
     )
-    subject = neutralize_subject(printable(commit.subject)) or commit_title([report])
+    subject = commit_title([report])
+    if own := printable(commit.subject).strip():
+        subject = neutralize_subject(with_prefix(report.subject_prefix, own))
     return _join_message_blocks([subject, *_report_blocks([report]), lines])
 
 
@@ -390,12 +393,12 @@ def _is_described_release(package: PackagePlan | PackageRecord) -> bool:
 
 def commit_title(reports: Sequence[Report]) -> str:
     """Return a commit or pull request title, with mentions and issue numbers neutralized."""
-    return neutralize_prose(update_title(reports))
+    return neutralize_prose(with_prefix(reports[0].subject_prefix, update_title(reports)))
 
 
 def known_titles(report: Report) -> tuple[str, str]:
-    """Return the title of an update, and the one that earlier releases gave it."""
-    return commit_title([report]), neutralize_prose(title_by_name(report))
+    """Return the title of an update without a prefix, and the one that earlier releases gave it."""
+    return neutralize_prose(update_title([report])), neutralize_prose(title_by_name(report))
 
 
 def _package_section(package: PackageRecord, commits: Sequence[Commit]) -> Iterator[str]:

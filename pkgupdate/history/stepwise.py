@@ -277,6 +277,7 @@ class Walk:
             **vars(replace(record, notes=(*record.notes, *notes))),
             items=net_effect_of_steps(items),
             verdict_rules=last.verdict_rules,
+            subject_prefix=last.subject_prefix,
             next_steps=tuple(next_steps),
             dry_run=self.dry_run,
             standing="" if self.steps[-1].outcome in _STOPS else last.standing,

@@ -56,10 +56,12 @@ from pkgupdate.settings.table import BY_KEY, validate_flag
 from pkgupdate.sources.host_tokens import GITHUB_COM_TOKEN
 from pkgupdate.upstream.hosts import GITHUB
 from pkgupdate.util.package_site import package_path
+from pkgupdate.util.subjects import CONVENTIONAL_PREFIX, are_conventional, with_prefix
 
 POLICY_SETTINGS: Final = {"verdict": "strict", "minimumReleaseAge": "3d", "preferNewer": "true"}
 """`preferNewer`: a team or its Renovate often raises a sidecar's tag ahead of upstream."""
 _TOP: Final = Path()
+_RECENT_COMMITS: Final = 20
 
 
 class SetupOptions(NamedTuple):
@@ -127,13 +129,14 @@ def set_up(options: SetupOptions) -> SetupResult:
     requirement = choose_requirement(options.install_from, jobs_text)
     has_policy = read_policy_file(_TOP) is not None
     uncommitted = _uncommitted_files()
+    prefix = _subject_prefix()
     writer = _Writer(options, unfinished)
     try:
         left = _adopt_copies(options, writer, uncommitted)
         packages = tracked_packages(writer.changes)
         branch = find_default_branch(_TOP)
         jobs = plan_jobs(_TOP, host, requirement, _programs(packages), default_branch=branch)
-        texts = ({} if has_policy else _new_policy()) | jobs.texts
+        texts = ({} if has_policy else _new_policy(prefix)) | jobs.texts
         _require_committed(texts.keys() & uncommitted)
         writer.apply(_TOP, [_change_of(path, text) for path, text in texts.items()])
     except BaseException:
@@ -141,15 +144,15 @@ def set_up(options: SetupOptions) -> SetupResult:
         raise
     commit = ""
     if not options.is_dry_run:
-        commit = _commit(writer.changes, packages, list(texts)) if options.commits else ""
+        commit = _commit(writer.changes, packages, list(texts), prefix) if options.commits else ""
         unfinished.forget()
     written = [] if options.commits else sorted(_uncommitted_files() - uncommitted)
 
     options.show_task("looking for new releases")
     planned_flags = _policy_as_flags() if options.is_dry_run and not has_policy else {}
     choose_first_updates(packages, options.run, planned_flags)
-    notes = [*jobs.notes, *(_policy_notes() if has_policy else ())]
     kptfiles = {package_path(Path(package.folder), KPTFILE).as_posix() for package in packages}
+    notes = [*jobs.notes, *(_policy_notes(prefix) if has_policy else ())]
     to_commit = sorted({*left_over, *(kptfiles & uncommitted)})
     notes += (f"commit {path}, so that the jobs see it" for path in to_commit)
     if jobs.texts or jobs.printed:
@@ -221,12 +224,22 @@ def _programs(packages: Sequence[TrackedPackage]) -> list[str]:
     return [program for program in PROGRAMS if program in needed]
 
 
-def _new_policy() -> dict[str, str]:
+def _subject_prefix() -> str:
+    """Return the prefix of the settings, or else the one that recent commits suggest."""
+    prefix: str | None = load_config(_TOP)["subject_prefix"]
+    if prefix is not None:
+        return prefix
+    log = ("log", f"-{_RECENT_COMMITS}", "--no-merges", "--no-show-signature", "--format=%s")
+    return CONVENTIONAL_PREFIX if are_conventional(Git().run(*log).text.splitlines()) else ""
+
+
+def _new_policy(prefix: str) -> dict[str, str]:
     """Deployers read `pkgupdate.yaml` as a manifest, but a Kptfile decides its own name."""
     path = policy_path(_TOP) if (_TOP / KPTFILE).exists() else _TOP / UNDEPLOYED_POLICY
     # Adopting such a package may just have stored its rules there.
     start = path.read_text(encoding="utf-8") if path.exists() else NEW_POLICY
     settings = "".join(f"{key}: {value}\n" for key, value in POLICY_SETTINGS.items())
+    settings += f"subjectPrefix: '{prefix}'\n" if prefix else ""
     return {path.name: start + settings}
 
 
@@ -235,7 +248,7 @@ def _policy_as_flags() -> dict[str, object]:
     return {name: validate_flag(name, value) for name, value in names.items()}
 
 
-def _policy_notes() -> list[str]:
+def _policy_notes(prefix: str) -> list[str]:
     """The job has no settings of its own, so a policy from before it must have them."""
     config, name = load_config(_TOP, environment={}), policy_path(_TOP).name
     notes = []
@@ -246,6 +259,11 @@ def _policy_notes() -> list[str]:
     if not config["minimum_release_age"]:
         notes.append(
             f"releases are proposed at once; to wait, add `minimumReleaseAge: 3d` to {name}"
+        )
+    if prefix and config["subject_prefix"] is None:
+        notes.append(
+            f"the bot's commits get no prefix; to match yours, add `subjectPrefix: '{prefix}'` "
+            f"to {name}"
         )
     return notes
 
@@ -261,14 +279,16 @@ def _commit(
     written: Mapping[Path, Sequence[FileChange]],
     packages: Sequence[TrackedPackage],
     files: Sequence[str],
+    prefix: str,
 ) -> str:
     if not written:
         return ""
     lines = [f"Track {p.folder} from {p.followed.follows.repo}" for p in packages if p.is_new]
     lines += [f"Write {file}" for file in files]
     body = "\n".join(neutralize_prose(printable(line)) for line in lines)
+    subject = neutralize_prose(with_prefix(prefix, "Set up pkgupdate"))
     try:
-        commit = commit_updates(written, escape_ci_commands(f"Set up pkgupdate\n\n{body}\n"))
+        commit = commit_updates(written, escape_ci_commands(f"{subject}\n\n{body}\n"))
     except ApplyError as error:
         hint = (
             "the files and the index were restored; fix the cause and run setup again, "

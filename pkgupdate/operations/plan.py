@@ -26,6 +26,7 @@ from pkgupdate.planning.update import Merge, run_update
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.planning.write_file import store_schema
 from pkgupdate.report.report import PackageReport, Report, report_plan
+from pkgupdate.settings.config import load_config
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
@@ -139,12 +140,13 @@ def apply_stored_plan(
                 why=f"the plan leaves them in {', '.join(marked)}",
                 hint="omit --commit, then run: pkgupdate resolve",
             )
+    prefix = load_config(folder)["subject_prefix"] if commits else ""
     apply_changes(folder, report.changes)
     if creates_policy_file(report.changes):
         store_schema(folder)
     if not (commits and report.changes):
         return ()
-    done = replace(report, command="update", dry_run=False)
+    done = replace(report, command="update", dry_run=False, subject_prefix=prefix or "")
     message = commit_message([done], [read_changelog(report.packages, commits)])
     commit = commit_updates({folder: report.changes}, message)
     return (NamedNote(Note.COMMITTED, f"committed as {commit[:12]}"),)

@@ -79,6 +79,7 @@ class Plan:
     skipped_functions: list[str] = field(default_factory=list, kw_only=True)
     found: UpdateRecord = field(default_factory=UpdateRecord, kw_only=True)
     verdict_rules: VerdictRules = field(default_factory=VerdictRules, kw_only=True)
+    subject_prefix: str = field(default="", kw_only=True)
 
     @property
     def record(self) -> UpdateRecord:
@@ -272,6 +273,7 @@ def plan_tree(
     walk = NestedPackages(planner, strategy=settings.strategy, recurse=settings.recurse)
     walk.plan_update(request.ref or None)
     plan = Plan(Path(), walk.plans, [], planner.notes, verdict_rules=settings.verdict_rules)
+    plan.subject_prefix = settings.subject_prefix
     if settings.render:
         _run_pipelines(plan, workspace, settings.render)
     plan.changes = workspace.changes()

@@ -107,6 +107,7 @@ class PackageSettings(NamedTuple):
     replay_images: tuple[str, ...] = ()
     build: bool | None = None
     build_all: bool = False
+    subject_prefix: str = ""
 
     @property
     def prereleases(self) -> bool:
@@ -146,6 +147,7 @@ class PackageSettings(NamedTuple):
             replay_images=config["replay_images"],
             build=config["build"],
             build_all=config["build_all"],
+            subject_prefix=config["subject_prefix"] or "",
         )
 
 

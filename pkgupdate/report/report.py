@@ -123,6 +123,7 @@ class Report(UpdateRecord):
     versions: upstream's trees for the HTML format, and the local tree if it is not on disk.
     totals: replaces `items` in a report that is made only for its counts.
     stored_verdict: that of a saved plan, which was decided by the rules of its time.
+    subject_prefix: the start of its commit's subject and of its pull request's title.
     """
 
     command: str
@@ -138,6 +139,7 @@ class Report(UpdateRecord):
     totals: Counter[Kind] | None = None
     verdict_rules: VerdictRules = field(default_factory=VerdictRules)
     stored_verdict: UpdateVerdict | None = None
+    subject_prefix: str = ""
 
     @property
     def counts(self) -> Counter[Kind]:
@@ -484,6 +486,7 @@ def report_plan(
         standing=standing,
         way_on=way_on,
         verdict_rules=plan.verdict_rules,
+        subject_prefix=plan.subject_prefix,
     )
     if not items:
         report = _with_decisions(report, plan.decisions, only_counts=only_counts)

@@ -11,9 +11,12 @@ from typing import Any, Final, Literal, NamedTuple
 from pkgupdate.errors import Location, PolicyError, UpstreamError, UsageError
 from pkgupdate.util.durations import duration_seconds, release_age_seconds
 from pkgupdate.util.limits import Limits
+from pkgupdate.util.subjects import parse_prefix
 
 Where = Literal["policy", "user"]
-Kind = Literal["choice", "bool", "seconds", "path", "number", "size", "list", "range", "age"]
+Kind = Literal[
+    "choice", "bool", "seconds", "path", "number", "size", "list", "range", "age", "prefix"
+]
 
 
 class Setting(NamedTuple):
@@ -92,6 +95,7 @@ SETTINGS: Final = (
     Setting("minimum_release_age", "age", 0),
     Setting("prereleases", "bool", False),
     Setting("require_signed", "bool", False, strictest=True),
+    Setting("subject_prefix", "prefix", None, has_flag=False),
     Setting("allow_outside_links", "bool", False, where="user"),
     Setting("render", "choice", "false", ("false", "true", "best-effort"), where="user"),
     Setting("allow_exec", "bool", False, where="user"),
@@ -161,6 +165,9 @@ def parse_setting(setting: Setting, value: object) -> Any:
         return text
     if setting.kind == "path" and isinstance(value, str) and text:
         return text
+    is_prefix = setting.kind == "prefix" and isinstance(value, str)
+    if is_prefix and (prefix := parse_prefix(text)) is not None:
+        return prefix
     if setting.kind == "list" and (items := _parse_string_list(value)) is not None:
         return items
     if setting.kind == "seconds" and (seconds := _parse_seconds(text)) > 0:
@@ -220,6 +227,7 @@ def _describe_expected_type(setting: Setting) -> str:
         "range": ", ".join(_RANGES) + " or a version constraint such as ^1.2",
         "seconds": "a number of seconds, or a duration such as 2m",
         "path": "a path",
+        "prefix": "a quoted text such as 'chore: ', of at most 40 letters, digits and ()[]!:/,.-",
         "list": "a list of strings",
         "number": "a whole number",
         "size": "a number of bytes, with an optional unit: 500k, 100m, 2g",

@@ -388,3 +388,19 @@ def test_a_persons_auto_merge_ends_when_a_newer_release_is_pushed(runner, host):
     runner.publish("v1.2.0")
     runner.job()
     assert not host.requests[0].may_auto_merge
+
+
+def test_a_new_prefix_renames_the_pull_request_and_its_commit(runner, host, merging):
+    set_policy(runner, "subjectPrefix: 'chore(deps):'\n")
+    assert "1 merging" in runner.job(AUTO)
+    title = "chore(deps): update p from v1.0.0 to v1.1.0"
+    assert len(host.requests) == 1 and open_titles(host) == {"up-p": title}
+    assert git(runner.local, "show", "-s", "--format=%s", runner.pushed("up-p")) == title
+
+
+@pytest.mark.parametrize("prefix", ["", "fix: ", "[OPS-1] "])
+def test_a_closed_pull_request_declines_with_any_prefix(runner, host, merging, prefix):
+    host.change(0, state="closed", body="", title=f"{prefix}Update p from v1.0.0 to v1.1.0")
+    set_policy(runner, "subjectPrefix: 'chore(deps): '\n")
+    runner.job(AUTO)
+    assert open_titles(host) == {}

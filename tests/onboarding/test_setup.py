@@ -218,3 +218,17 @@ def test_a_first_update_that_would_fail_is_not_announced(cluster, monkeypatch):
     output = " ".join(cluster.ok(*SETUP).split())
     assert "none: v1.2.0 no longer has /p/one.yaml; v1.1.0 had it last" in output
     assert "No copy was recognized in 1 folder" in output
+
+
+@pytest.mark.parametrize(
+    ("subject", "expected"),
+    [("feat(shop): add it", "chore(deps): set up pkgupdate"), ("Note: a", "Set up pkgupdate")],
+)
+def test_the_subject_follows_the_history(cluster, subject, expected):
+    for _ in range(8):
+        git(cluster.local, "commit", "-q", "--allow-empty", "-m", subject)
+    cluster.ok(*SETUP)
+    assert git(cluster.local, "log", "-1", "--format=%s") == expected
+    cluster.ok("update", "shop@v1.1.0", "--commit")
+    update = git(cluster.local, "log", "-1", "--format=%s")
+    assert update.startswith("chore(deps): update shop" if ":" in expected else "Update shop")
