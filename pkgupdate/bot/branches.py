@@ -23,6 +23,7 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import parse_head
 from pkgupdate.util.package_site import site_of_kptfile, site_on_disk
 from pkgupdate.util.regex import regex
+from pkgupdate.util.subjects import prefix_of
 
 BRANCH_HINT: Final = (
     "--branch names a new branch for the updates, such as package-updates; "
@@ -66,7 +67,11 @@ def head_commit() -> str:
 
 def head_subject() -> str:
     """Return the subject of the commit that is checked out."""
-    return _git("log", "-1", "--format=%s")
+    return _subject("HEAD")
+
+
+def _subject(commit: str) -> str:
+    return _git("log", "-1", "--format=%s", commit, "--")
 
 
 def drop_commits_after(commit: str) -> None:
@@ -221,9 +226,15 @@ class RemoteBranch:
 
     def has_changes_of(self, commit: str) -> bool:
         """Return whether it makes the same changes as a commit, perhaps on an older base."""
-        return bool(self.commit) and seal.makes_same_changes(
-            self._commits, self.commit, commit, self._start
-        )
+        if not self.commit:
+            return False
+        is_same = seal.makes_same_changes(self._commits, self.commit, commit, self._start)
+        return is_same and self._has_prefix_of(commit)
+
+    def _has_prefix_of(self, commit: str) -> bool:
+        """A commit with an outdated `subjectPrefix` would fail the team's check of subjects."""
+        tip = seal.before_branch_updates(self._commits, self.commit, self._start)
+        return prefix_of(_subject(tip)) == prefix_of(_subject(commit))
 
     @cached_property
     def has_conflicts(self) -> bool:

@@ -395,7 +395,7 @@ def test_a_new_prefix_renames_the_pull_request_and_its_commit(runner, host, merg
     assert "1 merging" in runner.job(AUTO)
     title = "chore(deps): update p from v1.0.0 to v1.1.0"
     assert len(host.requests) == 1 and open_titles(host) == {"up-p": title}
-    assert git(runner.local, "show", "-s", "--format=%s", runner.pushed("up-p")) == title
+    assert git(runner.local, "show", "-s", "--format=%s", runner.pushed("up-p")).strip() == title
 
 
 @pytest.mark.parametrize("prefix", ["", "fix: ", "[OPS-1] "])

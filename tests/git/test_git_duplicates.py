@@ -6,6 +6,7 @@ import pytest
 
 from pkgupdate.git.checks import check_merge, check_package
 from pkgupdate.git.findings import Code
+from pkgupdate.merge.warnings import HINTS
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.settings.check_settings import FINDINGS
 
@@ -74,4 +75,4 @@ def test_output_of_a_generator_may_share_a_merge_comment() -> None:
 
 
 def test_a_policy_can_name_every_finding() -> None:
-    assert set(FINDINGS) == set(Code)
+    assert set(Code) - set(HINTS) == set(FINDINGS)

@@ -228,7 +228,7 @@ def test_the_subject_follows_the_history(cluster, subject, expected):
     for _ in range(8):
         git(cluster.local, "commit", "-q", "--allow-empty", "-m", subject)
     cluster.ok(*SETUP)
-    assert git(cluster.local, "log", "-1", "--format=%s") == expected
+    assert git(cluster.local, "log", "-1", "--format=%s").strip() == expected
     cluster.ok("update", "shop@v1.1.0", "--commit")
     update = git(cluster.local, "log", "-1", "--format=%s")
     assert update.startswith("chore(deps): update shop" if ":" in expected else "Update shop")
