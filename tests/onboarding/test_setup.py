@@ -229,6 +229,6 @@ def test_the_subject_follows_the_history(cluster, subject, expected):
         git(cluster.local, "commit", "-q", "--allow-empty", "-m", subject)
     cluster.ok(*SETUP)
     assert git(cluster.local, "log", "-1", "--format=%s").strip() == expected
-    cluster.ok("update", "shop@v1.1.0", "--commit")
+    cluster.ok("update", "shop@v1.1.0", "--commit", "--minimum-release-age", "0")
     update = git(cluster.local, "log", "-1", "--format=%s")
     assert update.startswith("chore(deps): update shop" if ":" in expected else "Update shop")
