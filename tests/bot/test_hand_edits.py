@@ -289,6 +289,18 @@ def test_a_moved_workload_is_noticed_although_other_files_stay(team):
     assert "is now at infra/ledger.yaml" in team.runner.job(*WORDS, code=1)
 
 
+def test_a_patch_that_stays_behind_does_not_hide_a_moved_workload(team):
+    team.release("v1.5.1")
+    patch = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: ledger\n"
+    proxy = (
+        "spec:\n  template:\n    spec:\n      containers:\n      - name: a\n        image: a:1\n"
+    )
+    left = {"unused.yaml": patch, "proxy.yaml": patch + proxy, "own.yaml": config_map(a=1)}
+    left["kustomization.yaml"] = "resources: [own.yaml]\npatches:\n- path: proxy.yaml\n"
+    team.runner.push({"ledger.yaml": None, "../infra/ledger.yaml": ledger("v1.5.0")} | left)
+    assert "is now at infra/ledger.yaml" in team.runner.job(*WORDS, code=1)
+
+
 @pytest.mark.parametrize(("image", "first"), [("main", "v1.6.0"), ("v1.6.0", "v1.7.0")])
 def test_a_commit_steps_from_its_image_or_else_from_the_nearest_tag(team, image, first):
     commit = team.runner.release({"ledger.yaml": ledger("v1.5.0", image="main")})

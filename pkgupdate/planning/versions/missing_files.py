@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Iterator, Mapping, Set
+from collections.abc import Iterable, Iterator, Mapping, Set
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import read_package_kptfile
@@ -38,19 +39,22 @@ def find_missing_files(base: Tree, copy: LocalCopy) -> MissingFiles | None:
     if not absent:
         return None
     from pkgupdate.adoption.features import resource_keys
-    from pkgupdate.references.image_fields import container_images
 
-    def has_image(path: str) -> bool:
-        return bool(container_images([base.read(path).decode("utf-8", "replace")]))
-
-    suspects = absent if are_all_absent else list(filter(has_image, absent))
+    workloads = _workload_files(base, absent)
+    suspects = absent if are_all_absent else workloads
     if not suspects:
         return None
     local = local_view(copy.tree, copy.kptfile, base)
     readable = [p for p, entry in local.entries.items() if entry.kind.is_file and _is_manifest(p)]
     present = resource_keys(local, readable)
+    # A patch that stays behind has the workload's kind and name, but is not the workload.
+    running = resource_keys(local, _workload_files(local, readable))
     keys = {path: resource_keys(base, [path]) for path in suspects}
-    lost = {path: own for path, own in keys.items() if own and own.isdisjoint(present)}
+    lost = {
+        path: own
+        for path, own in keys.items()
+        if own and own.isdisjoint(running if path in workloads else present)
+    }
     is_gone = are_all_absent and bool(lost) and len(lost) == sum(map(bool, keys.values()))
     places = _find_new_places(copy.root, lost) if copy.root and lost else {}
     if not (places and copy.root):
@@ -62,6 +66,21 @@ def find_missing_files(base: Tree, copy: LocalCopy) -> MissingFiles | None:
     return MissingFiles(
         moves, new_folder, tuple(os.path.relpath(package_path(root, n)) for n in own_files)
     )
+
+
+def _workload_files(tree: Tree, paths: Iterable[str]) -> list[str]:
+    """Keep the files that have an image, and that no kustomization uses as a patch."""
+    from pkgupdate.package.model.kustomization import kustomizations_in
+    from pkgupdate.package.model.manifests import split_manifests
+    from pkgupdate.references.image_fields import container_images
+    from pkgupdate.references.index import ReferenceIndex
+
+    files = {path for path, entry in tree.entries.items() if entry.kind.is_file}
+    index = ReferenceIndex(files, lambda path: decode_lenient(tree.read(path)), split_manifests)
+    with_image = [path for path in paths if container_images([index.text(path)])]
+    kustomizations = kustomizations_in(index, "patches") if with_image else ()
+    patches = {entry.path for kustomization in kustomizations for entry in kustomization.patches()}
+    return [path for path in with_image if path not in patches]
 
 
 def _is_manifest(path: str) -> bool:
