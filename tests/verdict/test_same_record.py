@@ -26,7 +26,7 @@ from tests.support.forks import POLICY, config_map
 
 PRESENTATION = {
     *("command", "next_steps", "dry_run", "changelog", "standing", "steps", "versions"),
-    "way_on",
+    *("way_on", "subject_prefix"),
     *("items", "totals"),  # compared as decisions
     *("verdict_rules", "stored_verdict"),  # compared as the verdict
 }
@@ -165,6 +165,7 @@ def test_every_way_records_the_same_facts(way, report_of, monkeypatch):
     of_update = samples_for_unset_facts(UpdateRecord, found, UpdateRecord())
     of_package = samples_for_unset_facts(PackageRecord, found.packages[0], PackageRecord(*[""] * 5))
     del of_package["directory"]
+    del of_update["shares_folder"]  # `apply` and a fleet look at the repository again
     plain_record = Plan.record.fget
 
     def record_with_samples(plan):
