@@ -29,7 +29,7 @@ def kind_of_check(planned):
     check = our_jobs(planned)["check-packages"]
     if check["stage"] == ".post":
         return "either"
-    return "request" if check["rules"] == [{"if": REQUEST}] else "branch"
+    return "request" if check["rules"][0]["if"].startswith(REQUEST) else "branch"
 
 
 SWITCH = [
@@ -49,6 +49,8 @@ SWITCH = [
         (job(only={"changes": ["a"]}), "branch"),
         ("workflow: {rules: [{if: $CI_COMMIT_BRANCH}]}\n" + job(only=["main"]), "branch"),
         (job(only=["merge_requests"]), "request"),
+        (job(only=["merge_request"]) + job("lint"), "request"),
+        ("workflow: {rules: [{when: always}]}\n" + job(**{"except": ["merge_request"]}), "branch"),
         (job(only=["main"]), "request"),
         (yaml.safe_dump({"workflow": {"rules": SWITCH[:1]}}), "request"),
         (job(rules=[{"when": "always"}]), "request"),
@@ -63,6 +65,22 @@ SWITCH = [
 )
 def test_the_check_joins_the_kind_of_pipeline_that_the_team_has(tmp_path, main, kind):
     assert kind_of_check(plan(tmp_path, main)) == kind
+
+
+@pytest.mark.parametrize(
+    ("main", "is_checked"),
+    [
+        (job(only=["main"]), False),
+        (job(only=["main"]) + job("lint", rules=[{"if": "$CI_COMMIT_REF_NAME != 'main'"}]), False),
+        (job(only=["main", "merge_requests"]), True),
+        (job(only=["tags"]), True),
+    ],
+)
+def test_a_request_from_the_default_branch_keeps_its_pipeline(tmp_path, main, is_checked):
+    (rule,) = our_jobs(plan(tmp_path, main))["check-packages"]["rules"]
+    request = events_of("main").request_from_default_branch
+    variables = {**request.variables, "CI_MERGE_REQUEST_SOURCE_BRANCH_NAME": "main"}
+    assert evaluate(rule["if"], request._replace(variables=variables)) is Answer.of(is_checked)
 
 
 @pytest.mark.parametrize("include", ["ci/a.yml", "[{local: /ci/a.yml}]", "ci/*.yml", "'**.yml'"])

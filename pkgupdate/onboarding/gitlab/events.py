@@ -52,6 +52,7 @@ class Events(NamedTuple):
     merge_request: Event
     default_branch_push: Event
     schedule: Event
+    request_from_default_branch: Event
 
 
 _OF_MERGE_REQUEST: Final = tuple(
@@ -68,6 +69,8 @@ _REF_KEYWORDS: Final = (
     *("branches", "tags", "merge_requests", "schedules", "pushes", "api", "web", "triggers"),
     *("pipelines", "chat", "external", "external_pull_requests"),
 )
+_PLURALS: Final = {"merge_request": "merge_requests", "schedule": "schedules", "push": "pushes"}
+"""GitLab also accepts a pipeline's source in the singular, which its manual does not say."""
 
 
 def events_of(default_branch: str) -> Events:
@@ -83,7 +86,7 @@ def events_of(default_branch: str) -> Events:
             "CI_EXTERNAL_PULL_REQUEST_IID": None,
             "CI_COMMIT_REF_NAME": ref,
             "CI_COMMIT_BRANCH": None if is_request else ref,
-            "CI_OPEN_MERGE_REQUESTS": _Unknown() if ref is other else None,
+            "CI_OPEN_MERGE_REQUESTS": _Unknown() if is_request or ref is other else None,
             **dict.fromkeys(_OF_MERGE_REQUEST, _Unknown() if is_request else None),
         }
         return Event(keywords, variables)
@@ -93,6 +96,7 @@ def events_of(default_branch: str) -> Events:
         event("merge_request_event", ("merge_requests",), other),
         event("push", ("branches", "pushes"), default_branch),
         event("schedule", ("branches", "schedules"), default_branch),
+        event("merge_request_event", ("merge_requests",), default_branch),
     )
 
 
@@ -151,8 +155,9 @@ def _by_policy(pipeline: Pipeline, policy: Mapping[str, Any], event: Event) -> l
 def _matches_ref(pattern: Any, event: Event) -> Answer:
     name, _, project = str(pattern).partition("@")
     branch = event.variables["CI_COMMIT_BRANCH"]
-    if name in _REF_KEYWORDS:
-        matches = Answer.of(name in event.keywords)
+    keyword = _PLURALS.get(name, name)
+    if keyword in _REF_KEYWORDS:
+        matches = Answer.of(keyword in event.keywords)
     elif "$" in name.rstrip("$/") and not name.startswith("/"):
         matches = Answer.MAYBE
     elif branch is None:

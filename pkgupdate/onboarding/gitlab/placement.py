@@ -18,6 +18,9 @@ from pkgupdate.onboarding.gitlab.events import (
 from pkgupdate.onboarding.gitlab.pipeline import EDGE_STAGES, Pipeline, UnclearPipeline
 
 _FOR_MERGE_REQUESTS: Final = '$CI_PIPELINE_SOURCE == "merge_request_event"'
+_FOR_REQUESTS_FROM_OTHER_BRANCHES: Final = (
+    f"{_FOR_MERGE_REQUESTS} && $CI_MERGE_REQUEST_SOURCE_BRANCH_NAME != $CI_DEFAULT_BRANCH"
+)
 _FOR_BRANCHES: Final = (
     '$CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH'
 )
@@ -70,7 +73,11 @@ def place_jobs(pipeline: Pipeline, default_branch: str) -> Placement:
         uses_requests = has_regular_job(events.merge_request) is Answer.YES or not for_branches
     started = [events.default_branch_push, events.schedule]
     if uses_requests:
-        check_stage, conditions = stage, (_FOR_MERGE_REQUESTS,)
+        # A request from main to production may be judged by the pipeline of main.
+        has_own_pipeline = has_regular_job(events.request_from_default_branch) is Answer.YES
+        would_displace = not has_own_pipeline and has_pipeline(events.default_branch_push)
+        condition = _FOR_REQUESTS_FROM_OTHER_BRANCHES if would_displace else _FOR_MERGE_REQUESTS
+        check_stage, conditions = stage, (condition,)
         started.append(events.merge_request)
     elif for_requests is Answer.NO:
         check_stage, conditions = stage, (_FOR_BRANCHES,)
