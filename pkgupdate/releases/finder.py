@@ -40,12 +40,14 @@ class _File(NamedTuple):
     """A file with its blobs. old: empty if it is new, or is about the step as a whole.
 
     previous_path: if there is a file for each version, that of the old version.
+    moved_from: where `old` was, if that is not `path`.
     """
 
     path: str
     old: str
     new: str
     previous_path: str = ""
+    moved_from: str = ""
 
 
 def find_excerpts(documents: Sequence[NotesDocument], step: NotesStep) -> list[Excerpt]:
@@ -71,7 +73,7 @@ class NotesFinder:
         files = self._changed_files(upstream)
         places = [(self._new, file.path) for file in files]
         places += [(self._new, file.previous_path) for file in files if file.previous_path]
-        return places + [(self._old, file.path) for file in files if file.old]
+        return places + [(self._old, file.moved_from or file.path) for file in files if file.old]
 
     def read(self, upstream: Upstream) -> list[NotesDocument]:
         """Return the files. Raises PkgUpdateError, which must not stop an update."""
@@ -79,14 +81,15 @@ class NotesFinder:
         def text_of(blob: str) -> str:
             return decode_lenient(upstream.read_one(blob)) if blob else ""
 
-        def read_file(path: str, old: str, new: str, previous_path: str) -> NotesDocument:
+        def read_file(file: _File) -> NotesDocument:
+            path, old, new, previous_path, _ = file
             previous = text_of(previous_path and upstream.content_id(self._new, previous_path))
             url = file_url(upstream.repo, self._new, path)
             return NotesDocument(path, text_of(old), text_of(new), url, previous=previous)
 
         if self._documents is None:
             upstream.ensure_all(self.places(upstream))
-            self._documents = [read_file(*file) for file in self._changed_files(upstream)]
+            self._documents = [read_file(file) for file in self._changed_files(upstream)]
         return self._documents
 
     def excerpts(
@@ -112,8 +115,20 @@ class NotesFinder:
                 name = basename(file.path)
                 distinct.setdefault(name if NUMBERS.search(name) else file.path, file)
             kept = list(distinct.values())[:_MAX_FETCHED]
+            kept = [self._with_old_place(file, upstream) for file in kept]
             self._files = [self._with_previous_path(file, upstream) for file in kept]
         return self._files
+
+    def _with_old_place(self, file: _File, upstream: Upstream) -> _File:
+        """A file that only moved to another folder says nothing new."""
+        if file.old or file_relation(file.path, self._step) is Relation.IN_STEP:
+            return file
+        for path, remaining, old in upstream.changed_files(
+            self._new, self._old, self._scope.may_enter
+        ):
+            if not remaining and basename(path) == basename(file.path):
+                return file._replace(old=old, moved_from=path)
+        return file
 
     def _with_previous_path(self, file: _File, upstream: Upstream) -> _File:
         old = ".".join(map(str, self._step.old))

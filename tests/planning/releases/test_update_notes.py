@@ -95,3 +95,13 @@ def test_notes_cost_no_fetch_after_a_get_and_outdated_needs_one(fork, tmp_path, 
     monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "empty"))
     assert "v2.4.0" in fork.ok("outdated", "q")
     assert fetches[1:] == [2, 1]
+
+
+def test_a_guide_that_moves_to_another_folder_says_only_what_is_new(fork):
+    old = "## Breaking changes\n\n* Empty every kettle.\n"
+    fork.release({"a.yaml": config_map(a=2), GUIDE: old}, "v2.3.1")
+    fork.ok("update", "p@v2.3.1", "--commit")
+    moved = {GUIDE: None, "../docs/how-to/upgrade.md": old + "* Descale the urn.\n"}
+    fork.release({"a.yaml": config_map(a=3), **moved}, "v2.4.0")
+    first_screen = preview(fork, "--format=markdown").partition("<details")[0]
+    assert "Descale the urn" in first_screen and "kettle" not in first_screen
