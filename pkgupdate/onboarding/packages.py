@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.inspect.status import require_path_or_successor
@@ -16,7 +16,7 @@ from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, Tree
-from pkgupdate.planning.repositories import Repositories, for_each_upstream
+from pkgupdate.planning.repositories import Repositories, for_each_upstream, public_repo
 from pkgupdate.planning.tracking.selected_files import files_for_next_version, selected_files
 from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.planning.trees import changed_tree
@@ -27,11 +27,19 @@ from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import package_roots
+from pkgupdate.sources.addresses import release_repository
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef, package_versions
 from pkgupdate.upstream.repository import Upstream
-from pkgupdate.upstream.versions import LATEST
+from pkgupdate.upstream.versions import LATEST, parse_version
 from pkgupdate.util.package_site import package_path
+
+
+class ArchivedUpstream(NamedTuple):
+    """A repository that gets no more releases. last_release: empty if it is unknown."""
+
+    repo: str
+    last_release: str
 
 
 @dataclass
@@ -49,6 +57,7 @@ class TrackedPackage:
     choice: VersionChoice | None = None
     error: PkgUpdateError | None = None
     obstacle: str = ""
+    archived: ArchivedUpstream | None = None
 
     @property
     def files(self) -> list[str]:
@@ -100,6 +109,9 @@ def choose_first_updates(
             except PkgUpdateError as error:
                 package.error = error
         for_each_upstream(groups, partial(_choose, repositories))
+        # This comes last, since the choices need what is left of the host's rate limit.
+        if repositories.lookup.is_allowed:
+            for_each_upstream(groups, partial(_note_archived, repositories))
 
 
 def _choose(
@@ -117,6 +129,35 @@ def _choose(
             package.obstacle = _obstacle(upstream, package.kptfile, package.choice.target)
         except PkgUpdateError as error:
             package.error = error
+
+
+def _note_archived(
+    repositories: Repositories,
+    upstream: Upstream,
+    group: Iterable[tuple[TrackedPackage, VersionSettings]],
+) -> None:
+    for package, _ in group:
+        repo = _git_repository(package)
+        if repo and repositories.lookup.pages.is_archived(repo):
+            package.archived = ArchivedUpstream(repo, _last_release(upstream, package.followed))
+
+
+def _git_repository(package: TrackedPackage) -> str:
+    """Return the repository of a package's files or release asset; empty for other sources."""
+    if package.kptfile.stores_base:
+        return release_repository(package.kptfile.tracking.get("source", ""))
+    return public_repo(package.followed.follows.repo)
+
+
+def _last_release(upstream: Upstream, followed: Followed) -> str:
+    try:
+        refs = upstream.refs()
+        locked = followed.lock.ref if followed.lock else ""
+        family_tag = locked if parse_version(locked) else ""
+        versions = package_versions(refs, followed.directory, family_tag)
+    except PkgUpdateError:
+        return ""
+    return next((version.tag for version in reversed(versions) if not version.is_prerelease), "")
 
 
 def _obstacle(upstream: Upstream, kptfile: Kptfile, target: ResolvedRef) -> str:

@@ -100,6 +100,18 @@ class ReleasePages:
         text = text if isinstance(text, str) else ""
         return ReleasePage(text, published, hosted.release_url(tag), data.get("prerelease") is True)
 
+    def is_archived(self, repo: str) -> bool:
+        """Return whether a host that its name identifies says so. A failure counts as no."""
+        site = _site_of(repo)
+        if not (site and site.kind):
+            return False
+        host = HOSTS[site.kind]
+        try:
+            data = self._get(site, _api_url(site, host, host.api.repository))
+        except PagesUnavailable:
+            return False
+        return isinstance(data, dict) and data.get("archived") is True
+
     def _host_of(self, site: _Site) -> HostKind | None:
         """Return None for a plain Git server. Raises PagesUnavailable if that stays unknown."""
         if site.kind:
@@ -178,7 +190,11 @@ def _site_of(repo: str) -> _Site | None:
 
 
 def _releases_url(site: _Site, host: HostKind) -> str:
-    below = host.api.releases.format(path=quote(site.path), id=quote(site.path, safe=""))
+    return _api_url(site, host, host.api.releases)
+
+
+def _api_url(site: _Site, host: HostKind, pattern: str) -> str:
+    below = pattern.format(path=quote(site.path), id=quote(site.path, safe=""))
     return f"{host.api_url(site.server)}/{below}"
 
 

@@ -48,6 +48,7 @@ class Api(NamedTuple):
     releases, by_tag: where a release is. text, dates: its fields; the latest date counts.
     subdomain: on the vendor's own servers, the API is at this subdomain and not at `path`.
     interval: the default for the seconds between a fleet's commands.
+    repository: where a repository is described.
     """
 
     path: str
@@ -58,6 +59,7 @@ class Api(NamedTuple):
     dates: tuple[str, ...] = ("published_at",)
     subdomain: str = ""
     interval: int = 0
+    repository: str = "repos/{path}"
 
 
 class Ci(NamedTuple):
@@ -154,6 +156,7 @@ GITLAB: Final = HostKind(
     api=Api(
         "/api/v4",
         ("GITLAB_TOKEN",),
+        repository="projects/{id}",
         releases="projects/{id}/releases",
         by_tag="{tag}",
         text="description",
