@@ -25,6 +25,8 @@ _MAX_COMPARISONS: Final = 200_000
 _REWORDED: Final = 0.7
 """The share of common words from which an entry is an edit of an old one, and so no news."""
 _POSSIBLE_HEADING: Final = regex(r"(?m)^(?:#+ .*|.*(?=\n(?:===|---)))")
+_KUBERNETES_RANGE: Final = regex(r"(?i)(supports kubernetes v?1\.\d+ ?(?:to|-) ?)v?1\.\d+")
+"""A range whose lower end stays drops no cluster that is in use."""
 
 
 def without_other_releases(old: str, new: str, step: NotesStep) -> tuple[str, str]:
@@ -62,7 +64,8 @@ def repeated_entries(
         return "" if is_own and len(version) > 2 else number[0]
 
     def words(entry: Entry) -> str:
-        return NUMBERS.sub(blank, without_links(" ".join(entry.paragraphs) or entry.markdown))
+        text = without_links(" ".join(entry.paragraphs) or entry.markdown)
+        return NUMBERS.sub(blank, _KUBERNETES_RANGE.sub(r"\1", text))
 
     known = {words(entry) for section in earlier for entry in section.entries}
     entries = (entry for section in sections for entry in section.entries)

@@ -83,7 +83,8 @@ def split_sections(
         elif is_bare and _ends(heading, block, step) and _is_own_entry(heading):
             entry = Entry(f"- {heading.text}", (heading.text,), True)
             yield Section(parents[-1] if parents else whole, (entry,), tuple(parents[:-1]))
-        is_subtitle = is_bare and heading.is_announcing and says("subtitle", block.text)
+        is_directly_below = is_bare and not entries and heading.is_announcing
+        is_subtitle = is_directly_below and says("subtitle", block.text)
         while path and not is_subtitle and _ends(path[-1], block, step):
             path.pop()
         if block.text:

@@ -193,6 +193,19 @@ def test_a_subtitle_continues_its_release():
         assert items(NotesDocument("CHANGELOG.md", old, new)) == ITEMS[:1]
 
 
+def test_a_subtitle_after_urgent_notes_ends_them():
+    urgent = f"## Release notes for 1.3.1\n## Urgent Upgrade Notes\n- {ITEMS[0]}\n"
+    rest = "# Changelog since 1.3.0\n## Feature\n- A new page.\n"
+    assert items(NotesDocument("CHANGELOG.md", "", urgent + rest)) == ITEMS[:1]
+
+
+@pytest.mark.parametrize(("lowest", "count"), [("1.25", 0), ("1.26", 1)])
+def test_a_range_of_kubernetes_versions_is_news_if_its_lower_end_moves(lowest, count):
+    old = "## 1.3.0\n\nThis release supports Kubernetes 1.25 to 1.32.\n"
+    new = f"## 1.3.1\n\nThis release supports Kubernetes {lowest} to 1.34.\n\n{old}"
+    assert len(items(NotesDocument("CHANGELOG.md", old, new))) == count
+
+
 def test_the_label_of_ordinary_changes_ends_a_bold_warning():
     body = f"**Important**\n\n- {ITEMS[0]}\n\nFeatures:\n- A new page.\n"
     assert items(changelog(body)) == ITEMS[:1]
