@@ -41,14 +41,14 @@ def check_builds_at_commit(
     paths = [path for path in entries if is_kustomization(path) or path in links]
     outside = [p for p in entries if p.endswith(YAML_SUFFIXES) and not is_below(p, package)]
     needed = [path for path in (*paths, *outside) if not is_below(path, package)]
-    repository.ensure_all((tip, f"/{path}") for path in needed)
+    repository.ensure_all((tip, _place_to_fetch(path)) for path in needed)
 
     @cache
     def read_from_commit(path: str) -> RepositoryFile | None:
         entry = entries.get(path)
         if entry is None or entry.kind == FileKind.SUBMODULE.value:
             return None
-        repository.cache_commits([tip], path)
+        repository.cache_commits([tip], _place_to_fetch(path))
         return RepositoryFile(repository.read_one(entry.oid), path in links)
 
     def add_gitops_users(users: Users, in_package: list[str]) -> Users:
@@ -62,3 +62,8 @@ def check_builds_at_commit(
 
     files = RepositoryFiles(read_from_commit, paths, add_gitops_users)
     return check_in_repository(site, files, planned, settings)
+
+
+def _place_to_fetch(path: str) -> str:
+    """A name with a control character is no address, and must not stop the other packages."""
+    return f"/{path}" if path.isprintable() else "/"

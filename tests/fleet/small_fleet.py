@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import posixpath
 import subprocess
 from importlib.resources import files
 from pathlib import Path
@@ -47,6 +48,14 @@ class Fleet:
         )
         words = ("fast-import", "--quiet", "--date-format=now")
         self.git(repository, *words, stdin=stream.encode())
+
+    def add_package(self, repository: str, folder: str, kptfile: str) -> None:
+        """Commit another copy of `apps/shop`. A Kptfile without manifests would be held back."""
+        names = self.git(repository, "ls-tree", "--name-only", "main:apps/shop").split()
+        for name in (name for name in names if name.endswith(".yaml")):
+            content = self.git(repository, "show", f"main:apps/shop/{name}")
+            self.commit(repository, "main", posixpath.join(folder, name), content)
+        self.commit(repository, "main", posixpath.join(folder, "Kptfile"), kptfile)
 
     def add_to_inventory(self, text: str) -> None:
         self.file.write_text(self.file.read_text() + text)

@@ -51,9 +51,9 @@ def test_nested_forks_are_counted_and_updated_with_the_parent_or_separately(
 ) -> None:
     for inner, source in (("own", "shop-1"), ("alike", "shop")):
         kptfile = fleet.git("team-0", "show", f"main:apps/{source}/Kptfile")
-        fleet.commit("team-0", "main", f"apps/shop/{inner}/Kptfile", kptfile)
+        fleet.add_package("team-0", f"apps/shop/{inner}", kptfile)
     following = kptfile.replace("ref: shop/v1.0.0", "ref: main")
-    fleet.commit("team-0", "main", "apps/shop/moving/Kptfile", following)
+    fleet.add_package("team-0", "apps/shop/moving", following)
     fleet.file.unlink()
     assert run("discover", f"{BASE}/team-0.git").out.startswith("5 packages")
     assert "\n5 forks, 5 behind.\n" in run("status").out

@@ -307,13 +307,13 @@ def test_no_two_updates_of_a_repository_share_a_branch(fleet: Fleet, run: Run) -
     fleet.git("team-0", "branch", "release-1", "main")
     fleet.commit("team-0", "release-1", "apps/shop/README.md", "another one")
     for place in ("apps/my shop", "apps/my-shop", "apps/my\x1bshop"):
-        fleet.commit("team-0", "main", f"{place}/Kptfile", kptfile)
+        fleet.add_package("team-0", place, kptfile)
     address = f"{BASE}/team-0.git"
     other = f"- url: {address}\n  branch: release-1\n  packages: [apps/shop]\n"
     fleet.file.write_text(inventory([address]) + other)
     outcome = run("update", "--log", "log.jsonl")
     assert "6 packages: 1 failed, 5 handed in.\n" in outcome.out
-    assert "team-0:apps/shop, " in outcome.out and "team-0@release-1:apps/shop" in outcome.out
+    assert "team-0:apps/shop-1" in outcome.out and "team-0@release-1:apps/shop" in outcome.out
     lines = [json.loads(line) for line in Path("log.jsonl").read_text().splitlines()]
     assert sorted(line["base"] for line in lines) == ["main"] * 5 + ["release-1"]
     assert "error[unsafe-path]: the folder 'apps/my\\x1bshop' cannot" in outcome.err
@@ -329,11 +329,11 @@ def test_two_packages_may_share_a_name(fleet: Fleet, run: Run) -> None:
     """At the top of a repository and in a folder; and where name and version meet elsewhere."""
     kptfile = fleet.git("team-1", "show", "main:apps/shop/Kptfile")
     other = fleet.git("team-1", "show", "main:apps/shop-1/Kptfile")
-    fleet.commit("team-1", "main", "Kptfile", kptfile.replace("name: shop\n", "name: eu\n", 1))
-    fleet.commit("team-1", "main", "eu/Kptfile", other)
+    fleet.add_package("team-1", "", kptfile.replace("name: shop\n", "name: eu\n", 1))
+    fleet.add_package("team-1", "eu", other)
     for place, ref in {"eu": "eu-main", "eu-eu": "main"}.items():
         following = kptfile.replace("ref: shop/v1.0.0", f"ref: {ref}")
-        fleet.commit("team-2", "main", f"{place}/Kptfile", following)
+        fleet.add_package("team-2", place, following)
     fleet.git("catalog", "branch", "eu-main", "main")
     listed = inventory([f"{BASE}/team-{n}.git" for n in (1, 2)])
     fleet.file.write_text(listed.replace(".git\n", ".git\n  packages: [., eu*]\n"))
@@ -350,7 +350,7 @@ def test_two_packages_may_share_a_name(fleet: Fleet, run: Run) -> None:
 def test_branch_name_conflict_does_not_block_other_packages(fleet: Fleet, run: Run) -> None:
     """Git has no branch beside a folder of that name."""
     kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
-    fleet.commit("team-0", "main", f"apps/{SHOP[5:]}/eu/Kptfile", kptfile)
+    fleet.add_package("team-0", f"apps/{SHOP[5:]}/eu", kptfile)
     fleet.git("team-1", "branch", "pkgupdate", "main")
     fleet.git("team-2", "branch", f"pkgupdate/{OTHER}/mine", "main")
     outcome = run("update")
@@ -359,7 +359,7 @@ def test_branch_name_conflict_does_not_block_other_packages(fleet: Fleet, run: R
     assert set(fleet.branches("team-0")) == {f"{SHOP}-2", f"{SHOP}/eu-v1.1.0", OTHER}
     assert set(fleet.branches("team-2")) == {SHOP, f"{OTHER}/mine", f"{OTHER}-2"}
     fleet.git("team-2", "update-ref", "-d", f"refs/heads/pkgupdate/{OTHER}/mine")
-    fleet.commit("team-2", "main", f"apps/{SHOP[5:]}/eu/Kptfile", kptfile)
+    fleet.add_package("team-2", f"apps/{SHOP[5:]}/eu", kptfile)
     outcome = run("update")
     assert "8 packages: 3 failed, 5 in review.\n" in outcome.out
     assert f"why: refs/heads/pkgupdate/{SHOP} is in the way" in outcome.err

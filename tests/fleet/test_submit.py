@@ -219,7 +219,7 @@ END
 """)
     kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
     for number in range(10):
-        fleet.commit("team-0", "main", f"apps/more-{number}/Kptfile", kptfile)
+        fleet.add_package("team-0", f"apps/more-{number}", kptfile)
     fleet.file.write_text(inventory([f"{BASE}/team-0.git"]))
     fleet.add_to_inventory(
         "groups:\n- handIn:\n    pushOptions:\n"
