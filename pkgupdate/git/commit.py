@@ -323,9 +323,10 @@ def stepwise_commit_message(report: Report, commit: Commit, ref: str) -> str:
         for name, value in trailers.items()
         if printable(value) == value and not has_skip_marker(value)  # exact, or omitted
     )
-    subject = commit_title([report])
     if own := printable(commit.subject).strip():
         subject = neutralize_subject(with_prefix(report.subject_prefix, own))
+    else:
+        subject = commit_title([report])
     return _join_message_blocks([subject, *_report_blocks([report]), lines])
 
 

@@ -55,6 +55,7 @@ from pkgupdate.settings.policy_file import (
 from pkgupdate.settings.table import BY_KEY, validate_flag
 from pkgupdate.sources.host_tokens import GITHUB_COM_TOKEN
 from pkgupdate.upstream.hosts import GITHUB
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import package_path
 from pkgupdate.util.subjects import CONVENTIONAL_PREFIX, are_conventional, with_prefix
 
@@ -230,7 +231,7 @@ def _subject_prefix() -> str:
     if prefix is not None:
         return prefix
     log = ("log", f"-{_RECENT_COMMITS}", "--no-merges", "--no-show-signature", "--format=%s")
-    return CONVENTIONAL_PREFIX if are_conventional(Git().run(*log).text.splitlines()) else ""
+    return CONVENTIONAL_PREFIX if are_conventional(plain_lines(Git().run(*log).text)) else ""
 
 
 def _new_policy(prefix: str) -> dict[str, str]:

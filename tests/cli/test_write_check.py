@@ -219,6 +219,7 @@ WRITERS = {
     "provenance/history_cache.py": "the cache",
     "bot/hosts/rate_limit.py": "when a host may next be called",
     "bot/runner.py": "the summary and the outputs of a CI job",
+    "onboarding/unfinished.py": "a list of what `setup` has not committed yet",
     "cli/commands/fleet.py": "a log",
     "cli/ask.py": "a value for the person's editor",
     "cli/crashlog.py": "the log of a crash",

@@ -43,8 +43,6 @@ def expected_version(kind, versions, prereleases, age):
         return "1.1.0"
     if kind == "branch":
         return "2.1.0-rc.1" if age == "0" else STAYS
-    if kind == "commit" and (versions != "latest" or (prereleases and age != "0")):
-        return STAYS
     return IN_RANGE[versions][2 if age != "0" else int(prereleases)]
 
 
