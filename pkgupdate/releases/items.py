@@ -80,12 +80,24 @@ def _topic_item(topic: Heading, sections: Sequence[Section]) -> Iterator[Item]:
     entries = [entry for section in sections for entry in _with_content(section)]
     if not entries:
         return
+    if _is_component(topic, entries):
+        for entry in entries:
+            summary = f"{topic.text.rstrip('.:')}: {_prose(entry)}"
+            yield Item(
+                Cause(topic.urgency), summary, entry.markdown, topic.version, sections[0].titles
+            )
+        return
     start = _prose(entries[0])
     listed = takewhile(lambda entry: entry.is_list_item, entries[1:]) if start[-1:] == ":" else ()
     opening = " ".join([start, *map(_prose, listed)])
     summary = f"{topic.text.rstrip('.:')}: {opening}" if opening else topic.text
     details = "\n".join([topic.text, *(entry.markdown for entry in entries)])
     yield Item(Cause(topic.urgency), summary, details, topic.version, sections[0].titles)
+
+
+def _is_component(topic: Heading, entries: Sequence[Entry]) -> bool:
+    """Rook lists five unrelated changes below "Ceph". A single word does not describe a change."""
+    return len(topic.text.split()) == 1 and all(entry.is_list_item for entry in entries)
 
 
 def _entry_items(section: Section) -> Iterator[Item]:

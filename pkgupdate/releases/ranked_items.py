@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from functools import cache
 from itertools import tee
 from typing import Final, NamedTuple
 
 from pkgupdate.releases.documents import FoundNotes
 from pkgupdate.releases.items import Cause, Item
+from pkgupdate.releases.notes_step import without_links
 from pkgupdate.releases.project import BreakingItem, LocalFiles
 from pkgupdate.releases.used_names import concerned_use, find_uses, names_in
 from pkgupdate.releases.vocabulary import says
@@ -64,8 +65,11 @@ def _is_about_other_part(item: Item, files: Callable[[], list[bytes]], *, is_cha
     return False
 
 
-def _used_first(items: Iterable[BreakingItem]) -> Items:
-    return tuple(sorted(items, key=lambda item: not item.used_name)[:_MAX_ITEMS])
+def _used_first(items: Sequence[BreakingItem]) -> Items:
+    """After what the copy uses comes the required Kubernetes version, which concerns everyone."""
+    required = next((item for item in items if says("kubernetes_version", item.text)), None)
+    ranked = sorted(items, key=lambda item: (not item.used_name, item is not required))
+    return tuple(ranked[:_MAX_ITEMS])
 
 
 def _distinct_candidates(found: Sequence[FoundNotes]) -> list[_Candidate]:
@@ -86,7 +90,8 @@ def _distinct_candidates(found: Sequence[FoundNotes]) -> list[_Candidate]:
         cause, summary = candidate.item.cause, candidate.item.summary
         is_outdated = cause is Cause.KUBERNETES_VERSION and candidate is not latest
         if not is_outdated and (cause <= Cause.MARK or summary not in quoted):
-            by_summary.setdefault(summary, candidate)
+            # A guide repeats the notes, with other relative links.
+            by_summary.setdefault(without_links(summary), candidate)
     return list(by_summary.values())[:_MAX_RANKED]
 
 

@@ -97,3 +97,25 @@ def test_a_disclaimer_is_no_breaking_item():
         "This release candidate may still get breaking changes.\n"
     )
     assert ranked(text) == ((), ())
+
+
+def breaking(text):
+    return [item.text for item in ranked(f"## v1.1.0\n\n### Breaking changes\n\n{text}")[0]]
+
+
+def test_each_change_of_a_component_is_an_item():
+    changes = "- Monitors must be odd in number.\n- The CRDs have their own file.\n"
+    assert breaking(f"#### Ceph\n\n{changes}") == [
+        "Ceph: Monitors must be odd in number.",
+        "Ceph: The CRDs have their own file.",
+    ]
+    assert len(breaking(f"#### A new layout of files\n\n{changes}")) == 1
+
+
+def test_the_required_kubernetes_version_comes_before_other_breaking_items():
+    required = "The minimum supported version of Kubernetes is v1.26."
+    assert breaking(f"- Pools are validated.\n- {required}\n") == [required, "Pools are validated."]
+
+
+def test_items_that_differ_only_in_a_link_count_once():
+    assert len(breaking("- Follow [the guide](a.md).\n- Follow [the guide](../a.md).\n")) == 1
