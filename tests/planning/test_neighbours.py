@@ -52,3 +52,8 @@ def test_a_folder_that_is_deployed_with_the_package_counts_unless_it_is_another_
         "staging/Kptfile": "",
     }
     assert [note.split()[0] for note in notes(files, ["prod"])] == ["crds/kustomization.yaml:1"]
+
+
+def test_an_address_at_a_later_version_is_not_lowered():
+    (note,) = notes({"gate/kustomization.yaml": f"resources: ['{RAW.replace('1.4', '1.10')}']\n"})
+    assert note.endswith("that is later than v1.5.0, so update the package to v1.10.0 instead")

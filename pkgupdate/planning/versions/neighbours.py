@@ -50,9 +50,10 @@ def neighbour_notes(
             if version.family == new.family and version.text != new.text:
                 name = posixpath.basename(reference.name.partition("?")[0].rstrip("/"))
                 place = f"{kustomization.path}:{_line_of(reference.name, text)}"
-                message = (
-                    f"{place} takes {name} from the same upstream at {ref}; change it to {new.tag}"
-                )
+                remedy = f"change it to {new.tag}"
+                if version.numbers > new.numbers:  # that advice would downgrade the cluster
+                    remedy = f"that is later than {new.tag}, so update the package to {ref} instead"
+                message = f"{place} takes {name} from the same upstream at {ref}; {remedy}"
                 yield NamedNote(Note.NEIGHBOUR_STAYS_BEHIND, printable(message))
 
 
