@@ -30,6 +30,7 @@ from pkgupdate.builds.review_reasons import (
     undeployed_resources,
 )
 from pkgupdate.builds.targets import RepositoryUpdate, Target, Targets
+from pkgupdate.builds.undeployed_images import undeployed_images
 from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.merge.policy import Policy
@@ -78,7 +79,10 @@ def check_builds(
     builds = check.build_and_compare(affected)
     if is_enabled:
         findings.note_unused(list(filter(check.is_affected, unused)))
-    return findings.report(builds)
+    report = findings.report(builds)
+    if (built := check.complete_output(affected)) is not None:
+        report.undeployed_images = undeployed_images(update, built)
+    return report
 
 
 class _Jobs(NamedTuple):
@@ -133,6 +137,21 @@ class _BuildCheck:
             # Each build is a job of its own, so that after Ctrl-C no further one starts.
             self._pool.shutdown(cancel_futures=True)
         return list(builds.values())
+
+    def complete_output(self, deployed: Sequence[Target]) -> list[Manifest] | None:
+        """Return what these builds deploy after the update; None if a part of that is unknown."""
+        built: list[Manifest] = []
+        for target in deployed:
+            before, after = target.before.files, target.after.files
+            overrides = target.after.non_resource_files
+            # A changed `newTag` or patch may apply to the remote parts, which were not built.
+            may_change_remote = any(before.get(path) != after[path] for path in overrides)
+            if target not in self._jobs or (target.after.stand_ins and may_change_remote):
+                return None
+            if not (resources := self._output_after(target)):
+                return None
+            built += resources
+        return built or None
 
     def _with_customized_bases(self, deployed: Sequence[Target]) -> list[Target]:
         """Put each build after its customized bases, whose overrides only their own build shows.

@@ -41,6 +41,7 @@ class BuildReport:
     notes: list[NamedNote] = field(default_factory=list)
     review_reasons: list[MergeWarning] = field(default_factory=list)
     inputs: set[str] = field(default_factory=set)
+    undeployed_images: tuple[str, ...] = ()
 
 
 class _Subject(NamedTuple):

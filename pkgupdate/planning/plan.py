@@ -446,6 +446,7 @@ def plan_and_build(
             of_builds = [reason for reason in of_builds if reason.check != ReasonName.NOT_ROUTINE]
         _set_reasons(plan, with_findings_of_builds(plan.review_reasons, of_builds, report.inputs))
         plan.found = replace(plan.found, builds=tuple(report.builds))
+        plan.found = replace(plan.found, undeployed_images=report.undeployed_images)
         plan.found = replace(plan.found, objects=as_kustomized(plan.found.objects))
     return plan
 

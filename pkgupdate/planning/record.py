@@ -265,6 +265,7 @@ class UpdateRecord:
     objects: see `deletions`. The added ones only serve to combine the steps of a walk.
     policy_file: that of the root package before the update, where waivers belong.
     effect: an `Effect`. It is only examined if the number of a version may need a review.
+    undeployed_images: the new images of the files that are in no build, as `name:tag`.
     """
 
     directory: Annotated[str, Fact(first, is_stored=False)] = ""
@@ -279,6 +280,7 @@ class UpdateRecord:
     policy_file: Annotated[PolicyLocation, Fact(first)] = _NO_POLICY
     effect: Annotated[str, Fact(_total_effect)] = Effect.OTHER.value
     shares_folder: Annotated[bool, Fact(first, is_stored=False)] = False
+    undeployed_images: Annotated[tuple[str, ...], Fact(union)] = ()
 
     @property
     def site(self) -> PackageSite:

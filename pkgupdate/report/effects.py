@@ -95,7 +95,22 @@ def classify_changes(report: Report) -> list[Entry]:
             entries.append(Entry(_crd_topic(summary), name, summarize_crd(summary), decision))
         else:
             entries.append(_make_entry(item, names))
-    return entries
+    return [_as_routine_if_empty(entry, report) for entry in entries]
+
+
+def _as_routine_if_empty(entry: Entry, report: Report) -> Entry:
+    """A `---` with at most comments below it is a document too, but deploys nothing."""
+    if entry.change.what != DOCUMENT:
+        return entry
+    from pkgupdate.document.encoding import decode_lenient
+    from pkgupdate.package.model.manifests import split_manifests
+
+    path = entry.decision.file
+    versions = [file for c in report.changes if c.path == path for file in (c.before, c.after)]
+    texts = [decode_lenient(file.content) for file in versions if file]
+    documents = (document for text in texts for document in split_manifests(path, text))
+    is_empty = bool(texts) and all(d.part.is_empty or (d.kind and d.name) for d in documents)
+    return entry._replace(topic=Topic.ROUTINE) if is_empty else entry
 
 
 def changed_image(decision: Decision) -> tuple[ImageRef, ImageRef] | None:

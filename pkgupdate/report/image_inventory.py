@@ -34,8 +34,10 @@ class ImageInventory(NamedTuple):
 
 def compare_images(changes: Sequence[FileChange]) -> ImageInventory:
     """Compare the images of all changed files together, so that one that moves is not new."""
-    before = [manifest for change in changes for manifest in _manifests(change.path, change.before)]
-    after = [manifest for change in changes for manifest in _manifests(change.path, change.after)]
+    before = [
+        manifest for change in changes for manifest in manifests_of(change.path, change.before)
+    ]
+    after = [manifest for change in changes for manifest in manifests_of(change.path, change.after)]
     scanned = {text: tagged_images(text) for text in {m.text for m in (*before, *after)}}
     old = {image for manifest in before for image in scanned[manifest.text]}
     new = {image for manifest in after for image in scanned[manifest.text]}
@@ -69,7 +71,8 @@ def _first_version(text: str) -> Numbers:
     return next(iter(version_numbers_in(text)), ())
 
 
-def _manifests(path: str, file: FileState | None) -> Iterator[Manifest]:
+def manifests_of(path: str, file: FileState | None) -> Iterator[Manifest]:
+    """Yield the documents of one version of a changed file, except CRDs."""
     if file and path.endswith(MANIFEST_SUFFIXES):
         for manifest in split_manifests(path, decode(file.content) or ""):
             if manifest.kind != CRD_KIND and not manifest.is_list:  # a List's items follow it

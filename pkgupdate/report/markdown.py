@@ -33,7 +33,7 @@ from pkgupdate.report.sections.summary import (
     render_summary,
     render_verdict,
 )
-from pkgupdate.report.sections.upstream_notes import render_notes
+from pkgupdate.report.sections.upstream_notes import mentions_can_wait, notable_items, render_notes
 from pkgupdate.report.verdict import shows_verdict
 from pkgupdate.upstream.web_pages import commit_url, comparison_url, file_url
 
@@ -59,6 +59,8 @@ _PART_SIZE: Final = 10_000
 """The same for one of several packages."""
 _UNFOLDED_WORDS: Final = 220
 """About one screen. "What changes" gets what the sections above it leave."""
+_MAX_TOP_WORDS: Final = 160
+"""With more above "What changes", what upstream only mentions goes below it."""
 _MAX_UNFOLDED_WORDS: Final = 290
 """Upstream's first breaking changes may grow until the report has this many."""
 
@@ -88,18 +90,24 @@ def _render_sections(
     opening = "<br>".join(filter(None, ("" if is_part else render_summary(report), images)))
     marked = NotRoutine() if is_part else match_not_routine(report, other_entries)
 
-    def render_top(spare_words: int) -> str:
+    def render_top(spare_words: int, *, has_mentions: bool) -> str:
         if is_part:
             actions = own_actions(report, spare_words)
         else:
-            actions = report_actions(report, spare_words, marked.reasons)
+            actions = report_actions(report, spare_words, marked.reasons, has_mentions=has_mentions)
         return join_blocks([opening, render_actions(actions)])
 
-    top = render_top(0)
+    top = render_top(0, has_mentions=True)
+    is_crowded = not is_part and count_words(top) > _MAX_TOP_WORDS and mentions_can_wait(report)
+    late_mentions = "\n".join(notable_items(report)) if is_crowded else ""
+    if late_mentions:
+        top = render_top(0, has_mentions=False)
     words = _UNFOLDED_WORDS - count_words(top)
     changes = render_changes(report, other_entries, words, marked.decisions)
     if any(package.breaking_items for package in report.packages):
-        top = render_top(_MAX_UNFOLDED_WORDS - count_words(top) - count_words(changes))
+        spare_words = _MAX_UNFOLDED_WORDS - count_words(top + late_mentions) - count_words(changes)
+        top = render_top(spare_words, has_mentions=not late_mentions)
+    changes = join_blocks([changes, late_mentions])
     collisions = render_collisions(report, most)
     commands, commits = render_delete_commands(report), render_commits(report)
     room = most - len(top + changes + collisions + commands + commits)

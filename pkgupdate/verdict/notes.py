@@ -43,6 +43,7 @@ class Note(Enum):
     RELEASE_PATH_MISSING = "release-path-missing", ReasonName.NOT_APPLIED
     FILE_IS_AHEAD = "file-is-ahead", _INFORMATION
     UNSELECTED_NEW_FILES = "unselected-new-files", _INFORMATION
+    UNTRACKED_COPY_STAYS_BEHIND = "untracked-copy-stays-behind", _INFORMATION
     FILTER_BYPASSED = "filter-bypassed", ReasonName.NOT_CHECKED
     CHANGES_FILTERED = "changes-filtered", _INFORMATION
     VERSION_LABEL_STALE = "version-label-stale", ReasonName.NOT_APPLIED

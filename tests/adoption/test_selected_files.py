@@ -245,3 +245,20 @@ def test_joined_file_tracks_an_upstream_folder(fork):
     assert {name: data["step"] for name, data in merged.items()} == dict.fromkeys("abc", "two")
     assert merged["b"]["b0"] == "mine"
     assert {f.name for f in Path("p").iterdir()} == {"Kptfile", "all.yaml", "other.yaml"}
+
+
+@pytest.mark.parametrize(
+    ("beside", "is_tracked", "is_named"),
+    [
+        (resource("b", step="one"), False, True),
+        (resource("b", step="one"), True, False),
+        (resource("b", step="two"), False, False),
+        (resource("unrelated", step="one"), False, False),
+    ],
+)
+def test_an_untracked_copy_that_the_release_changes_is_named(catalog, beside, is_tracked, is_named):
+    catalog.edit({"a.yaml": resource("a", step="one"), "b.yaml": beside})
+    for name in "ab" if is_tracked else "a":
+        catalog.ok("adopt", f"p/{name}.yaml", f"{catalog.address}/{name}.yaml")
+    shown = catalog.ok("update", "p@v2", "--allow-dirty", "--format=markdown")
+    assert ("also changes b.yaml" in shown.partition("<details>")[0]) == is_named

@@ -444,3 +444,78 @@ def test_a_guessed_rename_is_worded_with_the_two_names():
     result = merge(old, new, {"r.yaml": role("get").replace("name: r", "name: ours")})
     report = make_report("update", result.decisions, result.changes, warnings=result.warnings)
     assert "assumed to be `r`, which you renamed to `ours`" in unfolded(report)
+
+
+@pytest.mark.parametrize("document", ["\n", "# Role bindings\n"])
+def test_an_empty_document_is_not_reported_as_a_removed_file(document):
+    old = {"w.yaml": f"{deployment()}---\n{document}---\n{role('get')}"}
+    text = unfolded(report_of(old, {"w.yaml": f"{deployment()}---\n{role('get')}"}))
+    assert "Removed" not in text
+    assert "routine" in text
+
+
+def test_a_removed_document_without_a_name_is_not_taken_for_its_file():
+    old = {"w.yaml": f"{deployment()}---\na: 1\n"}
+    assert "a document of `w.yaml`" in unfolded(report_of(old, {"w.yaml": deployment()}))
+
+
+def with_secret(reference):
+    return f"{deployment()}        envFrom: [{{secretRef: {reference}}}]\n"
+
+
+SECRET = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: peers\n"
+CERTIFICATE = "apiVersion: cert-manager.io/v1\nkind: Certificate\nmetadata: {name: c}\n"
+NEEDS_PEERS = with_secret("{name: peers}")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "is_asked"),
+    [
+        (deployment(), {"w.yaml": NEEDS_PEERS}, True),
+        (deployment(), {"w.yaml": with_secret("{name: peers, optional: true}")}, False),
+        (deployment(), {"w.yaml": NEEDS_PEERS, "s.yaml": SECRET}, False),
+        (
+            deployment(),
+            {"w.yaml": f"{NEEDS_PEERS}---\n{CERTIFICATE}spec: {{secretName: peers}}\n"},
+            False,
+        ),
+        (NEEDS_PEERS, {"w.yaml": NEEDS_PEERS.replace("--a", "--b")}, False),
+    ],
+)
+def test_a_newly_needed_secret_is_an_action_unless_the_update_brings_it(old, new, is_asked):
+    text = unfolded(report_of({"w.yaml": old}, new))
+    assert ("Deployment web: now needs the Secret `peers`" in text) == is_asked
+
+
+@pytest.mark.parametrize(
+    ("warnings", "mention", "is_late"),
+    [
+        (8, "The port now defaults to 81.", True),
+        (1, "The port now defaults to 81.", False),
+        (8, "This release requires Kubernetes 1.30.", False),
+    ],
+)
+def test_after_many_actions_the_changes_come_before_what_upstream_mentions(
+    warnings, mention, is_late
+):
+    package = PACKAGE._replace(notable_items=(BreakingItem("2.0.0", mention),))
+    found = [
+        MergeWarning("removed-api", "w.yaml", "", (), "word " * 25, f"Do {n}.")
+        for n in range(warnings)
+    ]
+    versions = ({"w.yaml": deployment(args=flag)} for flag in ("--a", "--b"))
+    text = unfolded(report_of(*versions, package=package, warnings=found))
+    assert text.count(mention) == 1
+    assert (text.index("What changes") < text.index(mention)) == is_late
+
+
+def test_access_that_moves_to_another_api_group_names_the_old_one():
+    def with_rule(group, resources):
+        return f"- {{apiGroups: [{group}], resources: [{resources}], verbs: [get]}}\n"
+
+    start, rules = role("list").split("rules:\n")
+    old = f"{start}rules:\n{with_rule('extensions', 'deployments, replicasets, ingresses')}{rules}"
+    new = f"{start}rules:\n{rules}{with_rule('networking.k8s.io', 'networkpolicies, ingresses')}"
+    text = unfolded(report_of({"r.yaml": old}, {"r.yaml": new}))
+    assert "+ get on `networkpolicies`, `ingresses`;" in text
+    assert "`replicasets (extensions)`, `ingresses (extensions)`" in text

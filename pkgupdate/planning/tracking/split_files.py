@@ -34,18 +34,18 @@ def split_file_warnings(
     sides: Sides[Tree],
 ) -> Iterator[MergeWarning]:
     """Name the untracked successors of each file. sides: the trees, with local file names."""
-    kept = _distinct_lines(sides.upstream, sides.upstream.entries)
-    local = _distinct_lines(sides.local, filter(is_manifest, sides.local.entries))
-    local |= _distinct_lines(sides.local, sides.original.entries)  # a template has another suffix
+    kept = distinct_lines(sides.upstream, sides.upstream.entries)
+    local = distinct_lines(sides.local, filter(is_manifest, sides.local.entries))
+    local |= distinct_lines(sides.local, sides.original.entries)  # a template has another suffix
     for old in {file.local: file for file in before}.values():
-        removed = (_distinct_lines(sides.original, [old.local]) & local) - kept
+        removed = (distinct_lines(sides.original, [old.local]) & local) - kept
         if len(removed) < MIN_LINES:
             continue
         new = next((file for file in after if file.local == old.local), None)
         new = new or old._replace(commit=after[0].commit)
         with suppress(UpstreamError):  # such as offline: the update does not need these files
             siblings = selected_tree(upstream, _new_sibling_files(upstream, old, new))
-            texts = {path: _distinct_lines(siblings, [path]) for path in siblings.entries}
+            texts = {path: distinct_lines(siblings, [path]) for path in siblings.entries}
             if holders := [
                 path
                 for path, lines in texts.items()
@@ -75,6 +75,7 @@ def _new_sibling_files(
     ][:MAX_SIBLINGS]
 
 
-def _distinct_lines(tree: Tree, files: Iterable[str]) -> set[bytes]:
+def distinct_lines(tree: Tree, files: Iterable[str]) -> set[bytes]:
+    """Return the lines of some files, without their indentation and the dashes of lists."""
     texts = (tree.read(file) for file in files if file in tree.entries)
     return {line.strip(b" \t\r-") for text in texts for line in text.split(b"\n")} - {b""}

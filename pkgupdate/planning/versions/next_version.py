@@ -85,6 +85,7 @@ def next_version(
     found = NextVersion(CommitTree(upstream, target.commit, path), path, notes)
     if is_file and merging and lock and same_repo(lock.repo, upstream.repo):
         from pkgupdate.planning.tracking.split_files import split_file_warnings
+        from pkgupdate.planning.tracking.untracked_copies import untracked_copy_notes
         from pkgupdate.planning.tracking.views import tracked_sides
 
         old = SelectedFile(
@@ -93,6 +94,7 @@ def next_version(
         sides = tracked_sides(Sides(merging[0], found.tree, merging[1]), kptfile)
         new = SelectedFile(old.local, path, target.commit)
         found.warnings += split_file_warnings(upstream, [old], [new], sides)
+        found.notes += untracked_copy_notes(upstream, old, new, merging[1], sides.local)
     return found
 
 

@@ -15,6 +15,7 @@ from pkgupdate.report.image_inventory import images_behind_release
 from pkgupdate.report.images import abbreviate_digests
 from pkgupdate.report.markup import escape, escape_name, escape_prose, inline_code
 from pkgupdate.report.message import path_text
+from pkgupdate.report.needed_secrets import newly_needed_secrets
 from pkgupdate.report.reason_words import PLAIN_WORDS
 from pkgupdate.report.report import Report
 from pkgupdate.report.sections.collisions import collision_actions, revise_collisions_hint
@@ -22,6 +23,7 @@ from pkgupdate.report.sections.deletions import deletion_actions
 from pkgupdate.report.sections.upstream_notes import breaking_items, guide_items, notable_items
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
 from pkgupdate.report.warnings import group_warnings
+from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.notes import Note
@@ -58,10 +60,13 @@ def render_actions(actions: Sequence[str]) -> str:
     return "\n".join(["### Before you merge\n", *actions]) if actions else ""
 
 
-def report_actions(report: Report, spare_words: int = 0, shown: Set[Reason] = _NONE) -> list[str]:
+def report_actions(
+    report: Report, spare_words: int = 0, shown: Set[Reason] = _NONE, *, has_mentions: bool = True
+) -> list[str]:
     """Return all list items for a report on one update.
 
     spare_words: for upstream's items. shown: the reasons that "What changes" marks.
+    has_mentions: include the items that upstream does not mark as breaking.
     """
     if not shows_verdict(report):
         return own_actions(report, spare_words)
@@ -79,10 +84,16 @@ def report_actions(report: Report, spare_words: int = 0, shown: Set[Reason] = _N
     warned = breaking_items(report, spare_words)
     from_upstream = warned or guides or ([f"- {_READ_NOTES}"] if is_major else [])
     if verdict.reasons:  # a clean update needs no reading
-        from_upstream = [*from_upstream, *notable_items(report), *_lagging_image_items(report)]
+        checks += _needed_secret_items(report)
+        mentions = notable_items(report) if has_mentions else ()
+        from_upstream = [*from_upstream, *mentions, *_lagging_image_items(report)]
     # A mirror needs new images with every update, which is news only when its rule is made.
     has_new_rules = any(note.name is Note.RULES_CHANGED for note in report.notes)
-    to_act_on = (*_NOTES_TO_ACT_ON, Note.IMAGES_TO_MIRROR) if has_new_rules else _NOTES_TO_ACT_ON
+    to_act_on = set[Note](_NOTES_TO_ACT_ON)
+    if has_new_rules:
+        to_act_on.add(Note.IMAGES_TO_MIRROR)
+    if verdict.reasons:
+        to_act_on.add(Note.UNTRACKED_COPY_STAYS_BEHIND)
     notes = [escape_prose(_as_sentence(note)) for note in report.notes if note.name in to_act_on]
     return [*findings, *reasons, *checks, *from_upstream, *(f"- {note}" for note in notes)]
 
@@ -111,6 +122,17 @@ def _lagging_image_items(report: Report) -> Iterator[str]:
             f"- **Check:** The image {inline_code(name)} is at {escape(tag)}, so it may lack"
             " the changes of this release."
         )
+
+
+def _needed_secret_items(report: Report) -> Iterator[str]:
+    is_update = any(package.from_commit for package in report.packages)
+    needs = newly_needed_secrets(report.changes if is_update else ())
+    findings = [
+        (_place(owner, ""), f"now needs the Secret `{printable(name)}`, which is not added")
+        for owner, name in needs
+    ]
+    if findings:
+        yield f"- {_join_findings(findings)} **Create it, unless you or a controller already do.**"
 
 
 def _request(name: str) -> str:

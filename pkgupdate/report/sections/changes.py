@@ -17,7 +17,7 @@ from pkgupdate.report.display import count
 from pkgupdate.report.effects import Entry, Topic, has_profile_field, is_crd
 from pkgupdate.report.image_steps import group_image_steps, image_step
 from pkgupdate.report.markup import count_words, escape, escape_name, inline_code, join_blocks
-from pkgupdate.report.message import COMMENTS
+from pkgupdate.report.message import COMMENTS, DOCUMENT
 from pkgupdate.report.report import Report
 from pkgupdate.report.sections.phrases import (
     Phrase,
@@ -119,7 +119,8 @@ def _name_phrase(entry: Entry) -> Phrase:
     kind, name = short_kind_and_name(entry.resource_id)
     if name and entry.name != entry.decision.file:
         return Phrase(f"{escape(kind)} ", inline_code(name))
-    return Phrase("", inline_code(_name(entry)))
+    head = "a document of " if entry.change.what == DOCUMENT else ""
+    return Phrase(head, inline_code(_name(entry)))
 
 
 def _rank(entry: Entry) -> tuple[bool, ...]:

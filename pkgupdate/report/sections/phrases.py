@@ -110,10 +110,20 @@ def _grant_phrases(changes: Iterable[Change]) -> list[Phrase]:
     """Word the verbs that are added and removed for each target. New write access comes first."""
     verbs: dict[tuple[str, str], dict[str, None]] = defaultdict(dict)
     sensitive = set()
-    for (sign, resource, groups), net in _net_grants(changes).items():
+    grants = _net_grants(changes)
+    # `ingresses` may move from `extensions` to `networking.k8s.io`, and is then on both sides.
+    added = {resource for sign, resource, _ in grants if sign == ADDED}
+    kept = {(resource, groups) for sign, resource, groups in grants if sign == ADDED}
+    old_groups = {
+        groups
+        for sign, resource, groups in grants
+        if sign == DELETED and resource in added and (resource, groups) not in kept
+    }
+    for (sign, resource, groups), net in grants.items():
         # A bare `*` would read as everything in the cluster.
         is_limited = resource == "*" and groups not in ("", "*")
-        target = f"* ({groups})" if is_limited else resource
+        is_old_group = sign == DELETED and groups and groups in old_groups
+        target = f"{resource} ({groups})" if is_limited or is_old_group else resource
         verbs[sign, target] |= dict.fromkeys(net)
         if resource in ("*", "secrets"):
             sensitive.add(target)

@@ -7,11 +7,11 @@ from collections.abc import Iterator, Sequence
 from itertools import accumulate
 from typing import Final
 
-from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.versions.copy_notes import update_command
-from pkgupdate.references.image_ref import ImageRef
-from pkgupdate.report.effects import Entry, Topic
+from pkgupdate.references.image_ref import ImageRef, image_name
+from pkgupdate.report.effects import Entry, Topic, changed_image
 from pkgupdate.report.image_inventory import compare_images
 from pkgupdate.report.image_steps import ImageStep, group_image_steps, image_step, short_image_name
 from pkgupdate.report.markup import escape, inline_code
@@ -53,14 +53,30 @@ def render_summary(report: Report) -> str:
 
 
 def render_images(report: Report, entries: Sequence[Entry]) -> tuple[str, list[Entry]]:
-    """Render the line with the changed and added images, and return the entries that it leaves."""
+    """Render the line with the changed and added images, and return the entries that it leaves.
+
+    The images that no build deploys are only counted. The fold has them.
+    """
+    undeployed = set(report.undeployed_images)
+
+    def is_deployed(decision: Decision) -> bool:
+        images = changed_image(decision)
+        return images is None or images[1].name + images[1].tag not in undeployed
+
+    entries = [entry for entry in entries if is_deployed(entry.decision)]
     collided = (item.decision for item in report.items_of_kind(Kind.COLLISION))
+    decisions = [*(entry.decision for entry in entries), *filter(is_deployed, collided)]
     release = report.packages[0].to_ref if report.packages else ""
-    steps = group_image_steps([*(entry.decision for entry in entries), *collided], release)
+    steps = group_image_steps(decisions, release)
     is_update = any(package.from_commit for package in report.packages)
     inventory = compare_images(report.changes if is_update else ())
     stepped = {name for names in steps.values() for name in names}
     added = [image for image in inventory.added if short_image_name(image.name) not in stepped]
+    added = [image for image in added if image.name + image.tag not in undeployed]
+    left_out = {image_name(image) for image in undeployed}
+    in_no_build = f"{len(left_out)} that no kustomize build deploys" if left_out else ""
+    if in_no_build and not (steps or added):
+        return f"**Images:** only {in_no_build}", list(entries)
     if not (steps or added):
         has_images = any(package.has_images for package in report.packages)
         # A chart's `tag` or a resource's `version` changes an image without naming it.
@@ -85,7 +101,9 @@ def render_images(report: Report, entries: Sequence[Entry]) -> tuple[str, list[E
         texts.append(f"{more} more below")
     if added:
         texts.append(_format_added_images(added))
-    label = "Images" if sum(map(len, steps.values())) + len(added) > 1 else "Image"
+    if in_no_build:
+        texts.append(in_no_build)
+    label = "Images" if sum(map(len, steps.values())) + len(added) + len(left_out) > 1 else "Image"
     return f"**{label}:** {' · '.join(texts)}", [e for e in entries if not is_shown(e)]
 
 

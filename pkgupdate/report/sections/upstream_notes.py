@@ -8,11 +8,14 @@ from collections.abc import Iterator, Sequence
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.releases.notes_files import is_guide
 from pkgupdate.releases.project import BreakingItem, ReleaseNote, UnreadNotes
+from pkgupdate.releases.vocabulary import says
 from pkgupdate.report.breaking import shortened_items, shortened_notable_items
 from pkgupdate.report.markup import escape, fold, inline_code, join_blocks
 from pkgupdate.report.quoted_notes import plain_prose, quote
 from pkgupdate.report.report import Report
+from pkgupdate.report.verdict import decide_verdict, shows_verdict
 from pkgupdate.util.regex import regex
+from pkgupdate.verdict.reasons import ReasonName
 
 _PLAIN_URL = regex(r"https://[\w.:/~%+-]+")
 """A stored plan is not trusted to hold only the links that were written into it."""
@@ -29,6 +32,15 @@ def notable_items(report: Report) -> Iterator[str]:
     for package in report.packages:
         lead = f"Upstream{_of_package(package)} mentions"
         yield from _quoted_items(lead, shortened_notable_items(package))
+
+
+def mentions_can_wait(report: Report) -> bool:
+    """Return whether the `notable_items` are neither a reason nor known to concern the copy."""
+    names = decide_verdict(report).names if shows_verdict(report) else ()
+    if not names or ReasonName.RELEASE_NOTES in names:
+        return False
+    items = (item for package in report.packages for item in package.notable_items)
+    return not any(item.used_name or says("kubernetes_version", item.text) for item in items)
 
 
 def guide_items(report: Report) -> list[str]:
