@@ -313,7 +313,7 @@ def test_no_two_updates_of_a_repository_share_a_branch(fleet: Fleet, run: Run) -
     fleet.file.write_text(inventory([address]) + other)
     outcome = run("update", "--log", "log.jsonl")
     assert "6 packages: 1 failed, 5 handed in.\n" in outcome.out
-    assert "team-0:apps/shop-1" in outcome.out and "team-0@release-1:apps/shop" in outcome.out
+    assert "team-0:apps/shop-1" in outcome.out
     lines = [json.loads(line) for line in Path("log.jsonl").read_text().splitlines()]
     assert sorted(line["base"] for line in lines) == ["main"] * 5 + ["release-1"]
     assert "error[unsafe-path]: the folder 'apps/my\\x1bshop' cannot" in outcome.err
@@ -321,6 +321,7 @@ def test_no_two_updates_of_a_repository_share_a_branch(fleet: Fleet, run: Run) -
     (hashed,) = set(fleet.branches("team-0")) - names
     assert hashed.startswith("apps/my-shop-") and len(fleet.branches("team-0")) == 5
     assert "6 packages: 1 failed, 5 in review.\n" in run("update", "--prune").out
+    assert "team-0@release-1:apps/shop" in run("update", "--verbose").out
     assert len(fleet.branches("team-0")) == 5
 
 
