@@ -58,10 +58,10 @@ nav:
       - Glossary: glossary.md
       - Commands: cli.md
       - Finding and following copies: adoption-rules.md
-      - Applying customize rules: customize-rules.md
       - The bot: bot.md
       - Release notes: release-notes.md
       - Merge rules: merge-rules.md
+      - Matching: matching.md
       - Warnings: warnings.md
       - The verdict: verdict.md
       - New privileges: privileges.md
@@ -75,7 +75,6 @@ nav:
       - Changelog: changelog.md
   - For contributors:
       - Architecture: architecture.md
-      - Matching passes: matching.md
       - Performance: performance.md
       - Fleet size: fleet-size.md
       - Measurements: measurements.md
