@@ -39,6 +39,7 @@ nav:
   - Adopt a copy: adopt.md
   - Customise by rule: customize.md
   - Unattended updates: unattended.md
+  - Working with the bot: everyday.md
   - Upgraded by hand: by-hand.md
   - Troubleshooting: troubleshooting.md
   - More guides:
@@ -76,7 +77,6 @@ nav:
   - For contributors:
       - Architecture: architecture.md
       - Performance: performance.md
-      - Fleet size: fleet-size.md
       - Measurements: measurements.md
       - Decisions:
           - Decisions carry the edits: decisions/0001-decisions-carry-edits.md
