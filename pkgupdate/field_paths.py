@@ -72,9 +72,12 @@ def _unquote_segment(text: str) -> str:
 
 
 @lru_cache(maxsize=4096)
-def format_path(path: Pattern | Path) -> str:
-    """Return the path as text; `parse_pattern` reads it back. The empty path gives ``""``."""
-    out: list[str] = []
+def format_path(path: Pattern | Path, *, is_continued: bool = False) -> str:
+    """Return the path as text; `parse_pattern` reads it back. The empty path gives ``""``.
+
+    is_continued: the text follows a name, so a first key needs its dot.
+    """
+    out: list[str] = [""] if is_continued else []
     for segment in path:
         if isinstance(segment, Wildcard):
             out.append(("." if out else "") + segment.value)

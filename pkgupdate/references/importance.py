@@ -22,6 +22,11 @@ def important_first(names: Iterable[str]) -> list[str]:
     return sorted(names, key=importance_rank)
 
 
+def is_workload(kind: str) -> bool:
+    """Return whether resources of a kind run pods."""
+    return kind in _workload_kinds()
+
+
 @cache
 def _workload_kinds() -> frozenset[str]:
     rows = profiles.rows("verdict", "structural_addition")

@@ -14,16 +14,16 @@ from typing import Final, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Decision, Kind
-from pkgupdate.references.importance import importance_rank
 from pkgupdate.report.alerts import rule_changes
 from pkgupdate.report.brief import (
     ADDED,
     CHANGED,
     DELETED,
     Change,
+    Name,
     embedded_key,
     field_name,
-    kind_and_name,
+    importance_key,
     short_field_name,
 )
 from pkgupdate.report.display import count
@@ -62,7 +62,7 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
     for entry in classify_changes(report):
         by_topic[entry.topic].append(entry)
     for topic in (Topic.REMOVED, Topic.ADDED):
-        by_topic[topic].sort(key=lambda entry: entry.name)
+        by_topic[topic].sort(key=lambda entry: entry.name.text)
     by_topic[Topic.RULES].sort(key=lambda entry: entry.change.sign == CHANGED)
     lines = {
         topic: [] if topic is Topic.ROUTINE else list(_group_entries(entries))
@@ -117,7 +117,7 @@ def with_common_names(entries: Iterable[Entry]) -> Iterator[Entry]:
 
 def _group_entries(entries: Iterable[Entry]) -> Iterator[_Line]:
     """Group repeats within a resource, then identical changes across resources."""
-    repeats: dict[tuple[str, Change], _Line] = defaultdict(list)
+    repeats: dict[tuple[Name, Change], _Line] = defaultdict(list)
     for entry in with_common_names(entries):
         repeats[entry.name, entry.change].append(entry)
 
@@ -144,7 +144,7 @@ def _select_important_lines(
     )
     shown: list[_Line] = []
     rest: list[Entry] = []
-    used: Counter[tuple[str, ...]] = Counter()
+    used: Counter[tuple[Name, ...]] = Counter()
     for line in sorted(lines, key=_importance_rank):
         used[names := _entry_names(line)] += 1
         if len(shown) < limit and used[names] <= _MAX_PER_RESOURCE:
@@ -165,18 +165,18 @@ def _importance_rank(line: _Line) -> tuple[int, ...]:
     )
 
 
-def _entry_names(entries: Iterable[Entry]) -> tuple[str, ...]:
+def _entry_names(entries: Iterable[Entry]) -> tuple[Name, ...]:
     return tuple(dict.fromkeys(entry.name for entry in entries))
 
 
 def _line_importance(line: _Line) -> tuple[bool, bool]:
-    return importance_rank(" ".join([*_entry_names(line), line[0].change.what]))
+    return min(importance_key(entry.decision) for entry in line)
 
 
 def _make_section(title: str, lines: Sequence[_Line], limit: int | None = None) -> Section:
     if limit is not None and len(lines) > limit:
         lines = sorted(lines, key=_line_importance)
-    by_names: dict[tuple[str, ...], list[Change]] = defaultdict(list)
+    by_names: dict[tuple[Name, ...], list[Change]] = defaultdict(list)
     for line in lines[:limit]:
         names, change = _entry_names(line), line[0].change
         # All decisions on a CRD share its summary.
@@ -191,11 +191,10 @@ def _make_section(title: str, lines: Sequence[_Line], limit: int | None = None) 
 def _rules_section(entries: Sequence[Entry], limit: int) -> Section:
     by_name: dict[str, list[Decision]] = defaultdict(list)
     for entry in entries:
-        kind = kind_and_name(entry.resource_id)[0]
-        by_name[entry.name.removeprefix(f"{kind} ")].append(entry.decision)
+        by_name[entry.name._replace(kind="").text].append(entry.decision)
     groups = [*by_name.items()]
     rows = [
-        Row((name,), tuple(c.as_change() for c in rule_changes(found)))
+        Row.titled(name, (change.as_change() for change in rule_changes(found)))
         for name, found in groups[:limit]
     ]
     return Section(Topic.RULES, rows, len(entries), sum(len(found) for _, found in groups[limit:]))
@@ -203,7 +202,7 @@ def _rules_section(entries: Sequence[Entry], limit: int) -> Section:
 
 def _count_by_resource(title: str, entries: Sequence[Entry], limit: int) -> Section:
     """Count changes by resource. Resources in which the same fields changed share a row."""
-    fields: dict[str, Counter[str]] = defaultdict(Counter)
+    fields: dict[Name, Counter[str]] = defaultdict(Counter)
     for entry in entries:
         fields[entry.name][_change_category(entry.decision)] += 1
     counted: list[tuple[int, Row]] = []
@@ -212,7 +211,7 @@ def _count_by_resource(title: str, entries: Sequence[Entry], limit: int) -> Sect
         common = [field for field, _ in fields[names[0]].most_common()]
         listed = ", ".join(common[:_MAX_FIELDS]) + (", …" if common[_MAX_FIELDS:] else "")
         counted.append(
-            (total, Row((group_title(names),), (f"{count(total, 'change')}: {listed}",)))
+            (total, Row.titled(group_title(names), (f"{count(total, 'change')}: {listed}",)))
         )
     counted.sort(key=lambda pair: -pair[0])
     omitted = sum(total for total, _ in counted[limit:])

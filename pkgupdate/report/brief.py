@@ -12,12 +12,13 @@ from contextlib import suppress
 from typing import Final, NamedTuple
 
 from pkgupdate.document.geometry import SpliceError
-from pkgupdate.document.values import MaybeValue, Missing
+from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.document.write.render import flow_text
 from pkgupdate.field_paths import Foreign, Keyed, Path, Segment, format_path, positional_segments
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Subject, list_item_resource
 from pkgupdate.merge.resource_id import CRD_KIND, parse_resource_id
+from pkgupdate.references.importance import is_workload
 from pkgupdate.references.rbac import PolicyRule, read_plain_rule
 from pkgupdate.report.content_summary import ContentSummary, CrdChange
 from pkgupdate.report.display import (
@@ -72,6 +73,7 @@ class Change(NamedTuple):
     lines: the changed lines of a multi-line string.
     is_counted: the changed lines are only counted.
     grant, crd_changes: the facts that `what` describes.
+    is_rbac_rule: the value is a whole RBAC rule.
     """
 
     sign: str
@@ -82,6 +84,29 @@ class Change(NamedTuple):
     is_counted: bool = False
     grant: PolicyRule | None = None
     crd_changes: tuple[CrdChange, ...] = ()
+    is_rbac_rule: bool = False
+
+
+class Name(NamedTuple):
+    """What a report calls a resource or a file. All parts are printable.
+
+    kind: empty for a file. name: with its namespace if that is needed, or the path of a file.
+    file: only for a resource that several files have.
+    """
+
+    kind: str
+    name: str
+    file: str = ""
+
+    @property
+    def has_file(self) -> bool:
+        """Whether the text shows a file."""
+        return bool(self.file) or not self.kind
+
+    @property
+    def text(self) -> str:
+        """``Deployment web``, ``Deployment test/web``, ``Deployment web (a.yaml)``."""
+        return " ".join(filter(None, (self.kind, self.name, self.file and f"({self.file})")))
 
 
 class Names:
@@ -90,20 +115,28 @@ class Names:
     def __init__(self, items: Iterable[Item]) -> None:
         places = {resource_location(item.decision)[:2] for item in items}
         self._files = Counter(resource for _, resource in places)
-        self._resources = Counter(map(short_name, self._files))
+        self._resources = Counter(map(short_kind_and_name, self._files))
 
-    def display_name(self, decision: Decision) -> str:
-        """``Deployment web``, ``Deployment test/web``, ``Deployment web (a.yaml)``."""
+    def name_of(self, decision: Decision) -> Name:
+        """Return the name of the resource or file that a decision is about."""
         file, resource, _ = resource_location(decision)
         if not resource or is_kptfile(file):
-            return printable(file)
-        name = short_name(resource)
-        kind, namespace, last = kind_and_name(resource)
-        if self._resources[name] > 1 and kind == CRD_KIND:
-            name = f"CRD {last}"
-        elif self._resources[name] > 1 and namespace:
-            name = f"{kind} {namespace}/{last}"
-        return printable(name if self._files[resource] == 1 else f"{name} ({file})")
+            return Name("", printable(file))
+        kind, name = short_kind_and_name(resource)
+        if self._resources[kind, name] > 1:
+            _, namespace, full_name = kind_and_name(resource)
+            name = f"{namespace}/{full_name}" if namespace else full_name
+        return Name(kind, name, printable(file) if self._files[resource] > 1 else "")
+
+    def display_name(self, decision: Decision) -> str:
+        """Return the name as text."""
+        return self.name_of(decision).text
+
+
+def importance_key(decision: Decision) -> tuple[bool, bool]:
+    """Return a sort key for lists that may be cut: images first, then workloads."""
+    kind = kind_and_name(resource_location(decision)[1])[0]
+    return "image" not in decision.path and "images" not in decision.path, not is_workload(kind)
 
 
 def resource_location(decision: Decision) -> tuple[str, str, Path]:
@@ -132,10 +165,13 @@ def kind_and_name(resource: str) -> tuple[str, str, str]:
     return kind, namespace, name
 
 
-def short_field_name(decision: Decision) -> str:
-    """Return a short field name: ``sidecar image``, ``label app``, ``data[app.yaml]``."""
+def short_field_name(decision: Decision, *, is_security_implied: bool = False) -> str:
+    """Return a short field name: ``sidecar image``, ``label app``, ``data[app.yaml]``.
+
+    is_security_implied: leave out `securityContext` before one of its fields.
+    """
     if decision.function:
-        return printable(redact(pipeline_location(decision).removeprefix("pipeline.")))
+        return printable(redact(pipeline_location(decision, is_short=True)))
     if decision.is_about_lines:
         whole = decision._replace(subject=Subject.VALUE, path=decision.path[:-1])
         return f"{short_field_name(whole) if whole.path else ''} line {decision.path[-1]}".strip()
@@ -150,6 +186,8 @@ def short_field_name(decision: Decision) -> str:
         return " ".join(filter(None, (printable(version), *_split_schema_path(path))))
     start = next((s for s in _OMITTED_PREFIXES if path[: len(s)] == s and len(path) > len(s)), ())
     path = path[len(start) :]
+    if is_security_implied:
+        path = (*(key for key in path[:-1] if key != "securityContext"), *path[-1:])
     names = decision.names
     if path[:1] + path[2:3] == _ALERTS:
         names, path = names[len(positional_segments(path[:2])) :], path[2:]
@@ -163,7 +201,7 @@ def value_list_name(decision: Decision) -> str:
     is_item = path and isinstance(path[-1], int | Foreign) and not any(decision.names[-1:])
     if decision.subject is not Subject.VALUE or not is_item or not path[:-1]:
         return ""
-    return short_field_name(decision._replace(path=path[:-1]))
+    return short_field_name(decision._replace(path=path[:-1]), is_security_implied=True)
 
 
 def variable_name(decision: Decision) -> str:
@@ -196,7 +234,9 @@ def _split_schema_path(path: Path) -> tuple[str, str]:
             rest = []
         else:
             rest.append(key)
-    field = f"field {'.'.join(fields).removeprefix('spec.')}" if fields else ""
+    if fields[1:] and fields[0] == "spec":
+        del fields[0]
+    field = f"field {'.'.join(fields)}" if fields else ""
     return printable(redact(field)), printable(redact(format_path(tuple(rest))))
 
 
@@ -261,8 +301,8 @@ def field_name(path: Path) -> str:
     return printable(redact(field))
 
 
-def summarize_change(item: Item) -> Change:
-    """Describe how a decision changes the local value."""
+def summarize_change(item: Item, *, is_security_implied: bool = False) -> Change:
+    """Describe how a decision changes the local value. For the flag, see `short_field_name`."""
     decision = item.decision
     sign = change_sign(decision.local, decision.result)
     if decision.subject in COMMENTS:
@@ -283,7 +323,8 @@ def summarize_change(item: Item) -> Change:
             if rest or not field
             else Change(sign, field)
         )
-    return _permission_change(item, sign) or _field_change(decision, sign)
+    place = short_field_name(decision, is_security_implied=is_security_implied)
+    return _permission_change(item, sign) or _field_change(decision, sign, place)
 
 
 def summarize_crd(summary: ContentSummary) -> Change:
@@ -303,16 +344,16 @@ def _permission_change(item: Item, sign: str) -> Change | None:
     return Change(sign, grant.text, grant=grant) if grant else None
 
 
-def _field_change(decision: Decision, sign: str) -> Change:
+def _field_change(decision: Decision, sign: str, place: str) -> Change:
     old, new = decision.local, decision.result
-    place = short_field_name(decision)
     what = place or "content"
     if decision.subject is Subject.ORDER:
         return Change(CHANGED, f"order of {place}" if place else "order")
     if decision.subject is Subject.MODE:
         return Change(CHANGED, "mode", str(old), str(new))
     if sign == ADDED:
-        return Change(sign, what, "", value_text(decision, new))
+        is_rule = isinstance(new, dict) and "verbs" in new
+        return Change(sign, what, "", value_text(decision, new), is_rbac_rule=is_rule)
     if sign == DELETED:
         return Change(sign, what, "" if isinstance(old, dict | list) else one_line(old, WHOLE))
     if texts := as_multiline_texts(old, new):
@@ -329,18 +370,26 @@ def change_sign(old: MaybeValue, new: MaybeValue) -> str:
     return DELETED if isinstance(new, Missing) else CHANGED
 
 
-def value_text(decision: Decision, value: MaybeValue) -> str:
-    """Format an added or removed value without the keys that its name already shows."""
+def shown_value(decision: Decision, value: MaybeValue) -> MaybeValue:
+    """Return an added or removed value without the keys that its name already shows."""
     end = decision.path[-1] if decision.path else ""
-    if isinstance(value, dict) and isinstance(end, Keyed | Foreign):
-        keys = {key for key, _ in end.pairs} if isinstance(end, Keyed) else set()
-        names = ([name], name) if (name := ("", *decision.names)[-1]) else ()
-        rest = {k: item for k, item in value.items() if k not in keys and item not in names}
-        if not rest:
-            return ""
-        value = rest["value"] if list(rest) == ["value"] else rest
-        if "verbs" in rest:  # show an RBAC rule's verbs first
-            value = {"verbs": rest["verbs"], **rest}
+    if not (isinstance(value, dict) and isinstance(end, Keyed | Foreign)):
+        return value
+    keys = {key for key, _ in end.pairs} if isinstance(end, Keyed) else set()
+    names = ([name], name) if (name := ("", *decision.names)[-1]) else ()
+    rest = {k: item for k, item in value.items() if k not in keys and item not in names}
+    if "verbs" in rest:  # show an RBAC rule's verbs first
+        return {"verbs": rest["verbs"], **rest}
+    if list(rest) == ["value"]:
+        return rest["value"]
+    return rest or MISSING
+
+
+def value_text(decision: Decision, whole: MaybeValue) -> str:
+    """Format the `shown_value`; empty if the name says it all."""
+    value = shown_value(decision, whole)
+    if isinstance(value, Missing) and not isinstance(whole, Missing):
+        return ""
     if isinstance(value, dict | list):
         with suppress(SpliceError):  # a map with a repeated key, say
             return printable(flow_text(value, json_style=False))

@@ -27,7 +27,7 @@ from pkgupdate.report.display import (
     without_common_lines,
 )
 from pkgupdate.report.images import image_spans, versions_of_one_image
-from pkgupdate.report.message import COMMENTS, PLAIN, describe_outcome, format_value
+from pkgupdate.report.message import COMMENTS, describe_outcome, format_value, is_plain_collision
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import printable
@@ -226,6 +226,4 @@ def collision_explanation(item: Item) -> str:
         return words if item.decision.is_whole else f"{words}; hidden"
     if differs_only_in_hidden_values(item.decision):
         return f"{words}; {ALIKE}"
-    if item.decision.ruling:
-        return words
-    return "" if words in PLAIN else words
+    return "" if is_plain_collision(item.decision, item.winner) else words

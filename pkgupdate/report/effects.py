@@ -18,6 +18,7 @@ from pkgupdate.report.brief import (
     DELETED,
     VERSIONED,
     Change,
+    Name,
     Names,
     change_sign,
     differs_only_in_comments,
@@ -64,7 +65,7 @@ class Entry(NamedTuple):
     """An applied decision, with the name of its resource. See `described` for routine ones."""
 
     topic: Topic
-    name: str
+    name: Name
     change: Change
     decision: Decision
     summary: ContentSummary | None = None
@@ -91,7 +92,7 @@ def classify_changes(report: Report) -> list[Entry]:
         decision = item.decision
         summary = crd_summaries.get((decision.file, decision.resource))
         if summary and not _is_move(decision):
-            name = names.display_name(decision)
+            name = names.name_of(decision)
             entries.append(Entry(_crd_topic(summary), name, summarize_crd(summary), decision))
         else:
             entries.append(_make_entry(item, names))
@@ -100,7 +101,7 @@ def classify_changes(report: Report) -> list[Entry]:
 
 def _as_routine_if_empty(entry: Entry, report: Report) -> Entry:
     """A `---` with at most comments below it is a document too, but deploys nothing."""
-    if entry.change.what != DOCUMENT:
+    if entry.decision.note != DOCUMENT or entry.topic not in (Topic.ADDED, Topic.REMOVED):
         return entry
     from pkgupdate.document.encoding import decode_lenient
     from pkgupdate.package.model.manifests import split_manifests
@@ -170,14 +171,14 @@ def _crd_topic(summary: ContentSummary) -> Topic:
 
 def _make_entry(item: Item, names: Names) -> Entry:
     decision = item.decision
-    name, sign = names.display_name(decision), change_sign(decision.local, decision.result)
+    name, sign = names.name_of(decision), change_sign(decision.local, decision.result)
     listed = list_item_resource(decision.path) if len(decision.path) == 2 else ""
     is_whole = decision.is_whole or (listed and decision.subject is Subject.VALUE)
     if is_whole and sign != CHANGED:
         topic = Topic.ADDED if sign == ADDED else Topic.REMOVED
         kind, namespace, last = kind_and_name(listed or decision.resource)
-        if listed or (sign == DELETED and name == f"{kind} {last}"):
-            name = f"{kind} {namespace}/{last}" if namespace else f"{kind} {last}"
+        if listed or (sign == DELETED and name == Name(kind, last)):
+            name = Name(kind, f"{namespace}/{last}" if namespace else last)
         what = DOCUMENT if decision.note == DOCUMENT else ""
         return Entry(topic, name, Change(sign, what), decision)
     if _is_move(decision):
@@ -185,9 +186,7 @@ def _make_entry(item: Item, names: Names) -> Entry:
         return Entry(Topic.MOVED, name, change, decision)
     if (topic := _classify_change(item, sign)) is Topic.ROUTINE:
         return Entry(topic, name, _NOT_DESCRIBED, decision, item.summary)
-    change = summarize_change(item)
-    if topic is Topic.PERMISSIONS:
-        change = change._replace(what=change.what.replace("securityContext.", ""))
+    change = summarize_change(item, is_security_implied=topic is Topic.PERMISSIONS)
     return Entry(topic, name, change, decision)
 
 

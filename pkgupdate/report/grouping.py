@@ -7,12 +7,14 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple, TypeVar
 
 from pkgupdate.merge.decisions import Kind, Then
-from pkgupdate.references.importance import importance_rank, important_first
+from pkgupdate.references.importance import is_workload
 from pkgupdate.report.brief import (
     Change,
+    Name,
     Names,
     describe_decision,
     embedded_key,
+    importance_key,
     note_items,
     short_field_name,
 )
@@ -22,7 +24,7 @@ from pkgupdate.report.collided import (
     differs_only_in_hidden_values,
     has_values,
 )
-from pkgupdate.report.display import common_prefix_length, count
+from pkgupdate.report.display import count
 from pkgupdate.report.message import origin_text
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.printable import printable
@@ -35,8 +37,13 @@ _MAX_SENTENCES: Final = 30
 class Row(NamedTuple):
     """Changes or sentences that apply to each of the named resources or files."""
 
-    names: tuple[str, ...]
+    names: tuple[Name, ...]
     lines: tuple[Change | str, ...]
+
+    @classmethod
+    def titled(cls, title: str, lines: Iterable[Change | str]) -> Row:
+        """Return a row that has a title instead of members."""
+        return cls((Name("", title),), tuple(lines))
 
     @property
     def add_or_remove_sign(self) -> str:
@@ -71,22 +78,30 @@ def group_repeats(members: Iterable[_T], key: Callable[[_T], Hashable]) -> Itera
             yield by_key.pop(value) if len(by_key[value]) >= _MIN_GROUP else [member]
 
 
-def group_title(names: Sequence[str]) -> str:
+def group_title(names: Sequence[Name]) -> str:
     """Return ``Deployment web``, ``3 × Deployment`` or ``3 resources``."""
     if len(names) == 1:
-        return names[0]
-    words = [name.split(" ") for name in names]
-    if prefix := " ".join(words[0][: common_prefix_length(words)]):
-        return f"{len(names)} × {prefix}"
-    return count(len(names), "resource" if any(len(name) > 1 for name in words) else "file")
+        return names[0].text
+    if shared := _shared_part(names).text:
+        return f"{len(names)} × {shared}"
+    return count(len(names), "resource" if any(name.kind for name in names) else "file")
 
 
-def member_names(names: Sequence[str]) -> list[str]:
-    """Return the names without the prefix that `group_title` shows, workloads first."""
-    words = [name.split(" ") for name in important_first(names)]
-    start = common_prefix_length(words)
-    rests = (" ".join(name[start:]) for name in words)
-    return [rest[1:-1] if rest.startswith("(") else rest for rest in rests]
+def member_names(names: Sequence[Name]) -> list[str]:
+    """Return the names without the part that `group_title` shows, workloads first."""
+    shared = _shared_part(names)
+    if shared.name:
+        return [name.file for name in names]
+    ordered = sorted(names, key=lambda name: not is_workload(name.kind))
+    return [(name._replace(kind="") if shared.kind else name).text for name in ordered]
+
+
+def _shared_part(names: Sequence[Name]) -> Name:
+    """Return the kind if all have the same, and then also the name."""
+    first = names[0]
+    if any(name.kind != first.kind for name in names):
+        return Name("", "")
+    return Name(first.kind, first.name if all(name.name == first.name for name in names) else "")
 
 
 def group_collisions(items: Iterable[Item]) -> list[list[Item]]:
@@ -110,9 +125,9 @@ def group_collisions(items: Iterable[Item]) -> list[list[Item]]:
     return list(group_repeats(items, grouping_key))
 
 
-def collision_location(group: Sequence[Item], names: Names) -> tuple[tuple[str, ...], str]:
+def collision_location(group: Sequence[Item], names: Names) -> tuple[tuple[Name, ...], str]:
     """Return the resources of a group of collisions, and the name of their field."""
-    members = tuple(names.display_name(item.decision) for item in group)
+    members = tuple(names.name_of(item.decision) for item in group)
     decision = group[0].decision
     if not decision.path:
         return members, ""
@@ -131,17 +146,19 @@ def withheld_and_note_sections(report: Report, names: Names) -> Iterator[Section
 
 def _description_section(title: str, items: Sequence[Item], names: Names) -> Section:
     """Describe each item in a sentence. Changes that a policy rule skips are only counted."""
-    by_name: dict[str, list[str]] = defaultdict(list)
+    described = []
     skipped: Counter[str] = Counter()
     for item in items:
         ruling = item.decision.ruling
         if ruling and ruling.then is Then.SKIP:
             skipped[printable(ruling.name)] += 1
         else:
-            by_name[names.display_name(item.decision)].append(describe_decision(item))
-    if sum(map(len, by_name.values())) > _MAX_SENTENCES:
-        ranked = sorted(by_name, key=lambda name: importance_rank(" ".join([name, *by_name[name]])))
-        by_name = {name: important_first(by_name[name]) for name in ranked}
+            described.append(item)
+    if len(described) > _MAX_SENTENCES:
+        described.sort(key=lambda item: importance_key(item.decision))
+    by_name: dict[Name, list[str]] = defaultdict(list)
+    for item in described:
+        by_name[names.name_of(item.decision)].append(describe_decision(item))
     rows, room, omitted = [], _MAX_SENTENCES, 0
     for group in group_repeats(by_name, lambda name: tuple(by_name[name])):
         sentences = by_name[group[0]]
@@ -149,5 +166,6 @@ def _description_section(title: str, items: Sequence[Item], names: Names) -> Sec
             rows.append(Row(tuple(group), shown))
         room -= len(shown)
         omitted += (len(sentences) - len(shown)) * len(group)
-    rows += (Row((count(n, "change"),), (f"skipped by {rule}",)) for rule, n in skipped.items())
+    for rule, number in skipped.items():
+        rows.append(Row.titled(count(number, "change"), (f"skipped by {rule}",)))
     return Section(title, rows, len(items), omitted)

@@ -85,7 +85,7 @@ def _render_sections(
     report: Report, most: int, introduction: Sequence[str], *, is_part: bool
 ) -> str:
     # The order of the merge depends on which resources were edited.
-    entries = sorted(classify_changes(report), key=lambda entry: entry.name)
+    entries = sorted(classify_changes(report), key=lambda entry: entry.name.text)
     images, other_entries = render_images(report, entries)
     opening = "<br>".join(filter(None, ("" if is_part else render_summary(report), images)))
     marked = NotRoutine() if is_part else match_not_routine(report, other_entries)

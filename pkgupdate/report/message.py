@@ -34,8 +34,6 @@ _COMMIT = 7
 _SUBJECT = 40
 _MAX_QUOTED_LINES = 6
 """The most changed lines that a message quotes."""
-PLAIN: Final = {f"changed on both sides; {side} wins" for side in ("upstream", "local")}
-"""Outcomes that need no explanation when the values are shown with the winner marked."""
 DOCUMENT: Final = "a document of the file"
 """The note for an added or removed unnamed document."""
 LAYOUT: Final = "layout"
@@ -116,13 +114,15 @@ def origin_text(origin: Origin | None) -> str:
     return printable(f'{origin.commit[:_COMMIT]}, "{shorten_middle(origin.subject, _SUBJECT)}"')
 
 
-def pipeline_location(decision: Decision) -> str:
-    """``pipeline.mutators set-namespace`` and the path inside the function, if any."""
-    function = f"{path_text(decision.path[:2])} {redact(decision.function)}"
-    inside = path_text(decision.path[3:])
-    if not inside or inside.startswith("["):
-        return function + inside
-    return f"{function}.{inside}"
+def pipeline_location(decision: Decision, *, is_short: bool = False) -> str:
+    """``pipeline.mutators set-namespace`` and the path inside the function, if any.
+
+    is_short: start with ``mutators``.
+    """
+    stage = decision.path[1:2] if is_short else decision.path[:2]
+    inside = decision.path[3:]
+    function = f"{path_text(stage)} {redact(decision.function)}"
+    return function + redact(format_path(inside, is_continued=True))
 
 
 _UNEDITED: Final = {
@@ -201,6 +201,15 @@ def _describe_collision(decision: Decision, winner: str) -> str:
     if winner == "merged" and decision.rule in _COMBINED:
         return f"{how}; combined"
     return f"{how}; {_WINNERS[winner]}"
+
+
+def is_plain_collision(decision: Decision, winner: str) -> bool:
+    """Return whether both sides changed a value and one of them wins, with no more to say."""
+    has_moved = decision.new_path not in ("", decision.file)
+    if decision.note or decision.ruling or has_moved or decision.rule in _DISPUTES:
+        return False
+    is_deleted = decision.original is not MISSING and MISSING in (decision.upstream, decision.local)
+    return decision.kind is Kind.COLLISION and winner in ("upstream", "local") and not is_deleted
 
 
 def _describe_both_sides(decision: Decision) -> str:

@@ -16,6 +16,7 @@ from pkgupdate.report.brief import (
     CHANGED,
     DELETED,
     Change,
+    Name,
     Names,
     describe_decision,
     summarize_change,
@@ -294,11 +295,7 @@ def collision_block(
     item = group[0]
     decision = item.decision
     where = _format_location(group, page, names)
-    if (
-        len(group) == 1
-        and not is_brief
-        and printable(decision.file) not in names.display_name(decision)
-    ):
+    if len(group) == 1 and not is_brief and not names.name_of(decision).has_file:
         where.append(f"  {printable(decision.file)}", "dim")
     if words := collision_explanation(item):
         where.append(f": {words}")
@@ -436,8 +433,7 @@ def _styled_sign(change: Change) -> tuple[str, str]:
 def _append_values(text: Text, change: Change, room: int) -> Text:
     old, new = change.old, change.new
     left = room - cell_len(text.plain) - (4 if old and new else 1)
-    is_whole = not old and new.startswith("{verbs: ")  # never cut an RBAC rule
-    values = ("", new) if is_whole else cut_around_difference(old, new, left)
+    values = (old, new) if change.is_rbac_rule else cut_around_difference(old, new, left)
     if any("…" in v and len(v) < _MIN_VALUE_WIDTH for v in values):
         are_words = " " in old + new  # otherwise they wrap as a unit
         values = cut_around_difference(
@@ -462,7 +458,7 @@ def _append_highlighted(text: Text, value: str, other: str, color: str) -> None:
     text.append(value[end:], color)
 
 
-def _format_group_members(names: Sequence[str], room: int) -> Text:
+def _format_group_members(names: Sequence[Name], room: int) -> Text:
     """List as many group members as fit in `room`, and count the rest."""
     first, *others = member_names(names)
     text = f"in {first}"

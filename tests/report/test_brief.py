@@ -197,13 +197,15 @@ def test_inserted_line_is_not_shown_as_an_edit_of_the_next_line() -> None:
 def test_ambiguous_resource_names_are_qualified() -> None:
     spaces = [decision("spec.x", 1, n, f"apps/Deployment/{n}/web") for n in ("a", "b")]
     assert [
-        row.names[0] for row in applied_sections(make_report("update", spaces, []))[0].rows
+        row.names[0].text for row in applied_sections(make_report("update", spaces, []))[0].rows
     ] == [
         "Deployment a/web",
         "Deployment b/web",
     ]
     files = [decision("spec.x", 1, n)._replace(file=n) for n in ("a.yaml", "b.yaml")]
-    assert [row.names[0] for row in applied_sections(make_report("update", files, []))[0].rows] == [
+    assert [
+        row.names[0].text for row in applied_sections(make_report("update", files, []))[0].rows
+    ] == [
         "Deployment web (a.yaml)",
         "Deployment web (b.yaml)",
     ]

@@ -124,7 +124,12 @@ def test_routine_changes_are_described_only_if_listed(monkeypatch, other_changes
 
     described = []
     change_of = effects.summarize_change
-    monkeypatch.setattr(effects, "summarize_change", lambda i: described.append(i) or change_of(i))
+
+    def record(item, **options):
+        described.append(item)
+        return change_of(item, **options)
+
+    monkeypatch.setattr(effects, "summarize_change", record)
     result = merge(config_map("a"), config_map("b"), config_map("a"))
     text = render_text(make_report("merge", result.decisions, result.changes))
     assert ("+300 -300 lines" in text) is is_listed

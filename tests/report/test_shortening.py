@@ -128,3 +128,11 @@ def test_shortened_section_keeps_workloads_and_images() -> None:
 def test_images_come_before_workloads_and_the_rest_keeps_its_order() -> None:
     names = ["Service/b", "ConfigMap/image-puller", "apps/DaemonSet/a", "Kafka/a spec.image"]
     assert important_first(names) == [names[3], names[2], names[0], names[1]]
+
+
+def test_file_with_spaces_in_its_name_is_not_taken_for_a_kind() -> None:
+    changed = decision("replicas", "1", "2", "")
+    changes = [changed._replace(file=f"site values {n}.yaml") for n in range(3)]
+    report = make_report("update", changes, [])
+    for output in (render_text(report), render_markdown(report)):
+        assert "3 files" in output and "3 ×" not in output

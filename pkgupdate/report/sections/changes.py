@@ -4,14 +4,21 @@ from __future__ import annotations
 
 import posixpath
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence, Set
+from collections.abc import Iterable, Iterator, Sequence, Set
 from typing import Final, NamedTuple
 
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule
-from pkgupdate.references.importance import important_first
+from pkgupdate.references.importance import is_workload
 from pkgupdate.report.applied import with_common_names
-from pkgupdate.report.brief import kind_and_name, short_field_name, short_kind_and_name, short_name
+from pkgupdate.report.brief import (
+    Name,
+    importance_key,
+    kind_and_name,
+    short_field_name,
+    short_kind_and_name,
+    short_name,
+)
 from pkgupdate.report.content_summary import CrdAspect
 from pkgupdate.report.display import count
 from pkgupdate.report.effects import Entry, Topic, has_profile_field, is_crd
@@ -96,17 +103,17 @@ def _rows(topic: Topic, entries: Sequence[Entry]) -> dict[str, list[Phrase]]:
     """Return the phrases by the resources that they apply to. Equal changes appear once."""
     if topic in (Topic.REMOVED, Topic.ADDED):
         named = {_name(entry): _name_phrase(entry) for entry in entries}
-        return {"": [named[name] for name in important_first(named)]}
+        return {"": [named[name] for name in _workloads_first(named)]}
     if topic is Topic.RULES:
         return {"": rule_phrases(entries)}
     rows: dict[str, list[Phrase]] = defaultdict(list)
     for step, images in group_image_steps((entry.decision for entry in entries), "").items():
         rows[""].append(Phrase("", format_image_step(step, images)))
-    by_name: dict[str, list[Entry]] = defaultdict(list)
+    by_name: dict[Name, list[Entry]] = defaultdict(list)
     for entry in sorted(with_common_names(entries), key=_rank):
         if not image_step(entry.decision):
             by_name[_name(entry)].append(entry)
-    names_by_phrase: dict[Phrase, dict[str, None]] = defaultdict(dict)
+    names_by_phrase: dict[Phrase, dict[Name, None]] = defaultdict(dict)
     for name, its_entries in by_name.items():
         for phrase in resource_phrases(its_entries):
             names_by_phrase[phrase][name] = None
@@ -116,11 +123,11 @@ def _rows(topic: Topic, entries: Sequence[Entry]) -> dict[str, list[Phrase]]:
 
 
 def _name_phrase(entry: Entry) -> Phrase:
-    kind, name = short_kind_and_name(entry.resource_id)
-    if name and entry.name != entry.decision.file:
-        return Phrase(f"{escape(kind)} ", inline_code(name))
-    head = "a document of " if entry.change.what == DOCUMENT else ""
-    return Phrase(head, inline_code(_name(entry)))
+    name = _name(entry)
+    if name.kind and name.name:
+        return Phrase(f"{escape(name.kind)} ", inline_code(name.name))
+    head = "a document of " if entry.decision.note == DOCUMENT else ""
+    return Phrase(head, inline_code(name.text))
 
 
 def _rank(entry: Entry) -> tuple[bool, ...]:
@@ -132,16 +139,18 @@ def _rank(entry: Entry) -> tuple[bool, ...]:
     return only_narrows, not is_port, not is_runtime, not entry.change.old
 
 
-def _name(entry: Entry) -> str:
+def _name(entry: Entry) -> Name:
     """Leave out the file and the namespace, so that variants of one resource count once."""
-    is_resource = entry.resource_id and entry.name != entry.decision.file
-    return short_name(entry.resource_id) if is_resource else entry.name
+    return Name(*short_kind_and_name(entry.resource_id)) if entry.name.kind else entry.name
 
 
-def _name_resources(names: Sequence[str]) -> str:
-    return abbreviate_names(
-        important_first(names), most=_MAX_NAMED if len(names) <= _MAX_NAMED else 1
-    )
+def _workloads_first(names: Iterable[Name]) -> list[Name]:
+    return sorted(names, key=lambda name: not is_workload(name.kind))
+
+
+def _name_resources(names: Sequence[Name]) -> str:
+    texts = [name.text for name in _workloads_first(names)]
+    return abbreviate_names(texts, most=_MAX_NAMED if len(names) <= _MAX_NAMED else 1)
 
 
 def _render_topic(topic: Topic, rows: dict[str, list[Phrase]], detail: _Detail) -> str:
@@ -167,9 +176,11 @@ def _withheld_item(report: Report) -> Iterator[str]:
     decisions = (item.decision for item in report.items_of_kind(Kind.WITHHELD))
     # A resource or file that the copy lacks would be named by every update that edits it.
     news = (d for d in decisions if not (d.is_whole and d.rule is Rule.EDIT_DELETE))
-    places = dict.fromkeys(_place(d) for d in news if d.subject not in COMMENTS)
+    places = dict.fromkeys(
+        _place(d) for d in sorted(news, key=importance_key) if d.subject not in COMMENTS
+    )
     if places:
-        named = abbreviate_names(important_first(places), most=_MAX_NAMED + 1)
+        named = abbreviate_names(list(places), most=_MAX_NAMED + 1)
         yield f"- **Not taken from upstream:** {named}."
 
 

@@ -11,8 +11,7 @@ from typing import Final
 
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, Kind
-from pkgupdate.references.importance import important_first
-from pkgupdate.report.brief import Names, short_field_name
+from pkgupdate.report.brief import Names, importance_key, short_field_name
 from pkgupdate.report.collided import (
     LONG_VALUES,
     collision_explanation,
@@ -164,10 +163,11 @@ def _name_omitted(report: Report, omitted: Sequence[Decision], names: Names) -> 
     if not omitted:
         return ""
     places = Counter(
-        _format_location(d._replace(path=d.text or d.path, text=None), names) for d in omitted
+        _format_location(d._replace(path=d.text or d.path, text=None), names)
+        for d in sorted(omitted, key=importance_key)
     )
     listed = [f"{place} ({n})" if n > 1 else place for place, n in places.items()]
-    named = abbreviate_names(important_first(listed), most=_MAX_NAMED)
+    named = abbreviate_names(listed, most=_MAX_NAMED)
     return f"{len(omitted)} {omitted_collisions_hint(report)}: {named}"
 
 
@@ -201,7 +201,7 @@ def _collision_cells(group: Sequence[Item], names: Names, room: int) -> tuple[st
     if len(members) > 1:
         place = abbreviate_names(member_names(members), most=_MAX_MEMBERS)
     else:
-        place = "" if printable(decision.file) in members else decision.file
+        place = "" if members[0].has_file else decision.file
     if second_line := ": ".join(filter(None, (place, collision_explanation(item)))):
         where += f"<br>{escape(second_line)}"
     if not has_values(decision):

@@ -8,7 +8,7 @@ from typing import Final
 
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.planning.record import Caution, ClusterObject
-from pkgupdate.references.importance import importance_rank
+from pkgupdate.references.importance import is_workload
 from pkgupdate.report.deletions import CUSTOM_RISK, EXPLANATION, deletion_steps, effect_of_deleting
 from pkgupdate.report.display import count
 from pkgupdate.report.markup import escape, fold, inline_code, omitted_count_line
@@ -71,10 +71,10 @@ def _sentence(caution: Caution, objects: Sequence[ClusterObject], names: str) ->
 
 def _name_objects(objects: Sequence[ClusterObject], added: Sequence[ClusterObject]) -> str:
     """Name a few objects. Of many, name the workloads and count the kinds."""
-    ordered = sorted(objects, key=lambda old: importance_rank(old.kind))
+    ordered = sorted(objects, key=lambda old: not is_workload(old.kind))
     if len(ordered) <= _MAX_NAMED:
         return ", ".join(_name_object(old, added) for old in ordered)
-    workloads = [old for old in ordered[:_MAX_NAMED] if not all(importance_rank(old.kind))]
+    workloads = [old for old in ordered[:_MAX_NAMED] if is_workload(old.kind)]
     kinds = Counter(_short_kind(old) for old in ordered[len(workloads) :])
     counted = [f"{number} × {escape(kind)}" for kind, number in kinds.most_common()]
     names = [_name_object(old, added) for old in workloads]

@@ -16,6 +16,7 @@ from pkgupdate.report.brief import (
     DELETED,
     Change,
     differs_only_in_comments,
+    shown_value,
     value_list_name,
     value_text,
     variable_name,
@@ -208,13 +209,13 @@ def _field_phrase(change: Change, topic: Topic, decision: Decision) -> Phrase:
         change = change._replace(old=value_text(decision, decision.local))
     values = _values(change)
     if values and (list_name := value_list_name(decision)):
-        list_name = list_name.replace("securityContext.", "")
         is_flag = (change.old or change.new).startswith("--")
         return Phrase(sign if is_flag else f"{sign}{escape(list_name)} ", values)
     # The name of a list item, such as a volume, says more than the start of its fields.
     is_named_item = decision.path and not isinstance(decision.path[-1], str)
-    if is_named_item and isinstance(decision.result if change.new else decision.local, dict):
-        values = "" if (change.old or change.new).startswith("{") else values
+    item = decision.local if change.sign == DELETED else decision.result
+    if is_named_item and isinstance(item, dict) and isinstance(shown_value(decision, item), dict):
+        values = ""
     if decision.path[:-1] == ("data",) and not decision.text:
         return Phrase(sign, f"{inline_code(redact(str(decision.path[-1])))} {values}".rstrip())
     if variable := variable_name(decision):

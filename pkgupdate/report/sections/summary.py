@@ -11,6 +11,7 @@ from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.versions.copy_notes import update_command
 from pkgupdate.references.image_ref import ImageRef, image_name
+from pkgupdate.report.brief import resource_location
 from pkgupdate.report.effects import Entry, Topic, changed_image
 from pkgupdate.report.image_inventory import compare_images
 from pkgupdate.report.image_steps import ImageStep, group_image_steps, image_step, short_image_name
@@ -95,7 +96,8 @@ def render_images(report: Report, entries: Sequence[Entry]) -> tuple[str, list[E
     def is_shown(entry: Entry) -> bool:
         if found := image_step(entry.decision):
             return found[0] in shown
-        return entry.change.what == "version" and (entry.change.old, entry.change.new) in versions
+        is_version = resource_location(entry.decision)[2] in (("version",), ("spec", "version"))
+        return is_version and (entry.change.old, entry.change.new) in versions
 
     if more := sum(map(len, list(steps.values())[fitting:])):
         texts.append(f"{more} more below")
