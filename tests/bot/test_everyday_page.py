@@ -1,0 +1,56 @@
+"""The answers of docs/everyday.md and docs/by-hand.md hold for the job."""
+
+import pytest
+
+from tests.support.example import git
+from tests.support.forks import POLICY, config_map
+
+AUTO = "--auto-merge=squash"
+
+
+def open_titles(host):
+    return [request.title for request in host.open_requests()]
+
+
+@pytest.mark.parametrize(
+    ("versions", "proposed"),
+    [("kptfile", []), ("patch", ["v1.0.1"]), ("minor", ["v1.6.0"]), ('"<1.6"', ["v1.5.0"])],
+)
+def test_a_range_pins_a_package(runner, host, versions, proposed):
+    for version in ("v1.0.1", "v1.5.0", "v1.6.0", "v2.0.0"):
+        runner.publish(version)
+    runner.push({"pkgupdate.yaml": f"{POLICY}range: {versions}\n"})
+    runner.job()
+    assert open_titles(host) == [f"Update p from v1.0.0 to {version}" for version in proposed]
+
+
+def test_a_protection_ends_the_reviews_of_a_recurring_collision(runner, host):
+    runner.push({"a.yaml": config_map(a="ours")})
+    runner.publish("v1.0.1")
+    assert "review (collision)" in runner.job(AUTO)
+    git(runner.local, "switch", "-q", "main")
+    runner.ok("protect", "--package", "p", "a.yaml:data.a")
+    runner.push({})
+    assert "1 merging" in runner.job(AUTO)
+
+
+def test_a_folder_that_moves_with_its_kptfile_gets_a_new_pull_request(runner, host):
+    runner.publish("v1.0.1")
+    runner.job()
+    git(runner.local, "switch", "-q", "main")
+    git(runner.local, "mv", "p", "q")
+    runner.push({})
+    runner.job()
+    assert open_titles(host) == ["Update q from v1.0.0 to v1.0.1"]
+
+
+def test_deleting_a_kptfile_closes_its_pull_request(runner, host):
+    runner.ok("get", f"{runner.address}@v1.0.0", "q")
+    runner.push({})
+    runner.publish("v1.0.1")
+    runner.job()
+    git(runner.local, "switch", "-q", "main")
+    git(runner.local, "rm", "-q", "p/Kptfile")
+    runner.push({})
+    runner.job()
+    assert open_titles(host) == ["Update q from v1.0.0 to v1.0.1"]
