@@ -147,7 +147,8 @@ def narrowed_fields(before: Limits, after: Limits) -> list[str]:
     """Return the fields that are newly required, or that reject values they used to accept."""
     found: list[str] = []
     for place, keywords in after.items():
-        if (old := before.get(place)) and old != keywords:
+        is_status = place[1][:1] == ("status",)  # only the controller writes it
+        if (old := before.get(place)) and old != keywords and not is_status:
             found += (n for n in keywords.get("required", ()) if n not in old.get("required", ()))
             if any(_is_stricter(name, old.get(name), new) for name, new in keywords.items()):
                 found += place[1][-1:]

@@ -44,6 +44,7 @@ class Note(Enum):
     FILE_IS_AHEAD = "file-is-ahead", _INFORMATION
     UNSELECTED_NEW_FILES = "unselected-new-files", _INFORMATION
     UNTRACKED_COPY_STAYS_BEHIND = "untracked-copy-stays-behind", _INFORMATION
+    UNTRACKED_PREREQUISITE_STAYS_BEHIND = "untracked-prerequisite", ReasonName.NOT_APPLIED
     FILTER_BYPASSED = "filter-bypassed", ReasonName.NOT_CHECKED
     CHANGES_FILTERED = "changes-filtered", _INFORMATION
     VERSION_LABEL_STALE = "version-label-stale", ReasonName.NOT_APPLIED

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 import yaml
 
-from pkgupdate.report.schema_fields import FieldPath, new_fields, schema_fields
+from pkgupdate.report.schema_fields import FieldPath, narrowed_fields, new_fields, schema_fields
 
 HEAD = """\
 spec:
@@ -99,3 +99,11 @@ def paths(schema: Any, around: FieldPath = ()) -> set[FieldPath]:
     for inner in {"items", "additionalProperties"} & schema.keys():
         found |= paths(schema[inner], around)
     return found
+
+
+def test_stricter_status_is_not_a_narrowed_field() -> None:
+    before = {("v1", (part,)): {"type": ["object"]} for part in ("spec", "status")}
+    after = {
+        place: {**known, "required": [f"{place[1][0]}Size"]} for place, known in before.items()
+    }
+    assert narrowed_fields(before, after) == ["specSize"]
