@@ -217,8 +217,8 @@ def resolve_constraint(
     tag = fetched_tag(refs, directory, fetched) if fetched else ""
     versions = package_versions(refs, directory, tag or family_tag)
     locked = refs.peel(fetched.commit) if fetched else ""
-    at_commit = [v for v in versions if fetched and refs.tags[v.tag].startswith(locked)]
-    now = at_commit[-1] if at_commit else parse_version(tag)
+    at_lock = version_at_commit(versions, refs, locked, chosen=tag) if fetched else None
+    now = at_lock or parse_version(tag)
     constraint = parse_constraint(text, prereleases=prereleases, locked=now)
     matching = [version for version in versions if constraint.allows(version)]
     if not matching:
@@ -246,6 +246,20 @@ def resolve_constraint(
     if order == 0 and newest((found.commit, locked)) == found.commit:
         return found
     return _kept_lock(fetched, directory, refs, passed_over=best.tag)
+
+
+def version_at_commit(
+    versions: Iterable[Version], refs: Refs, commit: str, *, chosen: str = ""
+) -> Version | None:
+    """Return the highest release at a commit, or else its highest prerelease.
+
+    Longhorn's nightly job also tags the commit of v1.8.1 as `v1.8.2-dev-20250309`. That must not
+    make a copy of v1.8.1 follow the nightly builds.
+    versions: the lowest first. chosen: the locked tag, which counts even if it is a prerelease.
+    """
+    at_commit = [version for version in versions if refs.tags[version.tag].startswith(commit)]
+    releases = [v for v in at_commit if not v.is_candidate or v.tag == chosen]
+    return next(reversed(releases or at_commit), None)
 
 
 def _kept_lock(fetched: Fetched, directory: str, refs: Refs, *, passed_over: str) -> ResolvedRef:

@@ -138,3 +138,24 @@ def test_new_commits_and_moved_tags_are_seen(up: Repo, tmp_path: Path) -> None:
         assert new == moved
         upstream.cache_commits([old, new], "/pkg")
         assert upstream.tree(old, "/pkg") != upstream.tree(new, "/pkg")
+
+
+@pytest.mark.parametrize("constraint", ["latest", "^1.8.1"])
+@pytest.mark.parametrize("is_at_tag", [True, False])
+def test_a_nightly_tag_on_a_release_admits_no_nightly_builds(
+    up: Repo, constraint: str, is_at_tag: bool
+) -> None:
+    commit = up.commit({"n": "release"})
+    up.git("tag", "v1.8.1")
+    up.git("tag", "v1.8.2-dev-20250309")
+    lock = ResolvedRef(commit, "v1.8.1" if is_at_tag else commit, "tag")
+    for tag, expected in (
+        ("v1.8.2-dev-20250316", "v1.8.1"),
+        ("v1.8.2", "v1.8.2"),
+        ("v1.9.0-dev-20250727", "v1.8.2"),
+    ):
+        up.commit({"n": tag})
+        up.git("tag", tag)
+        with Upstream(up.url) as upstream:
+            found = upstream.resolve(constraint, "/", fetched=lock)
+        assert found.commit == up.git("rev-parse", expected)

@@ -23,6 +23,7 @@ from pkgupdate.upstream.refs import (
     is_object_id,
     is_unversioned_tag,
     package_versions,
+    version_at_commit,
     version_order,
 )
 from pkgupdate.upstream.remote import same_repo
@@ -185,10 +186,9 @@ def version_of_target_commit(upstream: Upstream, lock: LockSection, target: Reso
 
 
 def _release_at(refs: Refs, commit: str, directory: str, sibling: str) -> str:
-    """Return the highest tag at a commit in the family of the tag `sibling`; empty without one."""
-    releases = package_versions(refs, directory, sibling)
-    at_commit = [v.tag for v in releases if refs.tags[v.tag].startswith(commit)]
-    return at_commit[-1] if at_commit else ""
+    """Return the version at a commit in the family of the tag `sibling`; empty without one."""
+    version = version_at_commit(package_versions(refs, directory, sibling), refs, commit)
+    return version.tag if version else ""
 
 
 def moved_tag_note(lock: LockSection, now: str, *, has_same_content: bool) -> NamedNote:
