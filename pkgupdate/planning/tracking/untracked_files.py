@@ -132,7 +132,8 @@ def _new_references(tree: Tree, other: Tree, deleted: Collection[Key]) -> Iterat
     """Yield the resources and CRDs referenced by the documents that `other` lacks."""
     rows = [row for row in profiles.rows("references", "reference") if "selector" not in row]
     for file in tree.entries:
-        unchanged = decode_lenient(other.read(file)) if file in other.entries else ""
+        other_text = decode_lenient(other.read(file)) if file in other.entries else ""
+        unchanged = {document.text for document in split_manifests(file, other_text)}
         for owner in split_manifests(file, decode_lenient(tree.read(file))):
             is_deployed = owner.kind and (owner.kind, owner.name) not in deleted
             if is_deployed and owner.text not in unchanged and not owner.holds_arbitrary_data:
