@@ -95,3 +95,10 @@ def test_a_downgrade_gets_a_warning() -> None:
 def test_a_replaced_chart_is_not_a_downgrade(charts: str, count: int) -> None:
     sides = (f"chart: {chart}\nversion: 1.{n}.0\n" for n, chart in enumerate(charts))
     assert [w.check for w in merge_yaml(*sides).warnings] == ["version-downgrade"] * count
+
+
+@pytest.mark.parametrize("policy", [Policy(), NEWER])
+@pytest.mark.parametrize("digest", ["", f"@{A}"])
+def test_an_image_at_upstreams_release_without_the_v_stays(policy: Policy, digest: str) -> None:
+    sides = texts("image: {}", f"ghcr.io/a/b:v1.0.0 ghcr.io/a/b:v1.0.1 ghcr.io/me/b:1.0.1{digest}")
+    assert merge_yaml(*sides, policy=policy).text == sides[2]

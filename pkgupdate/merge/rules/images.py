@@ -60,6 +60,10 @@ def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combin
             merged = local.name + "".join(upstream.version)
             return Combined(merged, Rule.IMAGE_PARTS, True, _OTHER_REPOSITORY)
         return None
+    is_same_release = upstream.tag.removeprefix(":v") == local.tag.removeprefix(":")
+    if is_same_release and local.tag != original.tag and not upstream.digest:
+        # A rebuilt image may be tagged `1.2.3` for upstream's `v1.2.3`, and lack the other tag.
+        upstream = upstream._replace(tag=local.tag)
     tag = _merge_image_part(original.tag, upstream.tag, local.tag)
     digest = _merge_image_part(original.digest, upstream.digest, local.digest)
     fits = (tag, digest) in (upstream.version, local.version)
