@@ -104,7 +104,8 @@ class Dashboard(NamedTuple):
         now = int(time.time())
         for outcome in outcomes:
             entry = entry_for(outcome)
-            since = known.get(_key(outcome, entry.need), now)
+            # The last run may have had a runner whose clock is ahead of this one's.
+            since = min(known.get(_key(outcome, entry.need), now), now)
             is_due = entry.need in _DUE_AFTER and now - since >= _DUE_AFTER[entry.need]
             if is_due and entry.need is Need.MERGE:
                 entry = self._explain_stuck_merge(outcome)

@@ -100,6 +100,15 @@ def test_a_reviewers_commit_warns_that_deleting_the_branch_declines(runner, host
     assert "1 declined" in runner.job(*WORDS)
 
 
+def test_a_review_is_shown_by_a_runner_whose_clock_is_behind(runner, host, wait):
+    runner.publish("v2.0.0")
+    wait(2)
+    runner.job(*WORDS)
+    wait(-1)
+    runner.job(*WORDS)
+    assert "it needs a review" in unfolded(host.issues[0].body)
+
+
 def test_a_failure_of_the_whole_job_is_shown(runner, host):
     runner.job(*WORDS, "missing", code=1)
     assert "| `the job` |" in unfolded(host.issues[0].body)
