@@ -132,10 +132,11 @@ class PackageMerger:
         self, plan: PackagePlan, sides: Sides[Tree], excluded: list[str]
     ) -> Sides[Tree]:
         """Return the files that belong to this package, and not to a subpackage or a neighbour."""
-        from pkgupdate.planning.tracking.views import tracked_sides
+        from pkgupdate.planning.tracking.views import tracked_sides, with_renamed_file
 
         own: Sides[Tree] = sides.map(lambda tree: without_directories(tree, excluded))
-        return tracked_sides(own, self._workspace.kptfile(plan.directory))
+        kptfile = self._workspace.kptfile(plan.directory)
+        return with_renamed_file(tracked_sides(own, kptfile), kptfile)
 
     def _customize(
         self, plan: PackagePlan, sides: Sides[Tree], rules: Customization

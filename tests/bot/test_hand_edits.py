@@ -209,6 +209,24 @@ def test_replacing_the_version_everywhere_is_no_upgrade_to_a_release_in_between(
     assert team.runner.read("ledger.yaml") == labelled("v1.6.0", "v1.6.0")
 
 
+@pytest.mark.parametrize("is_adopted", [False, True])
+def test_new_resources_go_into_a_tracked_file_that_was_renamed(team, is_adopted):
+    runner, folder = team.runner, team.runner.local / "single"
+    if is_adopted:
+        runner.push({"../single/ledger.yaml": ledger("v1.5.0")})
+        runner.ok("adopt", "single/ledger.yaml", f"{runner.address}/ledger.yaml")
+    else:
+        runner.ok("get", f"{runner.address}/ledger.yaml@v1.5.0", "single")
+    edited = ledger("v1.5.0", replicas=3)
+    runner.push({"../single/ledger.yaml": None, "../single/renamed.yaml": edited})
+    for version in ("v1.5.1", "v1.5.2"):
+        runner.release({"ledger.yaml": f"{ledger(version)}---\n{config_map(a=version)}"}, version)
+        runner.ok("update", f"single@{version}", "--commit")
+        assert not (folder / "ledger.yaml").exists()
+        merged = (folder / "renamed.yaml").read_text()
+        assert ledger(version, replicas=3) in merged and "kind: ConfigMap" in merged
+
+
 def test_a_hand_upgrade_is_noticed_in_a_tracked_file_that_was_renamed(team):
     runner = team.runner
     runner.ok("get", f"{runner.address}/ledger.yaml@v1.5.0", "single")

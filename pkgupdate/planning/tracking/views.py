@@ -31,6 +31,23 @@ def tracked_sides(sides: Sides[Tree], kptfile: Kptfile) -> Sides[Tree]:
     return Sides(original, upstream, local_view(sides.local, kptfile, original, upstream))
 
 
+def with_renamed_file(sides: Sides[Tree], kptfile: Kptfile) -> Sides[Tree]:
+    """Give upstream's single file the name that the local one has now. sides: the tracked ones.
+
+    Otherwise a new resource would bring back the old file, which no kustomization lists.
+    """
+    name = kptfile.tracking.get("file")
+    is_single_file = all(tree.entries.keys() == {name} for tree in sides[:2])
+    if not is_single_file or kptfile.stores_base or name in sides.local.entries:
+        return sides
+    successors = _files_with_moved_resources(sides.local, tracked_files(kptfile), sides.original)
+    if len(successors) != 1:
+        return sides
+    renamed = {"file": successors.pop()}
+    original, upstream = (upstream_view(tree, renamed) for tree in sides[:2])
+    return Sides(original, upstream, sides.local)
+
+
 def upstream_view(tree: Tree, tracking: Mapping[str, str]) -> Tree:
     """Filter resources, rename a single file, and copy the tracking annotations into the Kptfile.
 
