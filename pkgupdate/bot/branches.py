@@ -32,6 +32,8 @@ BRANCH_HINT: Final = (
 _MAX_COMMITS: Final = 100
 """How far a proof of ownership is searched for."""
 _FETCH_FLAGS: Final = ("--quiet", "--no-tags", "--no-recurse-submodules")
+_SIMILARITY: Final = "--find-renames=80%"
+"""The Kptfiles of different packages have much in common, so Git's default is too low."""
 _AUTHOR: Final = {"user.name": "pkgupdate", "user.email": "pkgupdate@users.noreply.github.com"}
 _IDENTITY: Final = regex(r"^(author|committer) (.*) <(.*)> (\d+ [-+]\d+)$", re.MULTILINE)
 _UPDATE_MESSAGE: Final = regex(r"^(?:Update .* → .*\)|Upstream-Commit: \w+)$", re.MULTILINE)
@@ -53,6 +55,11 @@ def _ask_origin(*words: str) -> str:
         hint = "check the job's permissions and the server's branch protection rules"
         raise PkgUpdateError(code, f"git {words[0]} failed", why=last_lines(output), hint=hint)
     return output.strip()
+
+
+def _fetch_history(ref: str) -> None:
+    if _git("rev-parse", "--is-shallow-repository") == "true":
+        _ask_origin("fetch", *_FETCH_FLAGS, "--unshallow", "origin", ref)
 
 
 def exists_on_origin(branch: str) -> bool:
@@ -127,6 +134,21 @@ class JobCheckout:
         head = parse_head(_ask_origin("ls-remote", "--symref", "origin", "HEAD").encode())
         return head[0] if head else ""
 
+    def former_addresses(self, folder: str) -> list[str]:
+        """Return the addresses from which a package was moved, the latest first."""
+        _fetch_history(f"refs/heads/{self.base}" if self.base else "HEAD")
+        kptfile = posixpath.normpath(site_on_disk(Path(folder)).path(KPTFILE))
+        words = ["log", "--follow", "-z", "--format=", "--name-status", "--diff-filter=ACR"]
+        words += [_SIMILARITY, self.start, "--", f":(literal){kptfile}"]
+        changes = iter(_git(*words).split("\0"))
+        addresses = []
+        # Git also follows a copy, which is another package.
+        while next(changes, "").startswith("R"):
+            source, _ = next(changes), next(changes)
+            if site := site_of_kptfile(source):
+                addresses.append(site.address or ".")
+        return addresses
+
     def start_branch(self, branch: str) -> None:
         """Check out a branch at the start, replacing any local one of that name."""
         _git("switch", "--quiet", "--force-create", branch, self.start)
@@ -166,8 +188,7 @@ class _CheckoutCommits:
         return headers, message
 
     def merge_base(self, one: str, other: str) -> str:
-        if _git("rev-parse", "--is-shallow-repository") == "true":
-            _ask_origin("fetch", *_FETCH_FLAGS, "--unshallow", "origin", self._ref)
+        _fetch_history(self._ref)
         return _git_or_empty("merge-base", one, other)
 
     def fetch_trees(self, commits: Iterable[str]) -> None:

@@ -160,7 +160,7 @@ class Job:
             return [[UpdateBranch(self._options.branch, outcomes)]]
         groups: dict[str, list[UpdateBranch]] = {}
         for outcome in outcomes:
-            name = self._own_branch(outcome)
+            name = self._own_branch(outcome.folder)
             if outcome.is_patch:
                 groups[name].append(UpdateBranch(name + PATCH_SUFFIX, [outcome]))
             else:
@@ -171,8 +171,8 @@ class Job:
     def _package_folders(self) -> Sequence[str]:
         return branches.package_folders(self._checkout.start)
 
-    def _own_branch(self, outcome: Outcome) -> str:
-        suffix = branches.branch_suffix(outcome.folder, self._package_folders)
+    def _own_branch(self, folder: str) -> str:
+        suffix = branches.branch_suffix(folder, self._package_folders)
         return f"{self._options.branch}-{suffix}"
 
     def _history_in_other_mode(self, outcome: Outcome) -> list[PullRequest]:
@@ -180,8 +180,15 @@ class Job:
         if not self._requests:
             return []
         is_each = self._options.requests == "each"
-        name = self._options.branch if is_each else self._own_branch(outcome)
+        name = self._options.branch if is_each else self._own_branch(outcome.folder)
         return self._requests.finished_requests(name)
+
+    def _history_before_moves(self, former: Sequence[str]) -> list[PullRequest]:
+        """A decline or a revert also outlives a move, which gives the package a new branch."""
+        if not self._requests:
+            return []
+        names = [self._own_branch(folder) + end for folder in former for end in ("", PATCH_SUFFIX)]
+        return [request for name in names for request in self._requests.finished_requests(name)]
 
     def _commit_updates(self, updates: JobUpdates, group: Sequence[UpdateBranch]) -> None:
         for branch in group:
@@ -217,15 +224,18 @@ class Job:
             _, report, error, _ = updates.update(outcome, earlier)
         except Exception as unexpected:  # a bug in one package must not stop the others
             report, error = None, error_without_message(unexpected)
+        former: Sequence[str] = ()
         if report and report.changes:
-            outcome.report = self._with_job_facts(with_revert_noted(history, report))
+            former = self._checkout.former_addresses(outcome.folder) if self._requests else ()
+            history = [*history, *self._history_before_moves(former)]
+            outcome.report = self._with_job_facts(with_revert_noted(history, report, former))
             if commit and not error:
                 error = unreviewed_ci_error(report)
         if error:
             self._fail(outcome.folder, [outcome], error)
         elif outcome.report is None:
             outcome.state = UpdateState.HELD_BACK if outcome.held_back else UpdateState.CURRENT
-        elif declining := declining_request(history, outcome.report):
+        elif declining := declining_request(history, outcome.report, former):
             outcome.state, outcome.url = UpdateState.DECLINED, declining.url
             outcome.reason = "its pull request was closed"
         else:

@@ -12,7 +12,9 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from enum import StrEnum
+from itertools import product
 from posixpath import join, normpath
 from typing import Final, NamedTuple
 
@@ -161,9 +163,15 @@ def without_record(body: str) -> str:
     return _STATE.sub("", _VERSIONS.sub("", body)).rstrip()
 
 
-def declining_request(requests: Iterable[PullRequest], report: Report) -> PullRequest | None:
-    """Return the pull request for exactly this update that a person closed without a merge."""
-    same = [request for request in requests if _proposes(request, report)]
+def declining_request(
+    requests: Iterable[PullRequest], report: Report, former: Sequence[str] = ()
+) -> PullRequest | None:
+    """Return the pull request for exactly this update that a person closed without a merge.
+
+    former: the addresses that the package had before it was moved.
+    """
+    forms = _at_each_address(report, former)
+    same = [request for request in requests if any(_proposes(request, form) for form in forms)]
     if any(request.state == "open" for request in same):
         return None
     for request in same:
@@ -173,15 +181,23 @@ def declining_request(requests: Iterable[PullRequest], report: Report) -> PullRe
     return None
 
 
-def with_revert_noted(requests: Iterable[PullRequest], report: Report) -> Report:
+def with_revert_noted(
+    requests: Iterable[PullRequest], report: Report, former: Sequence[str] = ()
+) -> Report:
     """Add the fact that a package is back at a version that a merged update had left.
 
     Any later version brings back what was reverted. The fact ends when the package moves on.
     """
     merged = (request for request in requests if request.state == "merged")
-    if any(_has_same_start(r, report) or _went_further(r, report) for r in merged):
+    pairs = product(merged, _at_each_address(report, former))
+    if any(_has_same_start(*pair) or _went_further(*pair) for pair in pairs):
         return with_reason(report, ReasonName.REVERTED, _REVERTED)
     return report
+
+
+def _at_each_address(report: Report, former: Sequence[str]) -> list[Report]:
+    """Keys and titles have the address at which an update was proposed."""
+    return [report, *(replace(report, directory=address) for address in former)]
 
 
 def _went_further(request: PullRequest, report: Report) -> bool:

@@ -1,5 +1,7 @@
 """The answers of docs/everyday.md and docs/by-hand.md hold for the job."""
 
+import shutil
+
 import pytest
 
 from tests.support.example import git
@@ -37,9 +39,7 @@ def test_a_protection_ends_the_reviews_of_a_recurring_collision(runner, host):
 def test_a_folder_that_moves_with_its_kptfile_gets_a_new_pull_request(runner, host):
     runner.publish("v1.0.1")
     runner.job()
-    git(runner.local, "switch", "-q", "main")
-    git(runner.local, "mv", "p", "q")
-    runner.push({})
+    commit_move(runner, "p", "q")
     runner.job()
     assert open_titles(host) == ["Update q from v1.0.0 to v1.0.1"]
 
@@ -54,3 +54,41 @@ def test_deleting_a_kptfile_closes_its_pull_request(runner, host):
     runner.push({})
     runner.job()
     assert open_titles(host) == ["Update q from v1.0.0 to v1.0.1"]
+
+
+def commit_move(runner, old, new):
+    git(runner.local, "switch", "-q", "main")
+    git(runner.local, "mv", old, new)
+    runner.push({})
+
+
+@pytest.mark.parametrize("requests", ["each", "one"])
+@pytest.mark.parametrize(("state", "result"), [("closed", "1 declined"), ("merged", "(reverted)")])
+def test_a_decline_or_a_revert_outlives_two_moves(runner, host, requests, state, result):
+    runner.publish("v1.0.1")
+    runner.job(AUTO, f"--requests={requests}")
+    host.change(0, state=state)
+    commit_move(runner, "p", "q")
+    commit_move(runner, "q", "r [1]")
+    assert result in runner.job(AUTO, f"--requests={requests}")
+
+
+def test_a_copied_package_does_not_inherit_a_decline(runner, host):
+    runner.publish("v1.0.1")
+    runner.job(AUTO)
+    host.change(0, state="closed")
+    git(runner.local, "switch", "-q", "main")
+    shutil.copytree(runner.local / "p", runner.local / "q")
+    runner.push({})
+    runner.job(AUTO)
+    assert open_titles(host) == ["Update q from v1.0.0 to v1.0.1"]
+
+
+def test_a_shallow_checkout_finds_the_move_too(runner, host):
+    runner.publish("v1.0.1")
+    runner.job(AUTO)
+    host.change(0, state="merged")
+    commit_move(runner, "p", "q")
+    git(runner.local, "fetch", "-q", "--depth=1", "origin", "main")
+    assert git(runner.local, "rev-list", "--count", "main").strip() == "1"
+    assert "(reverted)" in runner.job(AUTO)
