@@ -4,6 +4,7 @@ import json
 import random
 import re
 import shlex
+import subprocess
 from contextlib import chdir
 
 import pytest
@@ -447,3 +448,31 @@ def test_a_reviewers_commit_on_a_conflicting_branch_has_a_way_on(team):
     host.change(minor.id, state="closed", title=f"{minor.title} [retry]")
     team.job()
     assert "Update p from v1.5.1 to v1.6.1" in [request.title for request in team.requests]
+
+
+@pytest.mark.parametrize("is_committed", [True, False])
+def test_a_copy_that_existed_beside_the_tracked_one_is_not_where_it_went(team, is_committed):
+    team.release("v1.5.1")
+    team.runner.push({"../apart/ledger.yaml": ledger("v1.4.0")})
+    local = team.runner.local
+    (local / "infra").mkdir()
+    git(local, "mv", "p/ledger.yaml", "infra/renamed.yaml")
+    if is_committed:
+        team.runner.push({})
+        team.runner.push({"../README.md": "A later commit.\n"})
+    assert "p/ledger.yaml is now at infra/renamed.yaml" in team.runner.run("status", "p").out
+
+    git(local, "rm", "-qf", "infra/renamed.yaml")
+    assert "nothing of the copy is left" in team.runner.run("status", "p").out
+
+
+def test_the_command_that_moves_a_file_back_overwrites_nothing(team):
+    team.release("v1.5.1")
+    comment = "# Ask the platform team before you deploy this again.\n"
+    team.runner.push({"ledger.yaml": comment, "../infra/renamed.yaml": ledger("v1.5.0")})
+    hint = team.runner.run("update", "p@v1.5.1").err
+    assert "rename or delete what is left in p/ledger.yaml" in hint
+
+    command = shlex.split(re.search(r"git mv .*", hint)[0])
+    subprocess.run(command, cwd=team.runner.local, capture_output=True, check=False)
+    assert team.runner.read("ledger.yaml") == comment

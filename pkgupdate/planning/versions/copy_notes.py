@@ -86,10 +86,12 @@ def describe_missing(missing: MissingFiles, package: str) -> Mismatch:
         command = _command("git", "mv", *missing.bookkeeping, missing.new_folder)
         action = "move the Kptfile too"
     else:
-        command = " && ".join(
-            _command("git", "mv", "-f", now, before) for before, now in missing.moves
-        )
+        # Without `-f`, Git refuses to overwrite a file, also if the hint is old by then.
+        command = " && ".join(_command("git", "mv", now, before) for before, now in missing.moves)
         action = "move it back"
+        if missing.remains:
+            remains = printable(abbreviate_names(list(missing.remains)))
+            action = f"rename or delete what is left in {remains}, and {action}"
     problem = printable(f"{old} is now at {new}, where no update reaches it")
     return Mismatch(problem, action, command, is_moved=True)
 

@@ -63,9 +63,9 @@ def find_missing_files(base: Tree, copy: LocalCopy) -> MissingFiles | None:
     moves = tuple((os.path.relpath(package_path(root, old)), new) for old, new in places.items())
     new_folder = _common_new_folder(places) if is_gone else ""
     own_files = (name for name in (KPTFILE, BASE_FILE, *POLICY_FILES) if name in copy.tree.entries)
-    return MissingFiles(
-        moves, new_folder, tuple(os.path.relpath(package_path(root, n)) for n in own_files)
-    )
+    bookkeeping = tuple(os.path.relpath(package_path(root, name)) for name in own_files)
+    remains = tuple(old for old, _ in moves if os.path.lexists(old))
+    return MissingFiles(moves, new_folder, bookkeeping, remains)
 
 
 def _workload_files(tree: Tree, paths: Iterable[str]) -> list[str]:
@@ -92,33 +92,56 @@ def _find_new_places(root: Path, lost: Mapping[str, Set[Key]]) -> dict[str, str]
     from pkgupdate.adoption.features import resource_keys_in
 
     names = {name.encode() for keys in lost.values() for _, name in keys}
+    repository = find_repository(root)
+    if repository is None:
+        return {}
+    top = repository[0]
     held = {}
-    for file in _files_of_no_package(root):
+    for file in _files_of_no_package(top):
         with suppress(OSError):
             content = file.read_bytes()
             if any(name in content for name in names) and not _is_patch(content):
-                held[os.path.relpath(file)] = resource_keys_in(content)
+                held[file.relative_to(top).as_posix()] = resource_keys_in(content)
     places = {}
     for path, keys in lost.items():
-        holders = [file for file, own in held.items() if 2 * len(own & keys) > len(keys)]
+        holders = [file for file, own in held.items() if _has_most(own, keys)]
+        if holders and (commit := _last_commit_with(root, path, keys)):
+            # What had these resources while the tracked file still did is a separate copy.
+            holders = [file for file in holders if not _had_most(top, commit, file, keys)]
         namesakes = [f for f in holders if posixpath.basename(f) == posixpath.basename(path)]
         if holders:
-            places[path] = (namesakes or holders)[0]
+            places[path] = os.path.relpath(top / (namesakes or holders)[0])
     return places
+
+
+def _has_most(own: Set[Key], keys: Set[Key]) -> bool:
+    return 2 * len(own & keys) > len(keys)
+
+
+def _had_most(root: Path, commit: str, path: str, keys: Set[Key]) -> bool:
+    from pkgupdate.adoption.features import resource_keys_in
+    from pkgupdate.planning.checkout import Checkout
+
+    content = Checkout(root).committed_content(commit, path)
+    return content is not None and _has_most(resource_keys_in(content), keys)
+
+
+def _last_commit_with(root: Path, path: str, keys: Set[Key]) -> str:
+    """Return the last commit in which a file had its resources; empty if the history lacks one."""
+    from pkgupdate.planning.checkout import Checkout
+
+    before_changes = (f"{commit}^" for commit in Checkout(root).commits_changing([path]))
+    return next((c for c in ("HEAD", *before_changes) if _had_most(root, c, path, keys)), "")
 
 
 def _is_patch(content: bytes) -> bool:
     return b"$patch" in content
 
 
-def _files_of_no_package(root: Path) -> Iterator[Path]:
+def _files_of_no_package(top: Path) -> Iterator[Path]:
     """Another cluster's copy has the same resources, and is not where this one went."""
     from pkgupdate.planning.checkout import Checkout
 
-    repository = find_repository(root)
-    if repository is None:
-        return
-    top = repository[0]
     listing = Checkout(top).search_output("ls-files", "-z", "-c", "-o", "--exclude-standard")
     paths = sorted(set(os.fsdecode(listing).split("\0")))
     owned_folders, owned_files = set(), set[Path]()
