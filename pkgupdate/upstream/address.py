@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple
 
+from pkgupdate.upstream.hosts import file_routes_of
 from pkgupdate.upstream.remote import (
     Remote,
     absolute_path,
@@ -29,12 +30,9 @@ _OWNER_REPO_HOSTS = frozenset(
 )
 _WEB_PAGE = regex(r"(?:-/)?(?:tree|blob|src)(?:/|$)")
 _WEB_URL = regex(
-    r"(?P<repo>https?://(?:[^/@]+@)?(?:www\.)?github\.com/[^/]+/[^/]+|https?://[^?#]+?(?=/-/)"
-    r"|https?://[^/]+/[^/]+/[^/]+(?=/src/(?:branch|tag|commit)/))"  # Gitea
-    r"(?<!\.git)/(?:-/)?(?:src/(?:branch|tag|commit)|blob|raw|tree)/"
-    r"(?:refs/(?:heads|tags)/)?(?P<ref>[^/?#@]+)"
-    r"(?P<path>[^?#@]*)(?:@(?P<other>[^?#]+))?"
+    r"(?P<origin>https?://(?:[^/@]+@)?(?:www\.)?(?P<host>[^/?#]+?)(?::\d+)?)/(?P<path>[^?#]*)"
 )
+_REF_AND_PATH = regex(r"(?:refs/(?:heads|tags)/)?(?P<ref>[^/@]+)(?P<path>[^@]*)(?:@(?P<other>.+))?")
 _AZURE_URL = regex(r"(?P<repo>https?://[^?#]+/_git/[^/?#]+)/?\?(?P<query>[^#]*)(?:#.*)?")
 _KUSTOMIZE_URL = regex(
     r"(?:git::)?(?P<start>[a-z+]+://[^/]*/|[\w.-]+@[\w.-]+:|(?P<host>\w[\w-]*(?:\.[\w-]+)+/))"
@@ -85,13 +83,33 @@ def from_web_url(text: str) -> str:
     """Convert the URL of a file or folder in a browser to ``REPO.git/PATH@REF``, or return ""."""
     if azure := _AZURE_URL.fullmatch(text):
         return _from_azure_url(azure["repo"], azure["query"])
-    match = _WEB_URL.match(_GITHUB_RAW.sub(r"https://github.com/\1/raw/", text))
+    url = _WEB_URL.match(_GITHUB_RAW.sub(r"https://github.com/\1/raw/", text))
+    if url is None:
+        return ""
+    repo, rest = _split_at_file_route(url["host"].lower(), url["path"])
+    match = _REF_AND_PATH.match(rest)
     if match is None:
         return ""
     from urllib.parse import unquote
 
     ref = match["other"] or unquote(match["ref"])
-    return f"{match['repo']}.git{unquote(match['path'])}" + (f"@{ref}" if ref != "HEAD" else "")
+    address = f"{url['origin']}/{repo}.git{unquote(match['path'])}"
+    return address if ref == "HEAD" else f"{address}@{ref}"
+
+
+def _split_at_file_route(hostname: str, path: str) -> tuple[str, str]:
+    """Split `OWNER/REPO/ROUTE/REF/PATH` around the first route; empty strings if it has none."""
+    routes, parts = file_routes_of(hostname), path.split("/")
+    for size in range(2, len(parts)):
+        repo, rest = "/".join(parts[:size]), "/".join(parts[size:])
+        if repo.endswith((".git", "/")):  # what follows is a path in kpt's or kustomize's syntax
+            break
+        for route in routes:
+            # Subgroups, or a server below a path, make it longer. A folder may be named `raw`.
+            is_possible = size == 2 or "/" in route
+            if is_possible and rest.startswith(f"{route}/"):
+                return repo, rest.removeprefix(f"{route}/")
+    return "", ""
 
 
 def _from_azure_url(repo: str, query: str) -> str:

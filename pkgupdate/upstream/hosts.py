@@ -31,6 +31,8 @@ class Pages(NamedTuple):
     """URL patterns, relative to the repository.
 
     has_tag_as_one_segment: a `/` in the tag of a release must be escaped.
+    file_routes: what precedes `/REF/PATH` in the URL of a file or folder. A route of two segments
+        is typical of its host, and so is recognized on a server of any name.
     """
 
     commit: str = "commit/{new}"
@@ -39,6 +41,7 @@ class Pages(NamedTuple):
     releases: str = "releases"
     release: str = "releases/tag/{new}"
     has_tag_as_one_segment: bool = False
+    file_routes: tuple[str, ...] = ("blob", "raw", "tree")
 
 
 class Api(NamedTuple):
@@ -152,6 +155,7 @@ GITLAB: Final = HostKind(
         releases="-/releases",
         release="-/releases/{new}",
         has_tag_as_one_segment=True,
+        file_routes=("-/blob", "-/raw", "-/tree"),
     ),
     api=Api(
         "/api/v4",
@@ -187,7 +191,15 @@ GITEA: Final = HostKind(
     name="gitea",
     public_server="codeberg.org",
     first_labels=("gitea", "forgejo"),
-    pages=Pages(file="src/commit/{new}/{path}"),
+    pages=Pages(
+        file="src/commit/{new}/{path}",
+        file_routes=(
+            *("src/branch", "src/tag", "src/commit"),
+            *("raw/branch", "raw/tag", "raw/commit"),
+            *("media/branch", "media/tag", "media/commit"),
+            "raw",  # deprecated, but still served
+        ),
+    ),
     api=Api("/api/v1", ("GITEA_TOKEN",)),
     ci=Ci(
         steps={
@@ -220,6 +232,7 @@ _LINKS_ONLY: Final = {
         file="src/{new}/{path}",
         releases="downloads",
         release="src/{new}",
+        file_routes=("raw",),
     )
 }
 PUBLIC_SERVERS: Final = frozenset({*(host.public_server for host in HOSTS.values()), *_LINKS_ONLY})
@@ -238,3 +251,13 @@ def pages_of(hostname: str) -> Pages | None:
     """Return a server's URL patterns; None if its name does not identify it."""
     host = host_named(hostname)
     return host.pages if host else _LINKS_ONLY.get(hostname)
+
+
+def file_routes_of(hostname: str) -> list[str]:
+    """Return the routes that a server may have, in the order in which to try them."""
+    pages = pages_of(hostname)
+    own = pages.file_routes if pages else ()
+    if hostname in PUBLIC_SERVERS:
+        return list(own)
+    typical = [route for host in HOSTS.values() for route in host.pages.file_routes if "/" in route]
+    return list(dict.fromkeys((*own, *typical)))

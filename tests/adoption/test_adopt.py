@@ -8,6 +8,7 @@ import pytest
 import yaml
 
 import pkgupdate
+from pkgupdate.sources.addresses import parse_source
 from pkgupdate.upstream.address import parse_address
 from tests.cli.test_schemas import validated_json
 from tests.support.adoption import resource
@@ -181,10 +182,39 @@ def test_upstream_cannot_set_tracking_annotations(fork):
         ("github.com/o/r/raw/refs/tags/v1/d/a%20b.yaml", "github.com/o/r"),
         ("raw.githubusercontent.com/o/r/v1/d/a%20b.yaml?token=x", "github.com/o/r"),
         ("git.example.com/g/sub/r/-/raw/v1/d/a%20b.yaml?ref_type=tags", "git.example.com/g/sub/r"),
+        ("git.example.com/o/r/src/tag/v1/d/a%20b.yaml", "git.example.com/o/r"),
+        ("git.example.com:3000/o/r/raw/tag/v1/d/a%20b.yaml", "git.example.com:3000/o/r"),
+        ("example.com/git/o/r/raw/branch/v1/d/a%20b.yaml", "example.com/git/o/r"),
+        ("codeberg.org/o/r/media/commit/v1/d/a%20b.yaml", "codeberg.org/o/r"),
+        ("forgejo.example.com/o/r/raw/v1/d/a%20b.yaml", "forgejo.example.com/o/r"),
+        ("github.example.com/o/r/raw/v1/d/a%20b.yaml", "github.example.com/o/r"),
+        ("bitbucket.org/o/r/raw/v1/d/a%20b.yaml", "bitbucket.org/o/r"),
     ],
 )
 def test_web_urls_are_parsed_into_repository_path_and_ref(url, repo):
     assert parse_address(f"https://{url}") == (f"https://{repo}", "/d/a b.yaml", "v1")
+    assert parse_source(f"https://{url}") is None
+
+
+@pytest.mark.parametrize(
+    ("url", "directory", "ref"),
+    [
+        ("github.com/o/r/raw/tag/d/a.yaml", "/d/a.yaml", "tag"),
+        ("github.com/o/r/d/raw/tag/a.yaml@v1", "/d/raw/tag/a.yaml", "v1"),
+        ("git.example.com/o/r.git/d/raw/tag/a.yaml@v1", "/d/raw/tag/a.yaml", "v1"),
+        ("git.example.com/o/r//raw/tag/d?ref=v1", "/raw/tag/d", "v1"),
+        ("git.example.com/o/r/raw/tag/v1/d/-/raw/a.yaml", "/d/-/raw/a.yaml", "v1"),
+    ],
+)
+def test_a_folder_or_branch_may_be_named_like_a_route(url, directory, ref):
+    assert parse_address(f"https://{url}")[1:] == (directory, ref)
+
+
+@pytest.mark.parametrize(
+    "url", ["example.com/a/b/raw/v1/a.yaml", "git.example.com/o/r/raw/tag/{version}/a.yaml@v1"]
+)
+def test_other_urls_stay_downloads(url):
+    assert parse_source(f"https://{url}").type == "url"
 
 
 def test_protection_of_an_adopted_package_fails_closed(single):
