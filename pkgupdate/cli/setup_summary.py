@@ -99,9 +99,13 @@ def _left(result: SetupResult) -> Iterator[str]:
         yield f"No copy was recognized in {folders}; to list them: pkgupdate adopt --scan"
 
 
-def _written(result: SetupResult, is_dry_run: bool) -> Iterator[str]:
+def _changed_files(result: SetupResult) -> list[str]:
     new = sum(package.is_new for package in result.packages)
-    names = [*([count(new, "Kptfile")] if new else []), *result.files]
+    return [*([count(new, "Kptfile")] if new else []), *result.files]
+
+
+def _written(result: SetupResult, is_dry_run: bool) -> Iterator[str]:
+    names = _changed_files(result)
     if not names:
         is_complete = not result.notes
         yield _title(
@@ -144,13 +148,14 @@ def _renovate(result: SetupResult) -> Iterator[str]:
 
 def _steps(result: SetupResult, is_dry_run: bool) -> Iterator[str]:
     steps = [*result.steps.steps]
-    if result.commit or result.uncommitted or is_dry_run:
+    would_commit = is_dry_run and bool(_changed_files(result))
+    if result.commit or result.uncommitted or would_commit:
         # The push comes first, since a protected branch may refuse it.
         push = "Push, or merge, the commit to the default branch."
         steps = [push, *steps, result.steps.first_run]
     if result.uncommitted:
         steps.insert(0, "Commit the files above.")
-    if is_dry_run:
+    if would_commit:
         steps.insert(0, "Run setup without --dry-run.")
     if steps:
         yield _title("What only you can do")

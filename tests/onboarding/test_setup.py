@@ -67,6 +67,9 @@ def test_later_runs_change_nothing_until_there_is_a_new_copy(cluster, tmp_path, 
     cluster.local = tmp_path / "clone"
     before = state(cluster)
     assert "Nothing to commit" in cluster.ok("setup", "--host", "github")
+    predicted = cluster.ok("setup", "--host", "github", "--dry-run")
+    assert "Nothing to commit" in predicted
+    assert "Push" not in predicted and "without --dry-run" not in predicted
     assert state(cluster) == before
     commit_files(cluster, {"two/all.yaml": shop("v1.1.0"), "two/kustomization.yaml": "{}\n"})
     assert "Tracking 2 packages (1 new)" in cluster.ok("setup", "--host", "github")
