@@ -261,4 +261,17 @@ def test_an_untracked_copy_that_the_release_changes_is_named(catalog, beside, is
     for name in "ab" if is_tracked else "a":
         catalog.ok("adopt", f"p/{name}.yaml", f"{catalog.address}/{name}.yaml")
     shown = catalog.ok("update", "p@v2", "--allow-dirty", "--format=markdown")
-    assert ("also changes b.yaml" in shown.partition("<details>")[0]) == is_named
+    assert ("also changes `./b.yaml`" in shown.partition("<details>")[0]) == is_named
+
+
+@pytest.mark.parametrize("tracked", ["p/all.yaml", "p"])
+def test_an_untracked_copy_is_named_beside_a_joined_file_or_a_selection(fork, tracked):
+    for tag, step in (("v1", "one"), ("v2", "two")):
+        (fork.upstream / "extras").mkdir(exist_ok=True)
+        (fork.upstream / "extras/z.yaml").write_text(resource("z", step=step))
+        fork.release(examples(step, "ab" if tracked != "p" else "abcdef"), tag)
+    files = examples("one", "ab")
+    fork.edit(files if tracked == "p" else {"all.yaml": "---\n".join(files.values())})
+    fork.ok("adopt", tracked, fork.address)
+    fork.edit({"more.yaml": resource("z", step="one")})
+    assert "also changes `./more.yaml`" in fork.ok("update", "p@v2")

@@ -1,26 +1,33 @@
-"""Find the files beside a tracked one that are copies of the same upstream folder too.
+"""Find the files beside the tracked ones that are copies of the same upstream too.
 
 A team tracks Rook's `operator.yaml`, but not `common.yaml`. The new operator then lacks its RBAC.
+Copies are recognized by their resources, since a `crds.yaml` often joins files of another folder.
 """
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
-from posixpath import dirname, join
-from typing import TYPE_CHECKING, Final
+from posixpath import basename, commonpath, dirname, join
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate import profiles
-from pkgupdate.adoption.features import is_manifest, resource_keys
-from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.adoption.features import (
+    Key,
+    is_manifest,
+    kind_and_name,
+    resource_keys,
+    split_documents,
+)
 from pkgupdate.errors import UpstreamError
-from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.model.shared_folders import files_of_neighbours
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_tree
-from pkgupdate.planning.tracking.split_files import MAX_SIBLINGS, distinct_lines
+from pkgupdate.planning.tracking.split_files import MAX_SIBLINGS
+from pkgupdate.releases.vocabulary import says
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.lines import plain_lines, without_comment_lines
 from pkgupdate.util.listing import abbreviate_names
@@ -29,75 +36,178 @@ from pkgupdate.verdict.notes import NamedNote, Note
 if TYPE_CHECKING:
     from pkgupdate.upstream.repository import Upstream
 
-_MAX_NAMED: Final = 6
+_MAX_NAMED: Final = 5
+_MIN_SHARE: Final = 0.6
+"""Heuristic: a copy has this share of upstream's lines. A patch or a namesake has fewer."""
+
+
+class _Definition(NamedTuple):
+    """A resource in one file. Lines are counted: a Role may have `- list` many times."""
+
+    file: str
+    lines: Counter[str]
 
 
 def untracked_copy_notes(
     upstream: Upstream, old: SelectedFile, new: SelectedFile, folder: Tree, tracked: Tree
 ) -> Iterator[NamedNote]:
-    """Name the files of the local folder that no package tracks, and that the release changes."""
-    beside = (name for name in folder.entries if "/" not in name and name not in tracked.entries)
-    manifests = {name for name in beside if is_manifest(name) and not is_kustomization(name)}
-    untracked = sorted(manifests.difference(files_of_neighbours(folder)))[:MAX_SIBLINGS]
+    """Name the files of the local folder that no package tracks, and that the release changes.
+
+    old, new: upstream's folder that holds the tracked files, before and after.
+    """
+
+    def is_unchanged_sibling(name: str) -> bool:
+        ids = {upstream.content_id(side.commit, join(side.path, name)) for side in (old, new)}
+        return len(ids) == 1 and "" not in ids
+
     with suppress(UpstreamError):  # such as offline: the update does not need these files
-        changed = [name for name in untracked if _is_changed(upstream, old, new, name)]
-        if not changed:
+        untracked = [n for n in _untracked_files(folder, tracked) if not is_unchanged_sibling(n)]
+        if not untracked or old.commit == new.commit:
             return
-        before, after = (
-            selected_tree(upstream, [_sibling(file, name) for name in changed])
-            for file in (old, new)
-        )
-        yield from notes_on_changed_files(folder, before, after, changed)
+        names = set(map(basename, untracked))
+        before = _changed_manifests(upstream, old, new.commit, names)
+        after = _changed_manifests(upstream, new, old.commit, names)
+        upstream.ensure_all((file.commit, file.path) for file in (*before, *after))
+        versions = selected_tree(upstream, before), selected_tree(upstream, after)
+        own = resource_keys(tracked, filter(is_manifest, tracked.entries))
+        yield from notes_on_changed_files(folder, *versions, untracked, own)
 
 
 def notes_on_changed_files(
-    folder: Tree, before: Tree, after: Tree, changed: Sequence[str]
+    folder: Tree, before: Tree, after: Tree, untracked: Sequence[str], own: Set[Key]
 ) -> Iterator[NamedNote]:
-    """Name the copies that stay behind. Those with CRDs, RBAC or accounts ask for a review."""
-    # A name such as `namespace.yaml` is common, so a copy must share a resource with upstream.
-    copies = [n for n in changed if resource_keys(folder, [n]) & resource_keys(before, [n])]
-    needed = [name for name in copies if _lacks_prerequisites(folder, before, after, name)]
-    others = [n for n in copies if n not in needed and _lacks_changes(folder, before, after, n)]
-    for note, names, what in (
-        (Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND, needed, "CRDs, RBAC or accounts in "),
-        (Note.UNTRACKED_COPY_STAYS_BEHIND, others, ""),
-    ):
-        if names:
-            text = (
-                f"upstream also changes {what}{abbreviate_names(names, most=_MAX_NAMED)}, which you"
-                " copied but do not track; update each by hand, or add it with `pkgupdate adopt`"
-            )
-            yield NamedNote(note, printable(text))
+    """Name the copies that stay behind. Those with CRDs, RBAC or accounts ask for a review.
+
+    before, after: upstream's changed files. own: the tracked resources.
+    """
+    old, new = _definitions(before, before.entries), _definitions(after, after.entries)
+    local = _definitions(folder, untracked)
+    outdated: dict[str, set[Key]] = defaultdict(set)
+    for key, copies in local.items():
+        for copy in copies:
+            if _lacks_changes(copy, old.get(key, ()), new.get(key, ())):
+                outdated[copy.file].add(key)
+    local_keys, old_keys, new_keys = map(_keys_by_file, (local, old, new))
+    for file, keys in local_keys.items():
+        if missing := _added_to_source(file, keys, old_keys, new_keys) - local.keys() - own:
+            outdated[file] |= missing
+    prerequisites = {}
+    for file, keys in outdated.items():
+        # A file that mostly repeats the tracked resources is a variant for another cluster.
+        is_variant = 2 * len(local_keys[file] & own) > len(local_keys[file])
+        prerequisites[file] = "" if is_variant else _name_prerequisites(keys - own)
+    if prerequisites:
+        yield _note(prerequisites)
 
 
-def _sibling(file: SelectedFile, name: str) -> SelectedFile:
-    return SelectedFile(name, join(dirname(file.path), name), file.commit)
+def _name_prerequisites(keys: Iterable[Key]) -> str:
+    kinds = {kind for kind, _ in keys}.intersection(profiles.names("verdict", "prerequisite"))
+    return ", ".join(sorted({"CRDs" if kind == CRD_KIND else "RBAC" for kind in kinds}))
 
 
-def _is_changed(upstream: Upstream, old: SelectedFile, new: SelectedFile, name: str) -> bool:
-    versions = [_sibling(file, name) for file in (old, new)]
-    if not all(upstream.is_file(file.commit, file.path) for file in versions):
-        return False
-    return len({upstream.content_id(file.commit, file.path) for file in versions}) > 1
-
-
-def _lacks_changes(folder: Tree, before: Tree, after: Tree, name: str) -> bool:
-    added = distinct_lines(after, [name]) - distinct_lines(before, [name])
-    return any(not line.startswith(b"#") for line in added - distinct_lines(folder, [name]))
-
-
-def _lacks_prerequisites(folder: Tree, before: Tree, after: Tree, name: str) -> bool:
-    local, old, new = (_prerequisite_lines(tree, name) for tree in (folder, before, after))
-    return any(local[line] < new[line] for line in new - old)
-
-
-def _prerequisite_lines(tree: Tree, name: str) -> Counter[tuple[str, str, str]]:
-    """Count lines by resource: a new `- list` in one Role is already there in many others."""
-    kinds = profiles.names("verdict", "prerequisite")
-    return Counter(
-        (manifest.kind, manifest.name, content)
-        for manifest in split_manifests(name, decode_lenient(tree.read(name)))
-        if manifest.kind in kinds
-        for line in plain_lines(without_comment_lines(manifest.text))
-        if (content := line.strip(" \t\r-"))
+def _note(prerequisites: Mapping[str, str]) -> NamedNote:
+    files = sorted(prerequisites, key=lambda file: (not prerequisites[file], file))
+    names = [f"`./{file}`{prerequisites[file] and f' ({prerequisites[file]})'}" for file in files]
+    them = "it" if len(names) == 1 else "them"
+    text = (
+        f"upstream also changes {abbreviate_names(names, most=_MAX_NAMED)}, which you copied but do"
+        f" not track; update {them} by hand, or add {them} with `pkgupdate adopt`"
     )
+    if any(prerequisites.values()):
+        return NamedNote(Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND, printable(text))
+    return NamedNote(Note.UNTRACKED_COPY_STAYS_BEHIND, printable(text))
+
+
+def _untracked_files(folder: Tree, tracked: Tree) -> list[str]:
+    """List the manifests in the folder and one level below it that belong to no package."""
+    owned = files_of_neighbours(folder).union(tracked.entries)
+    names = []
+    for name in folder.entries.keys() - owned:
+        is_in_package = "/" in name and join(dirname(name), KPTFILE) in folder.entries
+        is_file = folder.entries[name].kind.is_file
+        if is_file and name.count("/") <= 1 and is_manifest(name) and not is_in_package:
+            names.append(name)
+    return sorted(names, key=lambda name: ("/" in name, name))[:MAX_SIBLINGS]
+
+
+def _changed_manifests(
+    upstream: Upstream, folder: SelectedFile, other_commit: str, local_names: Set[str]
+) -> list[SelectedFile]:
+    """List the likeliest sources among the files that differ at the other commit."""
+
+    def may_enter(path: str) -> bool:
+        is_on_the_way = f"{folder.path}/".startswith(f"/{path}/")
+        is_template = basename(path) == "templates"
+        return is_on_the_way or not (is_template or says("foreign_folder", f"{path}/"))
+
+    def distance(path: str) -> tuple[bool, int]:
+        is_likely = basename(path) in local_names or "crd" in path.lower()
+        is_beside = dirname(f"/{path}") == folder.path
+        return not (is_beside or is_likely), -len(commonpath([f"/{path}", folder.path]))
+
+    changed = upstream.changed_files(other_commit, folder.commit, may_enter)
+    paths = sorted((path for path, _, _ in changed if is_manifest(path)), key=distance)
+    return [SelectedFile(path, f"/{path}", folder.commit) for path in paths[:MAX_SIBLINGS]]
+
+
+def _definitions(tree: Tree, files: Iterable[str]) -> dict[Key, list[_Definition]]:
+    definitions = defaultdict(list)
+    for file in files:
+        for text in split_documents(tree.read(file)):
+            if all(key := kind_and_name(text)):
+                lines = (line.strip(" \t-") for line in plain_lines(without_comment_lines(text)))
+                definitions[key].append(_Definition(file, Counter(filter(None, lines))))
+    return definitions
+
+
+def _lacks_changes(
+    copy: _Definition, old: Sequence[_Definition], new: Sequence[_Definition]
+) -> bool:
+    """Return whether upstream adds or removes lines in a resource, and the copy does not."""
+    if not (old and new):
+        return False
+    before = _closest(copy, old)
+    after = _closest(before, new)
+    if (copy.lines & before.lines).total() < _MIN_SHARE * before.lines.total():
+        return False
+    lacks_line = any(copy.lines[line] < after.lines[line] for line in after.lines - before.lines)
+    keeps_line = any(line in copy.lines for line in before.lines.keys() - after.lines.keys())
+    return lacks_line or keeps_line
+
+
+def _closest(one: _Definition, others: Sequence[_Definition]) -> _Definition:
+    """Choose among the variants of a resource by the file's path, its name, and the content."""
+
+    def distance(other: _Definition) -> tuple[bool, bool, int]:
+        differing = (one.lines - other.lines) + (other.lines - one.lines)
+        return one.file != other.file, basename(one.file) != basename(other.file), differing.total()
+
+    return min(others, key=distance)
+
+
+def _keys_by_file(definitions: Mapping[Key, Sequence[_Definition]]) -> dict[str, set[Key]]:
+    keys = defaultdict(set)
+    for key, variants in definitions.items():
+        for variant in variants:
+            keys[variant.file].add(key)
+    return dict(keys)
+
+
+def _added_to_source(
+    file: str, keys: Set[Key], old: Mapping[str, set[Key]], new: Mapping[str, set[Key]]
+) -> set[Key]:
+    """Return the resources that upstream adds to the file that a local one is most like."""
+
+    def similarity(path: str) -> float:
+        return len(keys & old[path]) / len(keys | old[path])
+
+    def is_source(path: str) -> bool:
+        # A name such as `namespace.yaml` is common, so a namesake must share a resource too.
+        is_namesake = basename(path) == basename(file) and not keys.isdisjoint(old[path])
+        return is_namesake or similarity(path) >= _MIN_SHARE
+
+    source = max(filter(is_source, old), key=similarity, default=None)
+    if source is None:
+        return set()
+    moved = (path for path in new if path not in old and basename(path) == basename(source))
+    return new.get(source if source in new else next(moved, ""), set()) - old[source]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from posixpath import dirname
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import UpstreamError
@@ -55,7 +56,32 @@ def next_version(
     chosen: see `path_history`. merging: the original files and the local folder, in an update.
     """
     if kptfile.source_type == GIT_FILES:
-        return _next_selected_files(upstream, kptfile, target, chosen, merging)
+        version = _next_selected_files(upstream, kptfile, target, chosen, merging)
+    else:
+        version = _next_file_or_folder(upstream, kptfile, lock, target, chosen, merging)
+    if merging and lock and kptfile.listed_files and same_repo(lock.repo, upstream.repo):
+        from pkgupdate.planning.tracking.untracked_copies import untracked_copy_notes
+        from pkgupdate.planning.tracking.views import tracked_sides
+
+        original, local = merging
+        paths = [normalize_directory(lock.directory), version.path]
+        if kptfile.source_type == GIT_FILE:
+            paths = list(map(dirname, paths))
+        old = SelectedFile("", paths[0], lock.commit)
+        new = SelectedFile("", paths[1], target.commit)
+        tracked = tracked_sides(Sides(original, version.tree, local), kptfile).local
+        version.notes += untracked_copy_notes(upstream, old, new, local, tracked)
+    return version
+
+
+def _next_file_or_folder(
+    upstream: Upstream,
+    kptfile: Kptfile,
+    lock: LockSection | None,
+    target: ResolvedRef,
+    chosen: Mapping[str, str],
+    merging: tuple[Tree, Tree] | None,
+) -> NextVersion:
     path = old_path = normalize_directory(kptfile.require_upstream().directory)
     upstream.cache_commits([target.commit], path)
     if lock and same_repo(lock.repo, upstream.repo):
@@ -85,7 +111,6 @@ def next_version(
     found = NextVersion(CommitTree(upstream, target.commit, path), path, notes)
     if is_file and merging and lock and same_repo(lock.repo, upstream.repo):
         from pkgupdate.planning.tracking.split_files import split_file_warnings
-        from pkgupdate.planning.tracking.untracked_copies import untracked_copy_notes
         from pkgupdate.planning.tracking.views import tracked_sides
 
         old = SelectedFile(
@@ -94,7 +119,6 @@ def next_version(
         sides = tracked_sides(Sides(merging[0], found.tree, merging[1]), kptfile)
         new = SelectedFile(old.local, path, target.commit)
         found.warnings += split_file_warnings(upstream, [old], [new], sides)
-        found.notes += untracked_copy_notes(upstream, old, new, merging[1], sides.local)
     return found
 
 

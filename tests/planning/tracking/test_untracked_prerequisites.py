@@ -34,5 +34,37 @@ WIDER = role("operator", "get", "list") + OTHER + pod(1)
 )
 def test_only_missing_prerequisites_ask_for_a_review(local, new, reasons):
     trees = [MemoryTree({"common.yaml": text.encode()}) for text in (local, OLD, new)]
-    notes = notes_on_changed_files(*trees, ["common.yaml"])
+    notes = notes_on_changed_files(*trees, ["common.yaml"], set())
     assert [note.name.reason for note in notes] == reasons
+
+
+def notes_on(local, old, new, own=()):
+    trees = [MemoryTree({n: t.encode() for n, t in side.items()}) for side in (local, old, new)]
+    return list(notes_on_changed_files(*trees, list(local), set(own)))
+
+
+def test_a_copy_is_recognized_by_its_resources_whatever_its_name():
+    old = {"config/operator.yaml": role("operator", "get"), "config/tools.yaml": pod(1)}
+    new = {"deploy/operator.yaml": role("operator", "get", "list"), "config/tools.yaml": pod(2)}
+    local = {
+        "rbac/all.yaml": OTHER + role("operator", "get"),
+        "debug.yaml": pod(1),
+        "x.yaml": OTHER,
+    }
+    (note,) = notes_on(local, old, new)
+    assert "changes `./rbac/all.yaml` (RBAC), `./debug.yaml`, which you copied" in note
+    assert note.name.reason is ReasonName.NOT_APPLIED
+
+
+def test_a_variant_of_the_tracked_file_is_named_but_asks_for_no_review():
+    own = [("Role", "operator"), ("Role", "other")]
+    new = role("new", "get") + WIDER
+    (note,) = notes_on({"ipv6.yaml": OLD}, {"all.yaml": OLD}, {"all.yaml": new}, own)
+    assert "`./ipv6.yaml`, which" in note
+    assert note.name.reason is None
+
+
+def test_a_patch_is_no_copy():
+    whole = role("operator", *"abcdefgh")
+    wider = role("operator", *"abcdefghi")
+    assert not notes_on({"patch.yaml": role("operator")}, {"a.yaml": whole}, {"a.yaml": wider})
