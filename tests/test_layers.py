@@ -127,7 +127,8 @@ def test_merge_does_not_import_git_code() -> None:
 
 
 def test_the_engine_uses_only_the_text_parsers_of_upstream() -> None:
-    parsers = {f"pkgupdate.upstream.{name}" for name in ("address", "refs", "remote", "versions")}
+    names = ("address", "hosts", "refs", "remote", "versions")
+    parsers = {f"pkgupdate.upstream.{name}" for name in names}
     for name, file in MODULES.items():
         if name in parsers or name.startswith(("pkgupdate.kptfile", "pkgupdate.package")):
             imported = imported_modules(file, MODULES)
