@@ -35,8 +35,8 @@ _CODES = {
 
 _DEFAULT_WIDTH = 100
 
-_NEXT = "\n\nnext: "
-"""The start of a report's suggested commands."""
+_NEXT = "next: "
+"""The start of a line with a suggested command, which is neither wrapped nor paged."""
 
 _PROGRESS_DELAY = 0.3
 """Seconds before progress is shown."""
@@ -135,7 +135,8 @@ def wrap_for_terminal(text: str, stream: TextIO | None = None) -> str:
         return text
     from pkgupdate.report.fitting import Page
 
-    return Page(terminal_width(stream), has_color(stream)).wrap_colored_text(text)
+    wrap = Page(terminal_width(stream), has_color(stream)).wrap_colored_line
+    return "\n".join(line if line.startswith(_NEXT) else wrap(line) for line in text.split("\n"))
 
 
 def prompt_line(prompt: str) -> str:
@@ -179,7 +180,7 @@ def print_result(text: str, *, paged: bool = False) -> None:
     if paged and _has_pager and _supports_escape_codes(sys.stdout) and is_interactive():
         from pkgupdate.cli.pager import show_in_pager
 
-        body, mark, steps = text.rpartition(_NEXT)
+        body, mark, steps = text.rpartition(f"\n\n{_NEXT}")
         if show_in_pager(f"{body}\n" if mark else text):
             text = mark.lstrip("\n") + steps if mark else ""
     if text:

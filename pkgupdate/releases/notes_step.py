@@ -5,7 +5,7 @@ from __future__ import annotations
 from enum import Enum, auto
 from typing import NamedTuple
 
-from pkgupdate.upstream.versions import parse_version
+from pkgupdate.upstream.versions import Version, compare_versions, parse_version
 from pkgupdate.util.regex import regex
 
 Numbers = tuple[int, ...]
@@ -18,6 +18,7 @@ _DESTINATION = regex(rf"(?i)(?:\bto[ _-]|\d\.\d{{1,9}}-(?=v?\d+\.))(?:v|(?=\d+\.
 _ORIGIN = regex(rf"(?i)\b(?:from|since)[ _-](?:v|(?=\d+\.\d)){_VERSION}\b")
 _MAJOR_ONLY = regex(r"v(\d{1,9})(?:\.[a-z]+)?")
 _LEADING_VERSION = regex(r"(?i)[#*\s\[]*(?:(?:version|release)[ -]|[\w-]{1,40}-)?v?\d+\.\d+\.\d")
+_LEADING_PRERELEASE = regex(r"[#*\s\[]*v?(\d+\.\d+\.\d+-(?i:alpha|beta|rc)[.\d]*)(?![\w-])")
 _MAX_TITLE = 500
 
 
@@ -32,10 +33,14 @@ class Relation(Enum):
 
 
 class NotesStep(NamedTuple):
-    """The numbers of two versions. Prereleases count as their release: they list its changes."""
+    """The numbers of two versions. Prereleases count as their release: they list its changes.
+
+    installed: the old version, if it is a prerelease.
+    """
 
     old: Numbers
     new: Numbers
+    installed: Version | None = None
 
     @property
     def is_patch(self) -> bool:
@@ -44,6 +49,8 @@ class NotesStep(NamedTuple):
 
     def relation_of(self, title: str) -> Relation:
         """Classify a heading or a file name by its highest version that is not in the future."""
+        if self._names_installed_prerelease(title):
+            return Relation.OUTSIDE
         if version := self.version_in(title):
             return self._relation_of_version(version)
         text = without_links(title[:_MAX_TITLE])
@@ -69,6 +76,11 @@ class NotesStep(NamedTuple):
             versions = [self.new if is_left_behind else left]
         return max((version for version in versions if version <= self.new), default=())
 
+    def _names_installed_prerelease(self, title: str) -> bool:
+        found = _LEADING_PRERELEASE.match(title[:_MAX_TITLE]) if self.installed else None
+        version = parse_version(found[1]) if found else None
+        return bool(version and self.installed and compare_versions(version, self.installed) <= 0)
+
     def _relation_of_version(self, version: Numbers) -> Relation:
         if version > self.old[: len(version)]:
             return Relation.IN_STEP
@@ -85,7 +97,8 @@ def notes_step(old_ref: str, new_ref: str) -> NotesStep | None:
     first = (*old.numbers, 0, 0)[:3] if old else last
     if old is None or old.is_prerelease:  # the notes of `first` itself are still news
         first = (*first[:2], first[2] - 1) if first[2] else (first[0], first[1] - 1, 10**9)
-    return NotesStep(first, last) if first < last else None
+    installed = old if old and old.is_candidate else None
+    return NotesStep(first, last, installed) if first < last else None
 
 
 def starts_with_version(heading: str) -> bool:

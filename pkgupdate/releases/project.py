@@ -78,6 +78,7 @@ class BreakingItem(NamedTuple):
     used_value: its value there after the merge; empty unless it is short and no secret.
     other_setting: `name=value` in the copy, if the item is about a different value or the default.
     removed_name: what it names, if the update itself removes that from the copy.
+    absent_flag: the flag that it is about, if the copy has nothing that it names.
     """
 
     version: str
@@ -88,6 +89,7 @@ class BreakingItem(NamedTuple):
     used_value: str = ""
     other_setting: str = ""
     removed_name: str = ""
+    absent_flag: str = ""
 
     @property
     def used_setting(self) -> str:

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.releases.documents import FoundNotes
 from pkgupdate.releases.items import Cause, Item
-from pkgupdate.releases.notes_step import without_links
+from pkgupdate.releases.notes_step import version_numbers_in, without_links
 from pkgupdate.releases.project import BreakingItem, LocalFiles
 from pkgupdate.releases.used_names import concerned_use, find_uses, names_in
 from pkgupdate.releases.vocabulary import says
@@ -21,6 +21,8 @@ Items = tuple[BreakingItem, ...]
 _MAX_ITEMS: Final = 30
 _MAX_RANKED: Final = 300
 _MAX_ITEM_TEXT: Final = 600
+_MAX_REQUIREMENT_WORDS: Final = 9
+"""A longer sentence may say more than which version of Kubernetes is required."""
 
 
 class _Candidate(NamedTuple):
@@ -68,8 +70,20 @@ def _is_about_other_part(item: Item, files: Callable[[], list[bytes]], *, is_cha
 def _used_first(items: Sequence[BreakingItem]) -> Items:
     """After what the copy uses comes the required Kubernetes version, which concerns everyone."""
     required = next((item for item in items if says("kubernetes_version", item.text)), None)
-    ranked = sorted(items, key=lambda item: (not item.used_name, item is not required))
-    return tuple(ranked[:_MAX_ITEMS])
+
+    def rank(item: BreakingItem) -> tuple[bool, ...]:
+        return not item.used_name, item is not required, bool(item.absent_flag)
+
+    distinct = (item for item in items if not (required and _only_repeats(item, required)))
+    return tuple(sorted(distinct, key=rank)[:_MAX_ITEMS])
+
+
+def _only_repeats(item: BreakingItem, required: BreakingItem) -> bool:
+    """Rook's notes and its upgrade guide each state the required version, in their own words."""
+    if item is required or len(item.text.split()) > _MAX_REQUIREMENT_WORDS:
+        return False
+    has_same_versions = version_numbers_in(item.text) == version_numbers_in(required.text)
+    return has_same_versions and says("kubernetes_version", item.text)
 
 
 def _distinct_candidates(found: Sequence[FoundNotes]) -> list[_Candidate]:
@@ -99,7 +113,8 @@ def _with_uses(
     candidates: Sequence[_Candidate], before: LocalFiles, after: LocalFiles
 ) -> list[BreakingItem]:
     wanted = {name for candidate in candidates for name in names_in(candidate.item.details)}
-    new_uses = find_uses(wanted, after) if wanted else {}
+    files = list(after) if wanted else []
+    new_uses = find_uses(wanted, files)
     old_uses = find_uses(wanted, before) if wanted else {}
 
     def with_use(candidate: _Candidate) -> BreakingItem:
@@ -107,7 +122,13 @@ def _with_uses(
         use = concerned_use(details, old_uses, new_uses)
         if use is None:
             # Say why not, or a reader would assume that the item applies.
-            name = next((name for name in names_in(details) if name in old_uses), "")
+            names = names_in(details)
+            name = next((name for name in names if name in old_uses), "")
+            if not name:
+                # A field may be in a resource outside the package. A flag is on its workload.
+                is_absent = names and names[0] in item.text and not new_uses.keys() & names
+                is_flag = is_absent and _is_flag_nowhere(names[0], files)
+                return item._replace(absent_flag=redact(names[0]) if is_flag else "")
             if name not in new_uses:
                 return item._replace(removed_name=redact(name))
             other = new_uses[name][0]
@@ -116,3 +137,9 @@ def _with_uses(
         return item._replace(used_name=redact(use.name), used_in=use.file, used_value=value)
 
     return list(map(with_use, candidates))
+
+
+def _is_flag_nowhere(name: str, files: Sequence[tuple[str, bytes]]) -> bool:
+    """Search the text too: a script or a file that cannot be parsed may have it, with one dash."""
+    word = name.lstrip("-").encode()
+    return name.startswith("--") and bool(files) and not any(word in text for _, text in files)

@@ -29,6 +29,7 @@ _GIVEN_VALUE = regex(r"""(?:=["']?([a-z\d][\w./:-]*(?<![.:]))|: ["']?([a-z\d][\w
 """What follows a name in `--mode=tape` or `mode: tape`. `<mode>` and `MODE` are placeholders."""
 _BEFORE_DEFAULT = regex(r"(?i)\bdefault (?:value )?(?:of|for) (?:[a-z]+ ){0,4}`?$")
 _AFTER_DEFAULT = regex(r"`? (?:now defaults|defaults now|will default) to\b")
+_BEFORE_REPLACEMENT = regex(r"(?i)\b(?:in favou?r of|(?:replaced|superseded) by) (?:the )?`?$")
 _SHORT_VALUE = regex(r"[\w./:-]{1,30}")
 
 
@@ -79,6 +80,8 @@ def concerned_use(text: str, before: Uses, after: Uses) -> Use | None:
         if name not in before or name not in after:
             continue
         mentions = list(re.finditer(rf"(?<![\w-]){re.escape(name)}(?![\w-])", plain))
+        if mentions and all(map(_is_replacement, mentions)):
+            continue
         uses = after[name]
         if mentions and _is_about_default(mentions[0]):
             # A new default does not reach a copy that sets the value and keeps it.
@@ -91,6 +94,10 @@ def concerned_use(text: str, before: Uses, after: Uses) -> Use | None:
             if not given or not use.value or use.value.lower() in given:
                 return use
     return None
+
+
+def _is_replacement(mention: re.Match[str]) -> bool:
+    return bool(_BEFORE_REPLACEMENT.search(mention.string[: mention.start()]))
 
 
 def _is_about_default(mention: re.Match[str]) -> bool:

@@ -83,16 +83,12 @@ class Page:
             self._rich_console.print(styled, soft_wrap=True, end="")
         return capture.get()
 
-    def wrap_colored_text(self, text: str) -> str:
-        """Wrap already coloured text, without breaking commands or URLs."""
-        lines: list[str] = []
-        for line in text.split("\n"):
-            if len(line) <= self.width or line.startswith("next: "):
-                lines.append(line)
-                continue
-            indent = indent_width(line) + 4
-            lines += map(self.render_line, self.wrap(_from_ansi(line), indent, COPIED))
-        return "\n".join(lines)
+    def wrap_colored_line(self, line: str) -> str:
+        """Wrap an already coloured line, without breaking commands or URLs."""
+        if len(line) <= self.width:
+            return line
+        indent = indent_width(line) + 4
+        return "\n".join(map(self.render_line, self.wrap(_from_ansi(line), indent, COPIED)))
 
     def title(self, text: str) -> str:
         """Render text in bold."""

@@ -27,12 +27,8 @@ from pkgupdate.report.sections.choices import render_choices
 from pkgupdate.report.sections.collisions import render_collisions, revise_collisions_hint
 from pkgupdate.report.sections.commits import render_commits
 from pkgupdate.report.sections.deletions import render_delete_commands
-from pkgupdate.report.sections.summary import (
-    render_heading,
-    render_images,
-    render_summary,
-    render_verdict,
-)
+from pkgupdate.report.sections.images_line import render_images
+from pkgupdate.report.sections.summary import render_heading, render_summary, render_verdict
 from pkgupdate.report.sections.upstream_notes import mentions_can_wait, notable_items, render_notes
 from pkgupdate.report.verdict import shows_verdict
 from pkgupdate.upstream.web_pages import commit_url, comparison_url, file_url

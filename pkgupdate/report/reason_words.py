@@ -5,14 +5,24 @@ from __future__ import annotations
 from typing import Final
 
 from pkgupdate.verdict.decide import Reason
+from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.reasons import ReasonName
+from pkgupdate.verdict.versions import is_prerelease_step
 
+_MAYBE_MAJOR: Final = "maybe-major"
+_FROM_PRERELEASE: Final = "prerelease"
+_NOT_COMPARABLE: Final = "not-comparable"
+_STAYS_BEHIND: Final = "files of the same upstream that stay at the old version"
 PLAIN_WORDS: Final[dict[str, str]] = {
     ReasonName.HAND_UPGRADE: "an upgrade by hand to confirm",
     ReasonName.MAJOR_VERSION: "a major release",
+    _MAYBE_MAJOR: "a step that may be a major release",
     ReasonName.MINOR_VERSION: "a minor release",
+    _FROM_PRERELEASE: "a step from or to a prerelease",
+    _NOT_COMPARABLE: "a step that is not between two releases",
     ReasonName.RELEASE_NOTES: "a warning in the release notes",
     ReasonName.DOWNGRADE: "a lower version",
+    Note.PROGRAM_IS_AHEAD.label: "an image that is newer than these manifests",
     ReasonName.MOVED_TAG: "a release that upstream rewrote",
     ReasonName.REVERTED: "a version that you reverted before",
     ReasonName.COLLISION: "a collision with your edits",
@@ -23,8 +33,11 @@ PLAIN_WORDS: Final[dict[str, str]] = {
     ReasonName.UNDEPLOYED: "resources that are no longer deployed",
     ReasonName.HELD_IMAGE: "an old image with new manifests",
     ReasonName.NOT_APPLIED: "a part of the release that is missing",
+    Note.NEIGHBOUR_STAYS_BEHIND.label: _STAYS_BEHIND,
+    Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND.label: _STAYS_BEHIND,
     ReasonName.NOT_CHECKED: "something that could not be checked",
     ReasonName.GUESSED: "a guess to confirm",
+    Note.MOVE_GUESSED.label: "a file that upstream moved",
     ReasonName.TOOL_FILE: "a file that steers your CI or deployer",
     ReasonName.UPSTREAM_POLICY: "update settings that came from upstream",
     ReasonName.OTHER_COMMITS: "commits that the target branch lacks",
@@ -47,10 +60,7 @@ PLAIN_WORDS: Final[dict[str, str]] = {
 def plain_words(reasons: tuple[Reason, ...]) -> str:
     """``a minor release, new privileges, and a warning``."""
     names = dict.fromkeys(map(_name_in_table, reasons))
-    table = dict(PLAIN_WORDS)
-    if all(r.is_uncertain for r in reasons if r.name == ReasonName.MAJOR_VERSION):
-        table[ReasonName.MAJOR_VERSION] = "a step that may be a major release"
-    phrases = [words for name, words in table.items() if name in names]
+    phrases = [*dict.fromkeys(words for name, words in PLAIN_WORDS.items() if name in names)]
     # A plan that a later release stored may have other reasons.
     phrases += [name.replace("-", " ") for name in names if name not in PLAIN_WORDS]
     *others, last = phrases
@@ -58,4 +68,11 @@ def plain_words(reasons: tuple[Reason, ...]) -> str:
 
 
 def _name_in_table(reason: Reason) -> str:
-    return reason.check if reason.check in PLAIN_WORDS else reason.name
+    if reason.name == ReasonName.MAJOR_VERSION and reason.is_uncertain:
+        return _MAYBE_MAJOR
+    if reason.name == ReasonName.MINOR_VERSION and reason.is_uncertain:
+        return _NOT_COMPARABLE
+    if reason.name == ReasonName.MINOR_VERSION and reason.step and is_prerelease_step(reason.step):
+        return _FROM_PRERELEASE
+    precise = reason.check or reason.note
+    return precise if precise in PLAIN_WORDS else reason.name

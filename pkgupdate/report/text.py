@@ -177,12 +177,9 @@ def _render_notable_items(package: PackageRecord, page: Page) -> Iterator[Text]:
 
 
 def _item_line(item: BreakingItem) -> str:
-    use = f" (You use {item.used_setting} in {item.used_in}.)" if item.used_name else ""
-    if item.other_setting:
-        use = f" (Your files have {item.other_setting}.)"
-    elif item.removed_name:
-        use = f" (This update removes {item.removed_name} for you.)"
-    return printable(f"  {item.version or 'notes'}: {item.text}{use}")
+    from pkgupdate.report.breaking import relation_to_copy
+
+    return printable(f"  {item.version or 'notes'}: {item.text}{relation_to_copy(item)}")
 
 
 def _render_warnings(report: Report, page: Page) -> Iterator[Text]:

@@ -45,6 +45,7 @@ class Reason(NamedTuple):
     brief: as in a warning. check: for the reason `warning`, the name of its check.
     step: for a reason about a version's number, the step.
     is_uncertain: the versions of that step cannot be compared, so it may be a smaller one.
+    note: for a reason that a note gives, the name of that note.
     """
 
     name: str
@@ -58,6 +59,7 @@ class Reason(NamedTuple):
     check: str = ""
     step: VersionStep | None = None
     is_uncertain: bool = False
+    note: str = ""
 
     def to_json(self) -> dict[str, str]:
         """Return the reason as plain data, with `cause` and `build` only if it has them."""
@@ -179,7 +181,8 @@ def _finding_reasons(record: UpdateRecord) -> Iterator[Reason]:
 def _note_reasons(record: UpdateRecord) -> Iterator[Reason]:
     for note in record.notes:
         if name := note.name.reason:
-            yield Reason(name.value, note.message, note.package, cause=note.name.cause)
+            reason = Reason(name.value, note.message, note.package, cause=note.name.cause)
+            yield reason._replace(note=note.name.label)
 
 
 def _build_reasons(record: UpdateRecord) -> Iterator[Reason]:

@@ -109,6 +109,7 @@ class Note(Enum):
     STORED = "stored", _INFORMATION  # read from a plan, which has its verdict too
 
     def __init__(self, name: str, reason: ReasonName | None) -> None:
+        self.label = name
         self.reason = reason
         self.cause = name if reason is ReasonName.NOT_CHECKED else ""
 

@@ -93,6 +93,14 @@ def is_minor_step(step: VersionStep) -> bool:
     return bool(old and new and _are_comparable(old, new) and old.numbers[0] == new.numbers[0])
 
 
+def is_prerelease_step(step: VersionStep) -> bool:
+    """Return whether a step stays in one minor version, and has a prerelease of it at one end."""
+    old, new = version_of(step.old), version_of(step.new)
+    if not (old and new and old.numbers[:2] == new.numbers[:2]):
+        return False
+    return _precedes_minor(old) or _precedes_minor(new)
+
+
 def is_patch_step(old_tag: str, new_tag: str) -> bool:
     """Return whether a tag goes to a later patch of the same minor version and variant."""
     old, new = version_of(old_tag), version_of(new_tag)

@@ -119,3 +119,40 @@ def test_the_required_kubernetes_version_comes_before_other_breaking_items():
 
 def test_items_that_differ_only_in_a_link_count_once():
     assert len(breaking("- Follow [the guide](a.md).\n- Follow [the guide](../a.md).\n")) == 1
+
+
+FLAG_FIRST = "## v1.1.0\n\n### Breaking changes\n\n- Rename `--allow` to `--permit`\n- Drop tapes\n"
+
+
+def test_an_item_on_a_flag_that_the_copy_lacks_comes_last():
+    items = ranked(FLAG_FIRST)[0]
+    assert [item.absent_flag for item in items] == ["", "--allow"]
+
+
+@pytest.mark.parametrize("manifest", ["args: [-allow]\n", "script: run -allow=1\n", "{allow: ["])
+def test_a_flag_that_a_file_may_have_is_not_called_absent(manifest):
+    assert not any(item.absent_flag for item in ranked(FLAG_FIRST, manifest=manifest)[0])
+
+
+@pytest.mark.parametrize(("field", "count"), [("oldName", 1), ("newName", 0)])
+def test_using_the_replacement_is_not_using_what_is_deprecated(field, count):
+    text = "## v1.1.0\n\n- `oldName` is deprecated in favor of `newName`\n"
+    assert len(notable(text, manifest=f"kind: A\n{field}: x\n")) == count
+
+
+def test_a_marked_requirement_is_quoted_once_unless_it_says_more():
+    entries = [
+        "Minimum K8s version updated to v1.27",
+        "The minimum supported Kubernetes version is v1.27.",
+        "The minimum supported Kubernetes version is v1.27, and every node must be drained first.",
+    ]
+    text = "## v1.1.0\n\n### Breaking changes\n\n" + "".join(f"- {entry}\n" for entry in entries)
+    assert [item.text for item in ranked(text)[0]] == [entries[0], entries[2]]
+
+
+def test_the_notes_of_an_installed_prerelease_are_no_news():
+    versions = ["2.0.0", "2.0.0-rc.10", "2.0.0-rc.2", "2.0.0-alpha", "1.9.0"]
+    text = "".join(f"## v{v} / 2021-01-01\n\n- [CHANGE] Of {v}\n\n" for v in versions)
+    step = notes_step("v2.0.0-rc.2", "v2.0.0")
+    (excerpt,) = find_excerpts([NotesDocument("CHANGELOG.md", None, text)], step)
+    assert [item.summary.split()[-1] for item in excerpt.items] == versions[:2]

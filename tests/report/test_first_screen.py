@@ -167,7 +167,7 @@ def test_the_text_report_has_the_breaking_items_before_the_changes():
     items = (used, *(BreakingItem("2.0", text, "") for text in "xyz"))
     old, new = ({"a.yaml": deployment(port=port)} for port in (80, 81))
     text = render_text(report_of(old, new, package=PACKAGE._replace(breaking_items=items)))
-    assert_in_order(text, "Upstream warns (4)", "(You use --a in a.yaml.)", "1 more in", "81")
+    assert_in_order(text, "Upstream warns (4)", "(You use --a in a.yaml.)", "2.0: z", "81")
     assert "\x1b" not in text
 
 
@@ -303,7 +303,9 @@ def test_a_name_with_a_colon_does_not_become_an_emoji():
 
 
 def test_every_reason_has_plain_words():
-    assert set(ReasonName) <= set(PLAIN_WORDS) <= {*ReasonName, *HINTS}
+    steps = {"maybe-major", "prerelease", "not-comparable"}
+    known = {*ReasonName, *HINTS, *(note.label for note in Note), *steps}
+    assert set(ReasonName) <= set(PLAIN_WORDS) <= known
 
 
 def test_the_title_has_the_path_and_no_full_hash():
@@ -365,8 +367,8 @@ def test_a_change_of_scheme_or_tls_is_beside_the_ports():
     assert "--tls-cert-file" in line
 
 
-@pytest.mark.parametrize(("collisions", "whole_items"), [(0, 2), (5, 0)])
-def test_the_first_two_breaking_items_keep_their_end_if_there_is_room(collisions, whole_items):
+@pytest.mark.parametrize(("collisions", "whole_items"), [(0, 3), (5, 0)])
+def test_breaking_items_keep_their_end_if_there_is_room(collisions, whole_items):
     texts = (f"Mode {n} is new. It {'really ' * 40}is. Pods restart." for n in range(3))
     package = PACKAGE._replace(breaking_items=tuple(BreakingItem("2.0", t) for t in texts))
     old, new, local = (
@@ -396,7 +398,9 @@ def test_an_image_that_falls_behind_its_release_is_raised(tag, is_raised):
 def test_the_images_for_a_mirror_are_folded_unless_its_rule_is_new():
     images = ("example.com/web:1.0", "example.com/web:2.0", "corp.io/web:1.0")
     old, new, local = ({"a.yaml": deployment(image=image)} for image in images)
-    assert "corp.io" not in unfolded(report_of(old, new, local))
+    first_lines, _, rest = unfolded(report_of(old, new, local)).partition("\n")
+    assert first_lines.endswith("to be pulled from your `corp.io`")
+    assert "corp.io" not in rest
     assert "registry has corp.io/web:2.0" in describe([report_of(old, new, local)])
     notes = [NamedNote(Note.RULES_CHANGED, "the rules changed")]
     assert "corp.io/web:2.0" in unfolded(report_of(old, new, local, notes=notes))

@@ -126,7 +126,6 @@ COMMANDS = [
     "  hint: {}",
     "  hint: run: {}, then try again",
     "        {}",
-    "next: {}   # a remark that is longer than the line",
     "  hint: mend it, or {}; that may take a while",
 ]
 
@@ -135,7 +134,7 @@ COMMANDS = [
 def test_commands_are_never_wrapped(line: str) -> None:
     command = "pkgupdate protect Service/web 'spec.ports[port=443,protocol=TCP] a; b, c' x"
     for width in range(1, 130):
-        shown = Page(width).wrap_colored_text(line.format(command))
+        shown = Page(width).wrap_colored_line(line.format(command))
         assert command in shown
         assert " ".join(shown.split()) == " ".join(line.format(command).split())
 

@@ -26,6 +26,7 @@ from pkgupdate.report.image_steps import group_image_steps, image_step
 from pkgupdate.report.markup import count_words, escape, escape_name, inline_code, join_blocks
 from pkgupdate.report.message import COMMENTS, DOCUMENT
 from pkgupdate.report.report import Report
+from pkgupdate.report.sections.images_line import format_image_steps
 from pkgupdate.report.sections.phrases import (
     Phrase,
     join_phrases,
@@ -33,7 +34,6 @@ from pkgupdate.report.sections.phrases import (
     routine_category,
     rule_phrases,
 )
-from pkgupdate.report.sections.summary import format_image_step
 from pkgupdate.util.listing import abbreviate_names
 
 
@@ -107,8 +107,8 @@ def _rows(topic: Topic, entries: Sequence[Entry]) -> dict[str, list[Phrase]]:
     if topic is Topic.RULES:
         return {"": rule_phrases(entries)}
     rows: dict[str, list[Phrase]] = defaultdict(list)
-    for step, images in group_image_steps((entry.decision for entry in entries), "").items():
-        rows[""].append(Phrase("", format_image_step(step, images)))
+    for text in format_image_steps(group_image_steps((entry.decision for entry in entries), "")):
+        rows[""].append(Phrase("", text))
     by_name: dict[Name, list[Entry]] = defaultdict(list)
     for entry in sorted(with_common_names(entries), key=_rank):
         if not image_step(entry.decision):

@@ -9,7 +9,7 @@ from pkgupdate.planning.record import PackageRecord
 from pkgupdate.releases.notes_files import is_guide
 from pkgupdate.releases.project import BreakingItem, ReleaseNote, UnreadNotes
 from pkgupdate.releases.vocabulary import says
-from pkgupdate.report.breaking import shortened_items, shortened_notable_items
+from pkgupdate.report.breaking import relation_to_copy, shortened_items, shortened_notable_items
 from pkgupdate.report.markup import escape, fold, inline_code, join_blocks
 from pkgupdate.report.quoted_notes import plain_prose, quote
 from pkgupdate.report.report import Report
@@ -63,28 +63,22 @@ def _breaking_items_of(package: PackageRecord, spare_words: int) -> Iterator[str
 
 
 def _quoted_items(lead: str, shown: Sequence[BreakingItem], more: str = "") -> Iterator[str]:
-    by_version: dict[str, list[BreakingItem]] = defaultdict(list)
+    """Yield one list item. The version is in its first line, or else before each quote."""
+    if not shown:
+        return
+    has_one_version = len({item.version for item in shown}) == 1
+    lines = [f"- {lead} in {_version_link(shown[0])}:" if has_one_version else f"- {lead}:"]
     for item in shown:
-        by_version[item.version].append(item)
-    groups = list(by_version.values())
-    for items in groups:
-        where = _link(escape(items[0].version or "its notes"), items[0].url)
-        lines = [f"- {lead} in {where}:"]
-        lines += (f"  > - {_item_text(item)}" for item in items)
-        if items is groups[-1] and more:
-            lines.append(f"  > - … {more}")
-        yield "\n".join(lines)
+        version = "" if has_one_version else f"{_version_link(item)}: "
+        relation = relation_to_copy(item, inline_code, "**{}**".format)
+        lines.append(f"  > - {version}{plain_prose(item.text)}{relation}")
+    if more:
+        lines.append(f"  > - … {more}")
+    yield "\n".join(lines)
 
 
-def _item_text(item: BreakingItem) -> str:
-    text = plain_prose(item.text)
-    if item.other_setting:
-        return f"{text} (Your files have {inline_code(item.other_setting)}.)"
-    if item.removed_name:
-        return f"{text} (This update removes {inline_code(item.removed_name)} for you.)"
-    if not item.used_name:
-        return text
-    return f"{text} (**You use** {inline_code(item.used_setting)} in {inline_code(item.used_in)}.)"
+def _version_link(item: BreakingItem) -> str:
+    return _link(escape(item.version or "its notes"), item.url)
 
 
 def _notes_of(package: PackageRecord) -> Iterator[str]:
