@@ -14,6 +14,8 @@ from pkgupdate.upstream.versions import LATEST
 VERSION: Final = "{version}"
 _DOWNLOAD = re.compile(r"\.(?:(?:ya?ml|json)(?:\.gz)?|zip|tgz|tar(?:\.\w+)?)(?:$|//|\?)")
 _GITHUB = re.compile(r"(https://github\.com/[^/]+/[^/]+)/(?:releases|archive)/")
+_GIT_FOLDER = re.compile(r"\.git/(?!releases/(?:latest/)?download/|archive/.*\.(?:zip|tar\.gz))")
+"""CloudNativePG keeps its manifests in a folder `releases` of its repository."""
 _RELEASE = re.compile(r"/releases/(?:latest/download|download/(.+?))/(?=[^/]*(?://|$))")
 _OCI = re.compile(r"(oci://[\w.:\[\]-]+/[\w./-]+?)(?::([^@/:]+))?(?:@([^@/]+))?")
 _CREDENTIAL = re.compile(
@@ -91,7 +93,7 @@ def split_folder(source: str) -> tuple[str, str]:
 def release_repository(url: str) -> str:
     """Return the repository of a GitHub release asset or archive; otherwise an empty string."""
     match = _GITHUB.match(url)
-    return match[1] if match else ""
+    return match[1] if match and not _GIT_FOLDER.search(url) else ""
 
 
 def _is_git_address(text: str) -> bool:

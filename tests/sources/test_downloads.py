@@ -137,3 +137,16 @@ def test_action_merges_the_version_that_renovate_wrote_for_a_single_file(fork, m
     assert (outcome.folder, outcome.is_wanted, outcome.choice.ref) == ("p", True, "v2")
     fork.ok("update", "p")
     assert "a: v2" in fork.read("a.yaml")
+
+
+@pytest.mark.parametrize(
+    ("path", "is_download"),
+    [
+        ("releases/db-1.2.0.yaml", False),
+        ("archive/db.yaml", False),
+        ("releases/download/v1.2.0/db.yaml", True),
+        ("archive/refs/tags/v1.2.0.tar.gz", True),
+    ],
+)
+def test_a_folder_of_a_repository_may_be_named_like_a_page_of_github(path, is_download):
+    assert (parse_source(f"https://github.com/o/r.git/{path}") is not None) is is_download
