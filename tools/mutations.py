@@ -65,7 +65,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("if is_leaf or not policy.scope_below(*where):", "if is_leaf:"),
         ("not in (Kind.APPLIED, Kind.COLLISION)", "not in (Kind.APPLIED,)"),
         ("on_conflict is OnConflict.UPSTREAM", "on_conflict is OnConflict.LOCAL"),
-        ('if winner == "local" and (is_gone or is_of_setters):', "if False:"),
+        ('winner == "local" and (is_deleted_locally or is_from_setters)', "False"),
         ("(is_deletion and found.rule)", "False"),
         ("if policy.protected and not is_leaf and", "if False and"),
     ),
@@ -206,7 +206,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ("planning/policy/protected_positions.py", "tests/planning/test_protected_positions.py"): (
         ("(now is not None or key in new)", "now is not None"),
     ),
-    ("secrets/documents.py", "tests/test_secrets.py"): (
+    ("secrets/documents.py", "tests/security/test_secrets.py"): (
         ("_MAX_NESTING:\n                return self._label(text)", "_MAX_NESTING: return text"),
         ('step == "encryptedData"', "False"),
         ("value if isinstance(value, list) else [value]", "[value]"),
@@ -270,11 +270,8 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("(upstream, patches, seconds)", "(upstream, patches, 0)"),
         ("(upstream, candidates, seconds)", "(upstream, candidates, 0)"),
     ),
-    ("planning/record.py", VERDICT): (
-        ("return any(written(steps))", "return last(steps)"),
-        ("sorted(union(steps), key", "sorted(last(steps), key"),
-    ),
-    ("onboarding/jobs.py", SETUP): (("elif around is None and path in existing:", "elif False:"),),
+    ("planning/record.py", VERDICT): (("sorted(union(steps), key", "sorted(last(steps), key"),),
+    ("onboarding/jobs.py", SETUP): (("own or unread or path in existing", "own or unread"),),
     ("bot/reconcile.py", RECONCILE): (
         (" or (is_edited and not present)", ""),
         (" and before.holds >= target.record.holds", ""),
