@@ -93,10 +93,15 @@ class Findings:
             if builds and not is_inherited:
                 builds.append(target)
         self._drop_predictions(target, new)
-        if hidden:
-            fields = [warning.text.removesuffix(f": {warning.message}") for warning in hidden]
-            text = f"{target.name} hides upstream's change to {_names(important_first(fields))}"
-            self.add_note(Note.OVERLAY_HIDES_CHANGE, text)
+        fields_by_note: dict[Note, list[str]] = {}
+        for warning in hidden:
+            is_image = warning.path[-1:] == ("image",)
+            note = Note.OVERLAY_HIDES_IMAGE if is_image else Note.OVERLAY_HIDES_CHANGE
+            field = warning.text.removesuffix(f": {warning.message}")
+            fields_by_note.setdefault(note, []).append(field)
+        for note, fields in fields_by_note.items():
+            names = _names(important_first(fields))
+            self.add_note(note, f"the build of {target.name} hides upstream's change to {names}")
 
     def add_note(self, name: Note, text: str) -> None:
         """Add a note, which may contain any file name."""

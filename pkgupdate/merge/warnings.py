@@ -34,9 +34,7 @@ HINTS: Final = {
     "broken-file": "Fix the file before you deploy it.",
     "local-template": "Edit the line if the template should render it differently.",
     "permissions": "Review the merged rules and subjects.",
-    "heuristic-match": (
-        "Check that they are the same thing. `--matching exact` makes this collide."
-    ),
+    "heuristic-match": "If they are not the same, update again with `--matching exact`.",
     "possible-rename": "If they are the same, move the edits over and keep only one.",
     "possible-duplicate": "Keep both only if they do different jobs, and check their order.",
     "stale-copy": "Repeat the changes in the copy if it needs them.",
@@ -58,6 +56,7 @@ class MergeWarning(NamedTuple):
 
     file, resource, path: as in `Decision`. is_fatal: the policy forbids writing the result.
     brief: the message without what its location implies, if that is shorter.
+    related: the id of the resource that this one may replace, or that it references in vain.
     """
 
     check: str
@@ -68,6 +67,7 @@ class MergeWarning(NamedTuple):
     hint: str = ""
     is_fatal: bool = False
     brief: str = ""
+    related: str = ""
 
     @property
     def text(self) -> str:

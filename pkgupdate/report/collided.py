@@ -171,7 +171,7 @@ def differing_word_spans(
         return {}
     texts = ["\n".join(shown[side]) for side in sides]
     is_short = decision.rule is Rule.EDIT_EDIT and max(map(len, texts)) <= _SHORT_VALUE
-    is_abridged = any("\n…" in f"\n{text}" and "\n" in text for text in texts)
+    is_abridged = any(text_lines(values[side]) not in ([], shown[side]) for side in sides)
     if is_short or is_abridged or not any(differing_words(*texts)):
         return {}
     marks = defaultdict(list)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import cache, partial
 from itertools import accumulate
 from typing import TYPE_CHECKING, Any, Final, TypeAlias, TypeVar
@@ -84,9 +85,13 @@ def expand_to_fields(
     decisions = tuple(decisions)
     by_path = _changes_by_path(decisions, changes)
     collect_after(sum(len(c.after.content) for c in by_path.values() if c.after))
-    entries = list(_decisions_with_file_changes(decisions, by_path))
     by_place = _group_by(decisions, _location_key)
     resource_texts = cache(_resource_texts)
+    unreadable = cache(partial(_duplicate_key_notes, resource_texts))
+    entries = [
+        (_as_comparable(decision, change, unreadable), change)
+        for decision, change in _decisions_with_file_changes(decisions, by_path)
+    ]
 
     replaced = {
         (decision.file, change.path): change
@@ -98,6 +103,8 @@ def expand_to_fields(
         for paths, change in replaced.items()
     }
     summarized = _resources_to_summarize(edited)
+    for paths, resources in edited.items():
+        summarized[paths] |= {name: resources[name] for name in unreadable(replaced[paths])}
     entries = list(_split_off_summarized(entries, summarized))
 
     def resource_text_versions(resource: str, change: FileChange) -> _Versions:
@@ -141,7 +148,8 @@ def expand_to_fields(
                 line_counts = format_line_counts(*resource_text_versions(decision.resource, change))
             else:
                 line_counts = _describe_changed_lines(files[paths])
-            found.append(with_summary(decision, ContentSummary(line_counts)))
+            note = unreadable(change).get(decision.resource, "")
+            found.append(with_summary(decision, ContentSummary(line_counts), note))
     return list(_label_unnamed_documents(found, by_path))
 
 
@@ -152,6 +160,37 @@ def _edited_resources(before: Mapping[str, str], after: Mapping[str, str]) -> di
         for resource, new in reversed([*after.items()])
         if resource != _UNNAMED and before.get(resource, new) != new
     }
+
+
+def _as_comparable(
+    decision: Decision,
+    change: FileChange | None,
+    unreadable: Callable[[FileChange], Mapping[str, str]],
+) -> Decision:
+    """One duplicate key makes a whole file merge by lines, but its other resources have fields."""
+    is_by_lines = decision.rule is Rule.TEXT and file_type(decision.file) is Route.RESOURCES
+    if change and is_by_lines and _is_changed_text(decision, change) and unreadable(change):
+        return decision._replace(rule=Rule.UPSTREAM_ONLY, note="")
+    return decision
+
+
+def _duplicate_key_notes(
+    resource_texts: Callable[[FileState | None], Mapping[str, str]], change: FileChange
+) -> dict[str, str]:
+    """Say why each edited resource that repeats a key cannot be compared by field."""
+    from pkgupdate.package.checks.syntax import may_repeat_keys
+
+    edited = _edited_resources(*map(resource_texts, change[1:]))
+    resources = (name for name in edited if not _is_crd_id(name))
+    suspects = {name for name in resources if any(map(may_repeat_keys, edited[name]))}
+    notes = {}
+    for text, when in zip(_texts(change), ("was", "is"), strict=True) if suspects else ():
+        for part in Stream(text).parts:
+            if (name := str(document_identity(part))) in suspects:
+                with suppress(DocumentError):
+                    for key, line in part.document.duplicate_keys[:1]:
+                        notes[name] = f"the key {key!r} {when} given twice, at line {line}"
+    return {name: f"its fields are not listed, since {note}" for name, note in notes.items()}
 
 
 def _resources_to_summarize(

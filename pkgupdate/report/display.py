@@ -186,7 +186,9 @@ def excerpt_at_position(text: str, position: int, room: int) -> str:
     before = min(room // 3, room - 1 - (stop - position))
     start = max(0, min(position - before, len(text) - room))
     end = start + room
-    if (comma := text.rfind(", ", max(position, start + room // 3), end - 1)) > 0:
+    # An added item starts with a comma, which must not end the excerpt.
+    comma = text.rfind(", ", max(position + 1, start + room // 3), end - 1)
+    if comma > 0 and end < len(text):
         end = comma + 3
     first, last = start + (start > 0), end - (end < len(text))
     first = next((end for start, end in whole if start < first < end), first)

@@ -5,30 +5,59 @@ MetalLB 0.9 reads the Secret `memberlist`, which only its installation guide cre
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
-from typing import Final
+from collections.abc import Iterable, Iterator
+from typing import Final, NamedTuple
 
 from pkgupdate import profiles
-from pkgupdate.package.changes import FileChange
+from pkgupdate.merge.resource_id import parse_resource_id
+from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.references.index import Manifest, find_references
 from pkgupdate.references.mentions import scalar_tokens
 from pkgupdate.report.image_inventory import manifests_of
+from pkgupdate.secrets.printable import printable
 
 _SECRET: Final = "Secret"
 
 
-def newly_needed_secrets(changes: Sequence[FileChange]) -> Iterator[tuple[str, str]]:
-    """Yield the id of a workload and the name of a Secret. Unchanged files are not known."""
+class NeededSecret(NamedTuple):
+    """owner: the id of a workload. former: the Secrets that it, or its namesake, read instead."""
+
+    owner: str
+    name: str
+    former: tuple[str, ...]
+
+    @property
+    def message(self) -> str:
+        """The problem, without the workload."""
+        instead = " instead of " + ", ".join(f"`{name}`" for name in self.former)
+        need = f"now needs the Secret `{self.name}`{instead if self.former else ''}"
+        return printable(f"{need}, and the update does not add it")
+
+    @property
+    def hint(self) -> str:
+        """The remedy."""
+        if self.former:
+            return "Point it at your Secret, or create the new one."
+        return "Create it, unless you or a controller already do."
+
+
+def newly_needed_secrets(record: UpdateRecord) -> Iterator[NeededSecret]:
+    """Yield nothing for a first fetch. Unchanged files are not known."""
+    changes = record.changes if any(package.from_commit for package in record.packages) else ()
     before = [m for change in changes for m in manifests_of(change.path, change.before)]
     after = [m for change in changes for m in manifests_of(change.path, change.after)]
     old_texts = {manifest.text for manifest in before}
     needs = _needed_secrets(manifest for manifest in after if manifest.text not in old_texts)
     if not needs:
         return
-    known = {name for _, name in _needed_secrets(before)}
+    old_needs = _needed_secrets(before)
+    known = {name for _, name in old_needs}
     for owner, name in needs:
         if name not in known and not any(_may_create(manifest, name) for manifest in after):
-            yield owner, name
+            workload = parse_resource_id(owner).name
+            earlier = (old for user, old in old_needs if parse_resource_id(user).name == workload)
+            former = dict.fromkeys(old for old in earlier if (owner, old) not in needs)
+            yield NeededSecret(owner, name, tuple(former))
 
 
 def _needed_secrets(manifests: Iterable[Manifest]) -> list[tuple[str, str]]:

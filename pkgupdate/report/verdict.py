@@ -93,15 +93,22 @@ def shows_verdict(report: Report) -> bool:
 
 
 def review_lines(report: Report, folder: str = "") -> Iterator[str]:
-    """Yield the reasons that a text report shows nowhere else.
+    """Yield the reasons that a text report shows nowhere else, and the Secrets to create.
 
     folder: that of the package, in a report on several.
     """
     in_headings = {(p.from_ref, p.to_ref) for p in report.packages}
-    for reason in decide_verdict(report).reasons if has_verdict(report) else ():
+    reasons = decide_verdict(report).reasons if has_verdict(report) else ()
+    for reason in reasons:
         step = reason.step
         is_in_heading = step and (step.old, step.new) in in_headings and not reason.is_uncertain
         is_unseen_step = reason.name in _ABOUT_VERSIONS and not is_in_heading
         if reason.name in _ONLY_IN_VERDICT or is_unseen_step:
             placed = reason._replace(package="/".join(filter(None, (folder, reason.package))))
             yield f"{reason.name.replace('-', ' ')}: {placed.text}"
+    if reasons:  # a clean update needs no reading
+        from pkgupdate.report.needed_secrets import newly_needed_secrets
+
+        for need in newly_needed_secrets(report):
+            placed = Reason("", need.message, folder, resource=need.owner)
+            yield f"needed Secret: {placed.text}. {need.hint}"

@@ -33,8 +33,9 @@ def warning_json(warning: MergeWarning, *, is_stored: bool = False) -> dict[str,
     """Return the JSON form of a warning. is_stored: add what only `read_warning` needs."""
     data = warning._asdict() | {"path": path_text(warning.path)}
     del data["is_fatal"]
-    if not (is_stored and warning.brief):
-        del data["brief"]
+    for key in ("brief", "related"):
+        if not (is_stored and data[key]):
+            del data[key]
     return data
 
 
@@ -44,6 +45,5 @@ def read_warning(data: Mapping[str, Any]) -> MergeWarning:
         str(data[key]) for key in ("check", "file", "resource", "path", "message", "hint")
     )
     segments = tuple(s for s in parse_pattern(path) if not isinstance(s, Wildcard))
-    return MergeWarning(
-        check, file, resource, segments, message, hint, brief=str(data.get("brief", ""))
-    )
+    brief, related = (str(data.get(key, "")) for key in ("brief", "related"))
+    return MergeWarning(check, file, resource, segments, message, hint, False, brief, related)

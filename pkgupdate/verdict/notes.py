@@ -96,6 +96,7 @@ class Note(Enum):
     BUILDS_SKIPPED = "builds-skipped", _INFORMATION  # each of those builds gives its own reason
     UNUSED_BUILDS = "unused-builds", _INFORMATION
     OVERLAY_HIDES_CHANGE = "overlay-hides-change", _INFORMATION
+    OVERLAY_HIDES_IMAGE = "overlay-hides-image", _INFORMATION
 
     # The command itself
     STRATEGY_NOT_SAVED = "strategy-not-saved", _INFORMATION

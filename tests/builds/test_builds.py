@@ -231,7 +231,8 @@ def test_hidden_upstream_change_is_a_note(site):
     site.prepare(BASE, NEW_TAG, overlay("images: [{name: example.com/web, newTag: pinned}]\n"))
     report = site.report()
     assert (report["warnings"], statuses(report)["prod"]) == ([], "unchanged")
-    assert report["notes"] == [f"prod hides upstream's change to apps/Deployment/shop/web {IMAGE}"]
+    hidden = f"apps/Deployment/shop/web {IMAGE}"
+    assert report["notes"] == [f"the build of prod hides upstream's change to {hidden}"]
 
 
 def test_checks_run_on_built_resources_and_report_once(site):

@@ -46,6 +46,7 @@ class Finding(NamedTuple):
     decision: Decision | None = None
     hint: str = ""
     brief: str = ""
+    related: str = ""
 
 
 class ChangedDocuments(NamedTuple):

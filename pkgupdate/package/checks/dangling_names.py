@@ -61,7 +61,7 @@ def references_to_removed_resources(ctx: CheckContext) -> Iterator[Finding]:
             continue
         if _target_exists(ref, ctx.before) and not _target_exists(ref, ctx.result):
             message = f"references {ref.kind} `{ref.name}`, which this update removes"
-            yield Finding(place_of(owner), message, ref.path)
+            yield Finding(place_of(owner), message, ref.path, related=f"{ref.kind}/{ref.name}")
 
 
 def references_to_removed_keys(ctx: CheckContext) -> Iterator[Finding]:

@@ -33,7 +33,12 @@ def removed_apis(ctx: CheckContext) -> Iterator[Finding]:
         for row in profiles.rows("removed_apis", "removed"):
             if new.kind in row["versions"].get(version, ()):
                 message = f"Kubernetes {row['release']} removed {new.kind} from {version}"
-                yield Finding(place_of(new), message, ("apiVersion",))
+                yield Finding(place_of(new), message, ("apiVersion",), hint=_hint_for(new.kind))
+
+
+def _hint_for(kind: str) -> str:
+    rows = profiles.rows("removed_apis", "without_successor")
+    return next((str(row["hint"]) for row in rows if row["kind"] == kind), "")
 
 
 @cache

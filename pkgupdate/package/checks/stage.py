@@ -55,9 +55,8 @@ def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
         about, place, message = finding.decision, finding.place, finding.message
         if not about or about.kind is not Kind.COLLISION:
             location = place.file, place.resource, finding.path
-            warnings.append(
-                MergeWarning(check, *location, message, finding.hint, brief=finding.brief)
-            )
+            warning = MergeWarning(check, *location, message, finding.hint)
+            warnings.append(warning._replace(brief=finding.brief, related=finding.related))
         if about:
             notes[id(about)] = "; ".join(filter(None, (about.note, message)))
         elif (note := probe.note) and getattr(ctx.policy.refinements, note.feature):

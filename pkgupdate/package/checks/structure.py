@@ -19,6 +19,8 @@ from pkgupdate.util.regex import regex
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 
 _VERSION_IN_NAME: Final = regex(r"[-.]v?\d+(?:[-.]\d+)*(?=-|$)")
+_MAJOR_HINT: Final = "A new major version may drop flags: read the image's release notes."
+_UNVERSIONED_HINT: Final = "A tag without a version can change at any time: pin a release."
 
 
 def structural_changes(
@@ -41,8 +43,8 @@ def structural_findings(changes: ResourceChanges) -> Iterator[MergeWarning]:
         for row in profiles.rows("verdict", "structural_field"):
             if _changes_field(old, new, row):
                 yield _finding(new, f"the update changes its {row['is']}")
-        for message in (*_opened_traffic(old, new), *_major_image_steps(old, new)):
-            yield _finding(new, message)
+        yield from (_finding(new, message) for message in _opened_traffic(old, new))
+        yield from _major_image_steps(old, new)
 
 
 def _finding(resource: Manifest, message: str) -> MergeWarning:
@@ -98,11 +100,13 @@ def _opened_traffic(old: Manifest, new: Manifest) -> Iterator[str]:
         yield "the update changes its rules"
 
 
-def _major_image_steps(old: Manifest, new: Manifest) -> Iterator[str]:
+def _major_image_steps(old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
     before, after = _image_majors(old), _image_majors(new)
     for name in sorted(before.keys() & after.keys()):
         if gained := after[name] - before[name]:
-            yield f"the image {name} goes from major version {max(before[name])} to {max(gained)}"
+            start, end = max(before[name]), max(gained)
+            finding = _finding(new, f"the image {name} goes from major version {start} to {end}")
+            yield finding._replace(hint=_MAJOR_HINT, brief=f"`{name}` v{start} → v{end}")
     replaced = _container_images(old)
     for container, image in _container_images(new).items():
         previous = replaced.get(container)
@@ -110,7 +114,10 @@ def _major_image_steps(old: Manifest, new: Manifest) -> Iterator[str]:
             continue
         is_same_name = base_name(previous.name) == base_name(image.name)
         if _major(image) is None or (_major(image) != _major(previous) and not is_same_name):
-            yield f"the container {container} goes from {''.join(previous)} to {''.join(image)}"
+            source, target = "".join(previous), "".join(image)
+            finding = _finding(new, f"the container {container} goes from {source} to {target}")
+            hint = _UNVERSIONED_HINT if _major(image) is None else _MAJOR_HINT
+            yield finding._replace(hint=hint, brief=f"`{source}` → `{target}`")
 
 
 def _container_images(resource: Manifest) -> dict[str, ImageRef]:

@@ -8,17 +8,22 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence, Set
 from functools import cache, partial
+from itertools import dropwhile
 from typing import Final
 
 from pkgupdate.document.values import MISSING
-from pkgupdate.field_paths import format_path
+from pkgupdate.errors import DocumentError
+from pkgupdate.field_paths import Keyed, Path, format_path
 from pkgupdate.matching.scores import Feature
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.match.same_item import shares_words
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.checks.possible_renames import MAX_PAIRS, new_resources
+from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.similarity import string_features, value_features
+from pkgupdate.util.listing import abbreviate_names
 
 MIN_SHARED: Final = 3
 """Heuristic: a successor has at least this many of the old resource's strings."""
@@ -26,13 +31,15 @@ MIN_SHARE: Final = 0.6
 MIN_SHARE_IF_RELATED: Final = 0.25
 """The share of a successor's strings that the old resource had, and that for related names."""
 _LOCATION: Final = ((), ("",), ("metadata",))
+_WRAPPERS: Final = ("spec", "template", "jobTemplate", "metadata")
+_MAX_EDITS: Final = 6
 
 
 def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Name each successor of a resource, or of a part of one, that the other side edited."""
     added = cache(partial(new_resources, ctx))
     conflicts = list(_delete_edit_conflicts(ctx))
-    for old, decision in conflicts:
+    for old, edited, decision in conflicts:
         is_local = decision.rule is Rule.EDIT_DELETE
         if len(added(is_local)) * len(conflicts) > MAX_PAIRS:
             continue
@@ -43,19 +50,23 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
             if not ctx.finder.are_configs_of_other_packages(old, new, is_local=is_local)
         ]
         for new in _find_successors(old, decision, candidates):
-            yield _replacement_warning(new, decision, is_local)
+            yield _replacement_warning(new, decision, _name_edits(old, edited, decision))
 
 
-def _delete_edit_conflicts(ctx: CheckContext) -> Iterator[tuple[Resource, Decision]]:
-    """Yield upstream's deletions of edited resources or fields, and local ones of resources."""
+def _delete_edit_conflicts(ctx: CheckContext) -> Iterator[tuple[Resource, Resource, Decision]]:
+    """Yield upstream's deletions of edited resources or fields, and local ones of resources.
+
+    Each comes after the original resource and the edited one.
+    """
     for merged in ctx.merged:
         old = merged.unit.original
         if not old or not old.is_named:
             continue
         for decision in merged.decisions:
             is_deleted_locally = decision.rule is Rule.EDIT_DELETE and not decision.path
-            if decision.rule is Rule.DELETE_EDIT or is_deleted_locally:
-                yield old, decision
+            edited = merged.unit.upstream if is_deleted_locally else merged.unit.local
+            if edited and (decision.rule is Rule.DELETE_EDIT or is_deleted_locally):
+                yield old, edited, decision
 
 
 def _find_successors(
@@ -91,15 +102,51 @@ def _has_containers(features: Set[Feature]) -> bool:
     return any("containers" in path for path, _ in features)
 
 
-def _replacement_warning(new: Resource, decision: Decision, is_local: bool) -> Finding:
-    old = decision.resource + (f" {format_path(decision.path)}" if decision.path else "")
+def _replacement_warning(new: Resource, decision: Decision, edits: str) -> Finding:
+    is_local = decision.rule is Rule.EDIT_DELETE
+    part = f" {format_path(decision.path)}" if decision.path else ""
     whose = "upstream's" if is_local else "local"
-    message = f"may replace {old}, but lacks {whose} changes to it"
-    hint = "If it does, repeat the changes here."
+    message = f"may replace {decision.resource}{part}, but lacks {whose} changes to it"
+    message += edits and f" ({edits})"
+    old = parse_resource_id(decision.resource)
+    whose = "upstream's changes" if is_local else "your edits"
+    brief = f"may replace {old.kind} `{old.name}`{part}, but lacks {whose} to {edits or 'it'}"
+    hint = "If it does, repeat them here."
+    both = ""
     if decision.result is not MISSING:
-        message += "; the old one is kept, so both will be deployed"
-        hint = "If it does, repeat the changes here and delete the old one."
-    return Finding(Place(new.path, str(new.identity)), message, hint=hint)
+        both = "; the old one is kept, so both will be deployed"
+        hint = "If it does, repeat them here and delete the old one."
+    place, related = Place(new.path, str(new.identity)), "" if part else decision.resource
+    return Finding(place, message + both, hint=hint, brief=brief + both, related=related)
+
+
+def _name_edits(old: Resource, edited: Resource, decision: Decision) -> str:
+    """Name the edited fields. Their values may be secret."""
+    from pkgupdate.package.checks.routine.differences import differences
+
+    try:
+        before, after = (without_fetch_metadata(r.part.document.data) for r in (old, edited))
+    except DocumentError:
+        return ""
+    if decision.path:
+        before, after = decision.original, decision.local
+    names = dict.fromkeys(_field_name(found.path) for found in differences(before, after))
+    return abbreviate_names([f"`{name}`" for name in names if name], most=_MAX_EDITS)
+
+
+def _field_name(path: Path) -> str:
+    """``image``, ``env TOKEN``, ``volumes data``: the outermost field that says something."""
+    fields = list(dropwhile(_WRAPPERS.__contains__, path))
+    if fields[:1] in (["containers"], ["initContainers"]) and fields[2:]:
+        fields = fields[2:]
+    match fields:
+        case [str(field), Keyed(pairs=((_, name), *_)), *_]:
+            return f"{field} {name}"
+        case ["data" | "labels" | "annotations" as field, str(key), *_]:
+            return f"{field} {key}"
+        case [str(field), *_]:
+            return field
+    return ""
 
 
 def _content_features(resource: Resource) -> Set[Feature]:

@@ -114,6 +114,11 @@ def _changed_templates(ctx: CheckContext) -> Iterator[str]:
             yield path
 
 
+def may_repeat_keys(text: str) -> bool:
+    """Return whether a block-style map seems to repeat a key, without parsing the text."""
+    return any(_template_duplicates(text))
+
+
 def _count_template_duplicates(text: str) -> Counter[str]:
     return Counter(key for key, _ in _template_duplicates(text))
 

@@ -152,8 +152,10 @@ def followed_renames(before: Kptfile | None, after: Kptfile) -> dict[str, str]:
 
 def _move_note(text: str, new_path: str, chosen: Mapping[str, str]) -> NamedNote:
     """A move is inferred from upstream's history, unless `--moved` gave it."""
-    is_given = new_path in chosen.values()
-    return NamedNote(Note.MOVE_GIVEN if is_given else Note.MOVE_GUESSED, printable(text))
+    if new_path in chosen.values():
+        return NamedNote(Note.MOVE_GIVEN, printable(text))
+    remedy = "If that guess is wrong, update again with `--moved OLD=NEW`"
+    return NamedNote(Note.MOVE_GUESSED, printable(f"{text}. {remedy}"))
 
 
 def _release_path_notes(

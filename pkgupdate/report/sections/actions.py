@@ -2,35 +2,39 @@
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence, Set
+from itertools import accumulate, chain
 from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.record import Caution
-from pkgupdate.report.brief import CHANGED, change_sign, kind_and_name, short_name
+from pkgupdate.report.brief import CHANGED, Names, change_sign, kind_and_name, short_name
+from pkgupdate.report.display import count
 from pkgupdate.report.image_inventory import images_behind_release
 from pkgupdate.report.images import abbreviate_digests
 from pkgupdate.report.markup import escape, escape_name, escape_prose, inline_code
 from pkgupdate.report.message import path_text
 from pkgupdate.report.needed_secrets import newly_needed_secrets
 from pkgupdate.report.reason_words import PLAIN_WORDS
+from pkgupdate.report.replacements import Replacements
 from pkgupdate.report.report import Report
 from pkgupdate.report.sections.collisions import collision_actions, revise_collisions_hint
 from pkgupdate.report.sections.deletions import deletion_actions
 from pkgupdate.report.sections.upstream_notes import breaking_items, guide_items, notable_items
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
 from pkgupdate.report.warnings import group_warnings
-from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.reasons import ReasonName
 
-_MAX_FINDINGS: Final = 3
-"""How many findings of one check or reason are unfolded. The folds have them all."""
+_MIN_FINDINGS: Final = 3
+_FINDINGS_WIDTH: Final = 200
+"""More findings of one kind are unfolded while they fit in this many characters."""
 _MAX_PLACES: Final = 3
 _NONE: Final[frozenset[Reason]] = frozenset()
 _SHOWN_ELSEWHERE: Final = (
@@ -76,9 +80,10 @@ def report_actions(
     structural = [r for r in verdict.reasons if r.name == ReasonName.STRUCTURAL_CHANGE]
     others = (r for r in verdict.reasons if r.name != ReasonName.STRUCTURAL_CHANGE)
     reasons = reason_actions(reason for reason in others if reason not in shown)
-    checks = reason_actions(_without_listed_resources(structural, report))
+    checks = reason_actions(_without_listed_resources(structural, report), report.review_reasons)
     if not (findings or checks) and len(structural) == len(verdict.reasons):
-        checks = reason_actions(structural)  # nothing else would say why it asks
+        # Nothing else would say why it asks.
+        checks = reason_actions(structural, report.review_reasons)
     is_major = ReasonName.MAJOR_VERSION in verdict.names
     guides = guide_items(report) if verdict.reasons else []
     warned = breaking_items(report, spare_words)
@@ -92,6 +97,8 @@ def report_actions(
     to_act_on = set[Note](_NOTES_TO_ACT_ON)
     if has_new_rules:
         to_act_on.add(Note.IMAGES_TO_MIRROR)
+    if ReasonName.HELD_IMAGE not in verdict.names:
+        to_act_on.add(Note.OVERLAY_HIDES_IMAGE)
     if verdict.reasons:
         to_act_on.add(Note.UNTRACKED_COPY_STAYS_BEHIND)
     notes = [escape_prose(_as_sentence(note)) for note in report.notes if note.name in to_act_on]
@@ -103,17 +110,25 @@ def own_actions(report: Report, spare_words: int = 0) -> list[str]:
     return [*_findings(report), *breaking_items(report, spare_words)]
 
 
-def reason_actions(reasons: Iterable[Reason]) -> list[str]:
-    """Return a list item for each kind of reason that no other section shows."""
-    by_name: dict[str, list[tuple[str, str]]] = defaultdict(list)
+def reason_actions(reasons: Iterable[Reason], findings: Iterable[MergeWarning] = ()) -> list[str]:
+    """Return a list item for each kind of reason that no other section shows.
+
+    findings: those behind the reasons, some of which have a remedy of their own.
+    """
+    hints = {(finding.resource, finding.message): finding.hint for finding in findings}
+    groups: dict[tuple[str, str], list[tuple[str, str]]] = defaultdict(list)
     for reason in reasons:
         if reason.name not in _SHOWN_ELSEWHERE:
             place = _place(reason.resource, reason.file)
             if reason.build:  # so that builds with the same result share a sentence
                 place = f"The build of {inline_code(reason.build)}"
             where = ": ".join(filter(None, (escape(reason.package), place)))
-            by_name[reason.name].append((where, reason.brief or reason.message))
-    return [f"- {_request(name)} {_join_findings(findings)}" for name, findings in by_name.items()]
+            hint = hints.get((reason.resource, reason.message), "")
+            groups[reason.name, hint].append((where, reason.brief or reason.message))
+    return [
+        f"- {_with_hint(found, hint)}" if hint else f"- {_request(name)} {_join_findings(found)}"
+        for (name, hint), found in groups.items()
+    ]
 
 
 def _lagging_image_items(report: Report) -> Iterator[str]:
@@ -125,14 +140,10 @@ def _lagging_image_items(report: Report) -> Iterator[str]:
 
 
 def _needed_secret_items(report: Report) -> Iterator[str]:
-    is_update = any(package.from_commit for package in report.packages)
-    needs = newly_needed_secrets(report.changes if is_update else ())
-    findings = [
-        (_place(owner, ""), f"now needs the Secret `{printable(name)}`, which is not added")
-        for owner, name in needs
-    ]
-    if findings:
-        yield f"- {_join_findings(findings)} **Create it, unless you or a controller already do.**"
+    by_hint = defaultdict(list)
+    for need in newly_needed_secrets(report):
+        by_hint[need.hint].append((_place(need.owner, ""), need.message))
+    yield from (f"- {_with_hint(findings, hint)}" for hint, findings in by_hint.items())
 
 
 def _request(name: str) -> str:
@@ -142,22 +153,36 @@ def _request(name: str) -> str:
 
 
 def _findings(report: Report, collision_hint: str = "") -> list[str]:
-    actions = (*_warning_actions(report), *deletion_actions(report))
-    return [*collision_actions(report, collision_hint), *(f"- {action}" for action in actions)]
+    replacements = Replacements(report)
+    collided = report.items_of_kind(Kind.COLLISION)
+    collisions = [item for item in collided if not replacements.explains_collision(item.decision)]
+    actions = (
+        *_warning_actions(replacements.warnings),
+        *_warning_actions(_without_deletions(replacements.other_warnings(), report)),
+        *deletion_actions(report, replacements.leftovers()),
+    )
+    lines = collision_actions(collisions, Names(report.items), collision_hint)
+    return [*lines, *(f"- {action}" for action in actions)]
 
 
-def _warning_actions(report: Report) -> Iterator[str]:
+def _without_deletions(warnings: Iterable[MergeWarning], report: Report) -> Iterator[MergeWarning]:
+    """Drop the warnings about objects whose deletion has a sentence of its own."""
     cautions = (Caution.HOLDS_DATA, Caution.IN_USE)
     with_data = {(old.kind, old.name) for old in report.deletions if old.caution in cautions}
-
-    def is_among_deletions(warning: MergeWarning) -> bool:
+    for warning in warnings:
         kind, _, name = kind_and_name(warning.resource)
-        return warning.check == "destructive-removal" and (kind, name) in with_data
+        if warning.check != "destructive-removal" or (kind, name) not in with_data:
+            yield warning
 
-    remaining = (warning for warning in report.warnings if not is_among_deletions(warning))
-    for (_, hint), warnings in group_warnings(remaining).items():
-        findings = _join_findings((_place(w.resource, w.file), _with_path(w)) for w in warnings)
-        yield f"{findings} **{escape_prose(hint)}**" if hint else findings
+
+def _warning_actions(warnings: Iterable[MergeWarning]) -> Iterator[str]:
+    for (_, hint), group in group_warnings(warnings).items():
+        yield _with_hint(((_place(w.resource, w.file), _with_path(w)) for w in group), hint)
+
+
+def _with_hint(findings: Iterable[tuple[str, str]], hint: str) -> str:
+    text = _join_findings(findings)
+    return f"{text} **{escape_prose(hint)}**" if hint else text
 
 
 def _without_listed_resources(reasons: Iterable[Reason], report: Report) -> Iterator[Reason]:
@@ -198,7 +223,8 @@ def _join_findings(findings: Iterable[tuple[str, str]]) -> str:
     places_by_message: dict[str, dict[str, None]] = defaultdict(dict)
     for place, message in findings:
         places_by_message[message][place] = None
-    shown = list(places_by_message)[:_MAX_FINDINGS]
+    fitting = bisect_right(list(accumulate(map(len, places_by_message))), _FINDINGS_WIDTH)
+    shown = list(places_by_message)[: max(fitting, _MIN_FINDINGS)]
     messages_by_places: dict[str, list[str]] = defaultdict(list)
     texts = abbreviate_digests(shown)
     for message, text in zip(shown, texts, strict=True):
@@ -208,8 +234,10 @@ def _join_findings(findings: Iterable[tuple[str, str]]) -> str:
         f"{where}: {'; '.join(messages)}." if where else _as_sentence("; ".join(messages))
         for where, messages in messages_by_places.items()
     ]
-    if (more := len(places_by_message) - _MAX_FINDINGS) > 0:
-        sentences.append(f"The folds have {more} more.")
+    if omitted := list(places_by_message.values())[len(shown) :]:
+        places = list(dict.fromkeys(filter(None, chain(*omitted))))
+        about = f" about {abbreviate_names(places)}" if places else ""
+        sentences.append(f"Folded below: {count(len(omitted), 'similar finding')}{about}.")
     return " ".join(sentences)
 
 

@@ -89,7 +89,7 @@ def render_changes(
             break
     if _changes_only_version_record(report):
         return "Your manifests stay as they are; only the recorded version changes."
-    closing = " ".join([*_routine_sentences(routine, report), *_kept_sentence(report)])
+    closing = " ".join([*_routine_sentences(routine, report, bool(text)), *_kept_sentence(report)])
     return join_blocks(["### What changes" if text else "", text, closing])
 
 
@@ -190,7 +190,7 @@ def _place(decision: Decision) -> str:
     return f"{name} {inline_code(short_field_name(decision))}" if is_inside else name
 
 
-def _routine_sentences(entries: Sequence[Entry], report: Report) -> Iterator[str]:
+def _routine_sentences(entries: Sequence[Entry], report: Report, has_list: bool) -> Iterator[str]:
     crds = [entry.described() for entry in entries if is_crd(entry.decision)]
     if grown := {_name(entry) for entry in crds if _gains_fields(entry)}:
         yield f"{count(len(grown), 'CRD gains', 'CRDs gain')} fields."
@@ -199,8 +199,10 @@ def _routine_sentences(entries: Sequence[Entry], report: Report) -> Iterator[str
         return
     categories = [name for name, _ in Counter(map(routine_category, others)).most_common()]
     listed = escape(abbreviate_names(categories, most=_MAX_CATEGORIES))
-    subject = "All changes are" if len(others) == report.counts[Kind.APPLIED] else "The rest is"
-    yield f"{subject} routine: {listed} in {count(len(set(map(_name, others))), 'resource')}."
+    subject = "The rest is routine" if has_list or grown else "Routine changes"
+    if len(others) == report.counts[Kind.APPLIED]:
+        subject = "All changes are routine"
+    yield f"{subject}: {listed} in {count(len(set(map(_name, others))), 'resource')}."
 
 
 def _gains_fields(entry: Entry) -> bool:

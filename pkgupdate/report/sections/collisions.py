@@ -7,11 +7,12 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from itertools import accumulate
 from shlex import quote
-from typing import Final
+from typing import Final, NamedTuple
 
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, Kind
-from pkgupdate.report.brief import Names, importance_key, short_field_name
+from pkgupdate.references.image_ref import image_name
+from pkgupdate.report.brief import Names, importance_key, short_field_name, value_text
 from pkgupdate.report.collided import (
     LONG_VALUES,
     collision_explanation,
@@ -23,13 +24,15 @@ from pkgupdate.report.collided import (
     urgency_key,
     value_lines,
 )
-from pkgupdate.report.display import WHOLE, count, cut_around_difference
+from pkgupdate.report.display import WHOLE, as_yaml, count, cut_around_difference
 from pkgupdate.report.grouping import (
     collision_location,
     group_collisions,
     group_title,
     member_names,
 )
+from pkgupdate.report.image_steps import short_image_name
+from pkgupdate.report.images import versions_of_one_image
 from pkgupdate.report.markup import (
     escape,
     escape_name,
@@ -37,7 +40,7 @@ from pkgupdate.report.markup import (
     inline_code,
     table_lines,
 )
-from pkgupdate.report.message import describe_outcome, format_value
+from pkgupdate.report.message import COMMENTS, describe_outcome, format_value
 from pkgupdate.report.report import (
     Item,
     Report,
@@ -58,29 +61,80 @@ _MAX_MEMBERS: Final = 8
 _MAX_UNFOLDED: Final = 4
 """More lines would push the other actions and the changes off the first screen."""
 _MAX_PLACES: Final = 2
+_MAX_IMAGES: Final = 4
 _PAIR_WIDTH: Final = 110
 """The character budget for the two values of an unfolded collision."""
 
 
-def collision_actions(report: Report, hint: str = "") -> list[str]:
+def collision_actions(collisions: Iterable[Item], names: Names, hint: str = "") -> list[str]:
     """Return a list item for each open collision, and for equal ones once. hint: ends the last."""
-    names = Names(report.items)
-    items = (item for item in report.items_of_kind(Kind.COLLISION) if not is_settled(item.decision))
-    groups = group_collisions(sorted(items, key=urgency_key))
+    items = sorted((item for item in collisions if not is_settled(item.decision)), key=urgency_key)
+    by_step = defaultdict(list)
+    for item in items:
+        by_step[_version_step(item)].append(item)
     places_by_outcome: dict[tuple[str, str], list[str]] = defaultdict(list)
-    for group in groups:
-        _, field = collision_location(group, names)
-        places = places_by_outcome[field, _outcome(group[0])]
-        places += (names.display_name(item.decision) for item in group)
+    for step, its_items in by_step.items():
+        for group in [its_items] if step else group_collisions(its_items):
+            if step and len(group) > 1:
+                field, outcome = "image", _outcome_of_images(group, step)
+            else:
+                field, outcome = collision_location(group, names)[1], _outcome(group[0])
+            if step and step.is_kept and step.is_template:
+                outcome += " Raise the version where the template is filled."
+            places = (names.display_name(item.decision) for item in group)
+            places_by_outcome[field, outcome] += places
     lines = []
-    for (field, outcome), places in list(places_by_outcome.items())[:_MAX_UNFOLDED]:
-        where = escape_name(abbreviate_names(list(dict.fromkeys(places)), most=_MAX_PLACES))
+    for (field, outcome), named in list(places_by_outcome.items())[:_MAX_UNFOLDED]:
+        where = escape_name(abbreviate_names(list(dict.fromkeys(named)), most=_MAX_PLACES))
         lines.append(f"- {where}{field and f', {inline_code(field)}'}: {outcome}")
     if omitted := sum(map(len, list(places_by_outcome.values())[_MAX_UNFOLDED:])):
         lines.append(f"- **{count(omitted, 'more collision')}** in the fold below.")
     if lines and hint:
         lines[-1] += f"<br>{hint}"
     return lines
+
+
+class _VersionStep(NamedTuple):
+    """What the collisions of a release's images have in common. local: empty for another image."""
+
+    original: str
+    upstream: str
+    local: str
+    is_kept: bool
+    is_template: bool
+
+
+def _version_step(item: Item) -> _VersionStep | None:
+    decision = item.decision
+    images = [
+        v for v in (decision.original, decision.upstream, decision.local) if isinstance(v, str)
+    ]
+    is_image = decision.path[-1:] == ("image",) and len(images) == 3
+    if not is_image or compared_values(item).winner not in ("upstream", "local"):
+        return None
+    versions = versions_of_one_image(images) or [*versions_of_one_image(images[:2]), ""]
+    if len(versions) < len(images):
+        return None
+    original, upstream, local = map(printable, versions)
+    is_template = images[2].endswith("}")  # such as `${TAG}`
+    return _VersionStep(original, upstream, local, item.winner == "local", is_template)
+
+
+def _outcome_of_images(group: Sequence[Item], step: _VersionStep) -> str:
+    """Word the collisions of several images that upstream takes from one version to another."""
+    values = dict.fromkeys(str(item.decision.local) for item in group)
+    if step.local:
+        values = dict.fromkeys(short_image_name(image_name(value)) for value in values)
+    yours = abbreviate_names(list(map(inline_code, values)), most=_MAX_IMAGES)
+    theirs, was = inline_code(step.upstream), f"(was {inline_code(step.original)})"
+    if step.local:
+        yours = f"{inline_code(step.local)} of {yours}"
+    ending = "s" if step.local or len(values) == 1 else ""
+    if step.is_kept:
+        return f"**your {yours} stay{ending},** instead of upstream's {theirs} {was}."
+    if step.local:
+        return f"**your {yours} becomes upstream's {theirs}** {was}."
+    return f"**your {yours} become{ending} upstream's image at {theirs}** {was}."
 
 
 def _outcome(item: Item) -> str:
@@ -92,16 +146,21 @@ def _outcome(item: Item) -> str:
         return f"**{escape(describe_outcome(decision, item.winner))}.**"
     original, upstream, local = values["original"], values["upstream"], values["local"]
     yours, theirs = _contrast(decision, local, upstream)
-    before, after = _contrast(decision, original, upstream)
+    before, _ = _contrast(decision, original, upstream)
     is_kept = winner == "local"
     if winner == "result":
         result, _ = _contrast(decision, values["result"], local)
         return f"**{result} is used** instead of your {yours} or upstream's {theirs}."
     if isinstance(local, Missing):
         effect = "your deletion stays" if is_kept else "it returns although you deleted it"
-        return f"**{effect};** upstream changes {before} → {after}."
+        return f"**{effect};** upstream {_describe_edit(decision, original, upstream)}."
     if isinstance(upstream, Missing):
         effect = "stays, but" if is_kept else "is lost, since"
+        if isinstance(decision.local, dict) and isinstance(
+            decision.original, dict
+        ):  # its start would not show the edit
+            edit = _describe_edit(decision, original, local)
+            return f"**yours {effect} upstream removes it.** Your version {edit}."
         return f"**your {yours} {effect} upstream removes it.**"
     was = "" if isinstance(original, Missing) else f" (was {before})"
     if is_kept:
@@ -109,15 +168,36 @@ def _outcome(item: Item) -> str:
     return f"**your {yours} becomes upstream's {theirs}**{was}."
 
 
+def _describe_edit(decision: Decision, old: MaybeValue, new: MaybeValue) -> str:
+    """Say what one side did to a value that the other side deleted."""
+    if isinstance(old, dict) and isinstance(new, dict):
+        old, new = as_yaml(old), as_yaml(new)
+    if isinstance(old, str) and isinstance(new, str) and "\n" in old + new:
+        old_lines, new_lines = set(plain_lines(old)), set(plain_lines(new))
+        if old_lines < new_lines:
+            return f"adds {_contrast(decision, _own_lines(new, old), '')[0]}"
+        if new_lines < old_lines:
+            return f"removes {_contrast(decision, _own_lines(old, new), '')[0]}"
+    return "changes " + " → ".join(_contrast(decision, old, new))
+
+
+def _own_lines(text: str, other: MaybeValue) -> str:
+    shared = set(plain_lines(other)) if isinstance(other, str) else set()
+    lines = plain_lines(text)
+    return "".join(f"{line}\n" for line in [one for one in lines if one not in shared] or lines)
+
+
 def _contrast(decision: Decision, one: MaybeValue, other: MaybeValue) -> list[str]:
     """Format two values as code, reduced to where they differ."""
     texts = []
+    if isinstance(one, dict) and isinstance(other, dict):
+        one, other = as_yaml(one), as_yaml(other)
     for value, opposite in ((one, other), (other, one)):
         if isinstance(value, str) and "\n" in value:
-            shared = set(plain_lines(opposite)) if isinstance(opposite, str) else set()
-            lines = plain_lines(value)
-            own = [line for line in lines if line not in shared] or lines
+            own = plain_lines(_own_lines(value, opposite))
             texts.append(" ⏎ ".join(printable(line.strip()) for line in own))
+        elif isinstance(value, dict | list) and decision.subject not in COMMENTS:
+            texts.append(value_text(decision, value) or format_value(decision, value, WHOLE))
         else:
             texts.append(format_value(decision, value, WHOLE))
     return [inline_code(text) for text in cut_around_difference(texts[0], texts[1], _PAIR_WIDTH)]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Sequence, Set
 from typing import Final
 
 from pkgupdate.merge.resource_id import CRD_KIND
@@ -26,11 +26,18 @@ _MOST_SERIOUS_FIRST: Final = (
 )
 
 
-def deletion_actions(report: Report) -> Iterator[str]:
-    """Yield a sentence for each group of objects that need the same care."""
+def deletion_actions(report: Report, leftovers: Set[tuple[str, str]]) -> Iterator[str]:
+    """Yield a sentence for each group of objects that need the same care.
+
+    leftovers: the kinds and names of those whose only users the reader is told to delete.
+    """
     groups: dict[tuple[str, str], list[ClusterObject]] = defaultdict(list)
     for old in report.deletions:
-        groups[old.caution, old.kind if old.caution == Caution.HOLDS_DATA else ""].append(old)
+        care = old.caution
+        is_leftover = care == Caution.IN_USE and (old.kind, old.name) in leftovers
+        if is_leftover and not old.group and not effect_of_deleting(old.kind):
+            care = Caution.KUSTOMIZED if old.is_kustomized else Caution.NONE
+        groups[care, old.kind if care == Caution.HOLDS_DATA else ""].append(old)
     for caution in _MOST_SERIOUS_FIRST:
         for (its_caution, _), objects in groups.items():
             if its_caution == caution:
@@ -63,7 +70,7 @@ def _sentence(caution: Caution, objects: Sequence[ClusterObject], names: str) ->
     elif caution is Caution.CUSTOM:
         advice = f"**Check before you delete or prune {them}:** {CUSTOM_RISK}."
     elif caution is Caution.KUSTOMIZED:
-        advice = f"Unless your deployer prunes, delete {them} if your kustomize build loses {them}."
+        advice = "Unless your deployer prunes, delete what `kustomize build` no longer prints."
     else:
         advice = f"Delete {them} after you deploy, unless your deployer prunes."
     return f"The update removes {names}. {advice}"
@@ -87,6 +94,9 @@ def _name_object(old: ClusterObject, added: Sequence[ClusterObject]) -> str:
         if (new.kind, new.name) == (old.kind, old.name) and new.namespace != old.namespace:
             before, after = inline_code(old.namespace), inline_code(new.namespace)
             return f"{name} from {before} (it is now in {after})"
+        is_other_group = new.name.partition(".")[0] == old.name.partition(".")[0]
+        if new.kind == old.kind == CRD_KIND and is_other_group:
+            return f"{name} (it is now {inline_code(new.name)})"
     return name
 
 

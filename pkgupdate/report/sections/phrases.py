@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
+from pkgupdate.document.values import MaybeValue
 from pkgupdate.merge.decisions import Decision, Subject
 from pkgupdate.references.rbac import format_rule_items
 from pkgupdate.report.alerts import rule_changes
@@ -26,6 +27,7 @@ from pkgupdate.report.effects import Entry, Topic, is_crd
 from pkgupdate.report.markup import escape, inline_code
 from pkgupdate.report.message import COMMENTS
 from pkgupdate.secrets.printable import printable, redact
+from pkgupdate.util.listing import abbreviate_names
 
 _VALUES_WIDTH: Final = 80
 """The character budget for the two values of a change."""
@@ -63,8 +65,7 @@ def resource_phrases(entries: Sequence[Entry]) -> Iterator[Phrase]:
         elif decision.function and isinstance(decision.result, dict) and "exec" in decision.result:
             yield Phrase(_SIGNS[change.sign], f"{inline_code(change.what)} (an `exec` step)")
         elif decision.is_whole:
-            words = "its content changes" if change.is_counted else escape(change.what)
-            yield Phrase("", words)
+            yield Phrase("", escape(change.what))
         elif topic is Topic.EXPOSURE and (label := _tls_label(decision)):
             port = f"{inline_code(change.what)} (**TLS**, judging by {inline_code(label)})"
             yield Phrase(_SIGNS[change.sign], port)
@@ -200,6 +201,13 @@ def _values(change: Change) -> str:
     return " → ".join(inline_code(value) for value in cut if value)
 
 
+def _item_names(value: MaybeValue) -> list[str]:
+    """Return the names in a list of variables, containers or volumes; none for other values."""
+    items = value if isinstance(value, list) else []
+    names = [item.get("name") if isinstance(item, dict) else None for item in items]
+    return [str(name) for name in names] if all(isinstance(n, str) for n in names) else []
+
+
 def _field_phrase(change: Change, topic: Topic, decision: Decision) -> Phrase:
     is_removed_setting = topic is Topic.REMOVED_SETTINGS
     sign = "" if is_removed_setting else _SIGNS[change.sign]
@@ -216,6 +224,8 @@ def _field_phrase(change: Change, topic: Topic, decision: Decision) -> Phrase:
     item = decision.local if change.sign == DELETED else decision.result
     if is_named_item and isinstance(item, dict) and isinstance(shown_value(decision, item), dict):
         values = ""
+    if change.sign != CHANGED and (item_names := _item_names(item)):
+        values = abbreviate_names(list(map(inline_code, item_names)), most=_MAX_NAMES)
     if decision.path[:-1] == ("data",) and not decision.text:
         return Phrase(sign, f"{inline_code(redact(str(decision.path[-1])))} {values}".rstrip())
     if variable := variable_name(decision):

@@ -262,3 +262,10 @@ def test_new_image_loads_no_analysis():
     )
     changes = pickle.dumps(file_changes(text.format(1), text.format(2)))
     assert subprocess.check_output([sys.executable, "-c", script], input=changes) == b"[] set()\n"
+
+
+@pytest.mark.parametrize(("name", "is_reported"), [("web", False), ("other", True)])
+def test_a_workload_of_another_kind_keeps_its_access_only_under_its_name(name, is_reported):
+    old = [*READER, account("web"), workload("web", "web") | {"kind": "StatefulSet"}]
+    renamed = [role("reader-2", SECRETS), binding("b-2", "reader-2", account_subject("next"))]
+    assert bool(messages(old, [*renamed, account("next"), workload(name, "next")])) == is_reported

@@ -41,15 +41,15 @@ def test_replacing_workload_of_another_kind_is_reported(args):
         [workload("StatefulSet", "--old", "--mine")],
     )
     assert warned(original, [workload("Deployment", *args)], local) == {
-        "apps/Deployment/web": "may replace apps/StatefulSet/web, but lacks local changes to it; "
-        "the old one is kept, so both will be deployed"
+        "apps/Deployment/web": "may replace apps/StatefulSet/web, but lacks local changes to it"
+        " (`args`); the old one is kept, so both will be deployed"
     }
 
 
 def test_nothing_is_deployed_twice_if_upstream_wins():
     sides = ([workload(*each)] for each in (["StatefulSet"], ["Deployment"], ["StatefulSet", "-x"]))
     (message,) = warned(*sides, on_conflict="upstream").values()
-    assert message.endswith("lacks local changes to it")
+    assert message.endswith("lacks local changes to it (`args`)")
 
 
 def test_local_replacement_is_reported_as_lacking_upstream_changes():

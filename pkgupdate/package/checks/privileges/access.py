@@ -143,7 +143,7 @@ class _AccessComparison:
         originals = []
         for workload in self._changed_users[subject.name]:
             if _has_account(_accounts(workload), subject):
-                original = self._versions.original_of(workload)
+                original = self._versions.original_of(workload) or self._namesake_of(workload)
                 originals += (original and _accounts(original)) or [unmoved]
         if originals:
             return list(dict.fromkeys(originals))
@@ -152,6 +152,12 @@ class _AccessComparison:
                 original = self._versions.original_of(resource)
                 originals += _declared_accounts([original] if original else [])
         return originals or [unmoved]
+
+    def _namesake_of(self, workload: Manifest) -> Manifest | None:
+        """Return the earlier workload of that name: a StatefulSet may become a Deployment."""
+        place = workload.namespace, workload.name
+        namesakes = (old for old in self._versions.old if (old.namespace, old.name) == place)
+        return next(filter(_accounts, namesakes), None)
 
     def _unmoved(self, account: Subject) -> Subject:
         namespace = self._old_namespace.get(account.namespace, account.namespace)

@@ -1,0 +1,145 @@
+"""The list "Before you merge" has one true item for each cause."""
+
+import random
+from dataclasses import replace
+
+import pytest
+
+from pkgupdate.package.checks.structure import structural_changes
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.report.display import cut_around_difference
+from pkgupdate.report.text import render_text
+from pkgupdate.report.warnings import read_warning, warning_json
+from pkgupdate.verdict.rules import VerdictRules
+from tests.package.support import merge
+from tests.report.test_first_screen import deployment, report_of, unfolded
+from tests.support.command_fixtures import isolated_home, run  # noqa: F401
+from tests.support.forks import Fork
+
+
+def report_with_warnings(old, new, local=None):
+    return report_of(old, new, local, warnings=merge(old, new, local or old).warnings)
+
+
+def actions(report):
+    section = unfolded(report).partition("### Before you merge")[2].partition("###")[0]
+    return [line for line in section.split("\n") if line.startswith("- ")]
+
+
+def controller(kind, account, secret, image="example.com/web:1.0"):
+    return (
+        f"apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: {account}\n---\n"
+        f"apiVersion: apps/v1\nkind: {kind}\nmetadata:\n  name: web\nspec:\n  template:\n"
+        f"    spec:\n      serviceAccountName: {account}\n      containers:\n      - name: main\n"
+        f"        image: {image}\n        env:\n        - name: TOKEN\n"
+        f"          valueFrom: {{secretKeyRef: {{name: {secret}, key: token}}}}\n"
+    )
+
+
+OLD = controller("StatefulSet", "old", "cloud")
+NEW = controller("Deployment", "new", "cloud-v2")
+MINE = controller("StatefulSet", "old", "mine", "example.com/web:1.0-mine")
+
+
+def test_a_replaced_resource_is_one_item_that_names_the_edits():
+    report = report_with_warnings(*({"a.yaml": text} for text in (OLD, NEW, MINE)))
+    replaced, *others = actions(report)
+    assert "may replace StatefulSet `web`, but lacks your edits to `image`, `env TOKEN`" in replaced
+    assert not any("StatefulSet" in line for line in others)
+    assert any("`cloud-v2` instead of `mine`" in line for line in others)
+    stored = [read_warning(warning_json(w, is_stored=True)) for w in report.warnings]
+    assert stored == list(report.warnings)
+
+
+@pytest.mark.parametrize("has_other_user", [False, True])
+def test_an_account_is_kept_only_for_a_resource_that_stays(
+    tmp_path,
+    run,  # noqa: F811
+    monkeypatch,
+    has_other_user,
+):
+    fork = Fork(tmp_path, run)
+    monkeypatch.chdir(fork.local)
+    fork.release({"a.yaml": OLD}, "v1")
+    fork.release({"a.yaml": NEW}, "v2")
+    fork.edit({"a.yaml": OLD})
+    fork.ok("adopt", "p", fork.address)
+    other = MINE.partition("---\n")[2].replace("name: web", "name: cron")
+    fork.edit({"a.yaml": MINE + (f"---\n{other}" if has_other_user else "")})
+    shown = fork.ok("update", "p@v2", "--format=markdown").partition("<details>")[0]
+    assert "removes ServiceAccount `old`" in shown
+    assert ("Keep it in the cluster" in shown) == has_other_user
+
+
+def test_the_terminal_names_a_needed_secret_too():
+    report = report_of({"a.yaml": OLD}, {"a.yaml": OLD.replace("cloud", "cloud-v2")})
+    assert "now needs the Secret `cloud-v2`" in " ".join(render_text(report).split())
+
+
+def three_images(image):
+    return {f"{n}.yaml": deployment(n, image.replace("NAME", n)) for n in ("cni", "node", "api")}
+
+
+@pytest.mark.parametrize(
+    ("mine", "expected"),
+    [
+        ("example.com/NAME:1.5", "your `1.5` of `api`, `cni`, `node` becomes upstream's `2.0`"),
+        ("other.org/x-NAME:1.5", "`other.org/x-node:1.5`"),
+    ],
+)
+def test_the_images_of_one_release_collide_in_one_item(mine, expected):
+    old, new = (three_images(f"example.com/NAME:{tag}") for tag in ("1.0", "2.0"))
+    items = [line for line in actions(report_of(old, new, three_images(mine))) if "your" in line]
+    assert len(items) == 1 and expected in items[0]
+
+
+def test_a_deleted_container_is_described_by_what_upstream_changes():
+    sidecar = "      - name: proxy\n        image: example.com/proxy:1\n"
+    old = {"w.yaml": deployment() + sidecar}
+    new = {"w.yaml": deployment() + sidecar + "        args: [--quiet]\n"}
+    item = actions(report_of(old, new, {"w.yaml": deployment()}))[0]
+    assert "upstream adds `args:" in item and "--quiet" in item and "{" not in item
+
+
+def test_a_new_major_version_of_an_image_says_what_to_check():
+    old, new = deployment(), deployment(image="example.com/web:2.0")
+    findings = structural_changes(*(split_manifests("w.yaml", text) for text in (old, new)))
+    facts = {"review_reasons": tuple(findings), "verdict_rules": VerdictRules(is_strict=True)}
+    item = actions(replace(report_of({"w.yaml": old}, {"w.yaml": new}), **facts))[0]
+    assert "`web` v1 → v2" in item and "read the image's release notes" in item
+
+
+def test_a_kind_without_a_successor_is_to_be_deleted():
+    policy = "apiVersion: policy/v1beta1\nkind: PodSecurityPolicy\nmetadata:\n  name: p\n"
+    old = {"w.yaml": deployment()}
+    assert (
+        "no successor: delete it" in actions(report_with_warnings(old, old | {"p.yaml": policy}))[0]
+    )
+
+
+@pytest.mark.parametrize(("value", "warns"), [("File", True), ("ReadWriteOnceWithFSType", False)])
+def test_a_csi_driver_cannot_change_its_group_policy_on_older_clusters(value, warns):
+    old = "apiVersion: storage.k8s.io/v1\nkind: CSIDriver\nmetadata:\n  name: d\nspec:\n  a: 1\n"
+    report = report_with_warnings({"d.yaml": old}, {"d.yaml": f"{old}  fsGroupPolicy: {value}\n"})
+    assert ("immutable before Kubernetes 1.29" in unfolded(report)) == warns
+
+
+@pytest.mark.parametrize("is_edited", [False, True])
+def test_a_duplicate_key_hides_only_the_fields_of_its_own_resource(is_edited):
+    def file(port, name="main"):
+        twice = deployment("twice", port=port).replace("name: main", f"name: {name}")
+        return {"a.yaml": f"{twice}        args: []\n---\n{deployment(args=f'--port={port}')}"}
+
+    shown = unfolded(report_of(file(80), file(81), file(80, "mine" if is_edited else "main")))
+    assert "`--port=80` → `81`" in shown
+    assert "the key 'args' is given twice, at line 14" in shown
+
+
+def test_a_clipped_list_shows_the_item_that_was_added():
+    generator = random.Random(1)
+    for _ in range(300):
+        items = [f'"^{"k" * generator.randint(2, 12)}{n}.*"' for n in range(12)]
+        longer = items.copy()
+        longer.insert(generator.randint(0, len(items)), '"^lxc.*"')
+        old, new = (f"interfaces: [{', '.join(side)}]" for side in (items, longer))
+        assert "lxc" in cut_around_difference(old, new, 80)[1], new
