@@ -10,6 +10,8 @@ from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.report.display import cut_around_difference
 from pkgupdate.report.text import render_text
 from pkgupdate.report.warnings import read_warning, warning_json
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.reasons import ReasonName, review_finding
 from pkgupdate.verdict.rules import VerdictRules
 from tests.package.support import merge
 from tests.report.test_first_screen import deployment, report_of, unfolded
@@ -143,3 +145,12 @@ def test_a_clipped_list_shows_the_item_that_was_added():
         longer.insert(generator.randint(0, len(items)), '"^lxc.*"')
         old, new = (f"interfaces: [{', '.join(side)}]" for side in (items, longer))
         assert "lxc" in cut_around_difference(old, new, 80)[1], new
+
+
+@pytest.mark.parametrize("is_held", [False, True])
+def test_an_image_that_a_build_holds_is_one_item(is_held):
+    note = NamedNote(Note.OVERLAY_HIDES_IMAGE, "the build of prod hides upstream's change to it")
+    held = review_finding(ReasonName.HELD_IMAGE, "the build of prod keeps web:1.0")
+    report = report_of({"w.yaml": deployment()}, {"w.yaml": deployment(args="--b")}, notes=[note])
+    items = actions(replace(report, review_reasons=(held,) * is_held))
+    assert sum("build of prod" in item for item in items) == 1

@@ -29,14 +29,16 @@ from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_tr
 from pkgupdate.planning.tracking.split_files import MAX_SIBLINGS
 from pkgupdate.releases.vocabulary import says
 from pkgupdate.secrets.printable import printable
-from pkgupdate.util.lines import plain_lines, without_comment_lines
+from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.regex import regex
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.upstream.repository import Upstream
 
 _MAX_NAMED: Final = 5
+_ENDS_WITH_VERSION: Final = regex(r"""\d\.\d{1,9}\.\d{1,9}["']?$""")
 _MIN_SHARE: Final = 0.6
 """Heuristic: a copy has this share of upstream's lines. A patch or a namesake has fewer."""
 
@@ -155,9 +157,16 @@ def _definitions(tree: Tree, files: Iterable[str]) -> dict[Key, list[_Definition
     for file in files:
         for text in split_documents(tree.read(file)):
             if all(key := kind_and_name(text)):
-                lines = (line.strip(" \t-") for line in plain_lines(without_comment_lines(text)))
-                definitions[key].append(_Definition(file, Counter(filter(None, lines))))
+                definitions[key].append(_Definition(file, _significant_lines(key[0], text)))
     return definitions
+
+
+def _significant_lines(kind: str, text: str) -> Counter[str]:
+    lines = (line.partition(" #")[0].strip(" \t-") for line in plain_lines(text))
+    content = [line for line in lines if line and not line.startswith("#")]
+    if kind in profiles.names("verdict", "prerequisite"):  # a version label changes every time
+        return Counter(line for line in content if not _ENDS_WITH_VERSION.search(line))
+    return Counter(content)
 
 
 def _lacks_changes(

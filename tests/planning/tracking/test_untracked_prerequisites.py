@@ -28,6 +28,7 @@ WIDER = role("operator", "get", "list") + OTHER + pod(1)
         (OLD, role("new", "get") + OLD, [ReasonName.NOT_APPLIED]),
         (OLD, OLD.replace("tools:1", "tools:2"), [None]),
         (OLD, OLD.replace("rules:", "# why\nrules:"), []),
+        (OLD, OLD.replace("- get", "- get # why"), []),
         (WIDER, WIDER, []),
         (role("unrelated", "get"), WIDER, []),
     ],
@@ -62,6 +63,14 @@ def test_a_variant_of_the_tracked_file_is_named_but_asks_for_no_review():
     (note,) = notes_on({"ipv6.yaml": OLD}, {"all.yaml": OLD}, {"all.yaml": new}, own)
     assert "`./ipv6.yaml`, which" in note
     assert note.name.reason is None
+
+
+def test_a_new_version_label_is_no_prerequisite():
+    old, new = (
+        {"a.yaml": OTHER.replace("rules:", f"  labels:\n    version: {version}\nrules:")}
+        for version in ("1.0.0", "1.0.1")
+    )
+    assert not notes_on(old, old, new)
 
 
 def test_a_patch_is_no_copy():
