@@ -28,6 +28,7 @@ from pkgupdate.builds.review_reasons import (
     held_images,
     strict_reasons,
     undeployed_resources,
+    unknown_tags,
 )
 from pkgupdate.builds.targets import RepositoryUpdate, Target, Targets
 from pkgupdate.builds.undeployed_images import undeployed_images
@@ -40,6 +41,7 @@ from pkgupdate.package.checks.unlisted import NOT_LISTED, new_files_not_listed
 from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.verdict.notes import Note
 
 __all__ = ["MAX_BUILDS", "BuildReport", "RepositoryUpdate", "check_builds"]
 
@@ -288,6 +290,8 @@ class _BuildCheck:
             warnings += comparison.resource_warnings(base, crds, self._policy, deployers)
         self._findings.add_about_build(warnings, target)
         self._findings.add_review_reasons(self._review_reasons(target, comparison), target)
+        for text in unknown_tags(comparison) if self._targets.is_customized(target) else ():
+            self._findings.add_note(Note.UNKNOWN_IMAGE_TAG, text)
         return comparison.changed_resource_count
 
     def _review_reasons(

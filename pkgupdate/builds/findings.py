@@ -104,8 +104,9 @@ class Findings:
             self.add_note(note, f"the build of {target.name} hides upstream's change to {names}")
 
     def add_note(self, name: Note, text: str) -> None:
-        """Add a note, which may contain any file name."""
-        self._notes.append(NamedNote(name, printable(text)))
+        """Add a note, which may contain any file name. Several builds may give the same one."""
+        if (note := NamedNote(name, printable(text))) not in self._notes:
+            self._notes.append(note)
 
     def add_review_reasons(self, findings: Iterable[MergeWarning], target: Target) -> None:
         """Add what a build's output means for the verdict, unless an earlier build showed it."""

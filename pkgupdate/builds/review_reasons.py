@@ -10,9 +10,10 @@ from pkgupdate.builds.local_patches import selects
 from pkgupdate.builds.resources import match_previous_resources, name_without_hash
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.images import unknown_tag_text
 from pkgupdate.package.model.resource_changes import ResourceChanges
 from pkgupdate.references.fields import find_fields
-from pkgupdate.references.image_ref import ImageRef, base_name, parse_image
+from pkgupdate.references.image_ref import ImageRef, base_name, is_mirror_of, parse_image
 from pkgupdate.references.index import Manifest
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 
@@ -44,6 +45,35 @@ def undeployed_resources(
 
 def held_images(build: BuildComparison) -> Iterator[MergeWarning]:
     """Report images whose version changes in what a build starts from, but not in its output."""
+    for source, earlier, now in _raised_images(build):
+        is_held = earlier.deployed.version == now.deployed.version
+        if is_held and not _has_version(now.deployed, now.wanted):
+            message = (
+                f"the build of {build.name} keeps {''.join(now.deployed)}, "
+                f"but the new manifests are for {''.join(now.wanted)}"
+            )
+            yield review_finding(ReasonName.HELD_IMAGE, message, source.file, source.id, now.path)
+
+
+def unknown_tags(build: BuildComparison) -> Iterator[str]:
+    """Describe the images that a build renames to no mirror, and that follow upstream's version."""
+    for _, earlier, now in _raised_images(build):
+        deployed, wanted = now.deployed, now.wanted
+        follows = deployed.version == wanted.version and deployed != earlier.deployed
+        if follows and not is_mirror_of(deployed.name, wanted.name):
+            yield unknown_tag_text(deployed, [wanted.name])
+
+
+class _ImageOverride(NamedTuple):
+    path: Path
+    wanted: ImageRef
+    deployed: ImageRef
+
+
+def _raised_images(
+    build: BuildComparison,
+) -> Iterator[tuple[Manifest, _ImageOverride, _ImageOverride]]:
+    """Yield each image whose version changes in a build's base: its resource, before and after."""
     for new, old in build.previous_resources.items():
         # The nearest base has applied upstream's own `images`, which often hold the version.
         old_base = build.before.bases.find_source_resource(old)
@@ -57,24 +87,8 @@ def held_images(build: BuildComparison) -> Iterator[MergeWarning]:
         for name, now in _image_overrides(new_base, new).items():
             # Upstream may rename the container or the image.
             earlier = before.get(name) or by_path.get(now.path)
-            if earlier is None or earlier.wanted.version == now.wanted.version:
-                continue
-            is_held = earlier.deployed.version == now.deployed.version
-            if is_held and not _has_version(now.deployed, now.wanted):
-                message = (
-                    f"the build of {build.name} keeps {''.join(now.deployed)}, "
-                    f"but the new manifests are for {''.join(now.wanted)}"
-                )
-                source = build.after.files.find_source_resource(new) or new_base
-                yield review_finding(
-                    ReasonName.HELD_IMAGE, message, source.file, source.id, now.path
-                )
-
-
-class _ImageOverride(NamedTuple):
-    path: Path
-    wanted: ImageRef
-    deployed: ImageRef
+            if earlier and earlier.wanted.version != now.wanted.version:
+                yield build.after.files.find_source_resource(new) or new_base, earlier, now
 
 
 def _image_overrides(base: Manifest, built: Manifest) -> dict[str, _ImageOverride]:

@@ -19,6 +19,7 @@ from pkgupdate.planning.customizing.package_rules import (
     record_rules,
 )
 from pkgupdate.planning.customizing.steps import CustomizingSteps
+from pkgupdate.planning.findings.rebuilt_images import unknown_tag_notes
 from pkgupdate.planning.package_plan import PackagePlan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.policy.upstream_settings import settings_from_upstream
@@ -111,8 +112,9 @@ class PackageMerger:
         plan.decisions += merged.decisions
         plan.warnings += merged.warnings
         self._check_untracked_files(plan, sides.local, trees, merged, settings.policy)
-        stale = stale_label_notes(trees, plan.from_ref, plan.to_ref)
-        self._notes.extend(note.in_package(printable(plan.directory)) for note in stale)
+        notes = [*stale_label_notes(trees, plan.from_ref, plan.to_ref)]
+        notes += unknown_tag_notes(trees, merged)
+        self._notes.extend(note.in_package(printable(plan.directory)) for note in notes)
         # `sides.local` is a view of the workspace, so it must be read before the changes arrive.
         plan.upstream_settings = settings_from_upstream(sides, merged.decisions)
         self._workspace.add_changes(plan.directory, merged.changes)

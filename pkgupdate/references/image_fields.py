@@ -23,6 +23,7 @@ from pkgupdate.references.image_ref import (
     parse_image,
     split_prefixed_image,
 )
+from pkgupdate.references.items import nested_maps
 from pkgupdate.util.regex import regex
 
 REGISTRY: Final = "registry"
@@ -107,6 +108,18 @@ def parsed_tagged_images(data: Any) -> list[ImageRef]:
         image = parse_image(value.strip()) if is_image else None
         images += [image] if image else tagged_images(value)
     return [image for image in images if image.tag]
+
+
+def split_images(data: Any) -> Iterator[ImageRef]:
+    """Yield the images whose name and version are separate fields, as in Helm values."""
+    for fields in nested_maps(data):
+        for row in profiles.rows("images", "split"):
+            is_image = row["name"] in fields or is_kustomize_images_entry(fields)
+            name = image_name_with_registry(fields, (row["name"], *row["fallback"]))
+            tag, *digests = (fields.get(key) for key in row["version"])
+            digest = next(filter(None, digests), "")
+            if is_image and name and (tag or digest):
+                yield ImageRef(name, f":{tag}" if tag else "", f"@{digest}" if digest else "")
 
 
 def without_image_versions(text: str) -> str:

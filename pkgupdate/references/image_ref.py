@@ -76,6 +76,19 @@ def full_name(name: str) -> str:
     return f"docker.io/{path}" if "/" in path else f"docker.io/{OFFICIAL}{path}"
 
 
+def is_mirror_of(name: str, source: str) -> bool:
+    """Return whether a name has the whole path of another one, under any registry or prefix."""
+    registry, _, path = full_name(name).partition("/")
+    source_path = repository_path(full_name(source))
+    short_path = source_path.removeprefix(OFFICIAL)
+    if path in (source_path, short_path):
+        return True
+    # On a public registry, the only prefix of a bare name is its owner, as in `bitnami/redis`.
+    if canonical_host(registry) in profiles.names("customize", "public_registry"):
+        return "/" in source_path and path.endswith(f"/{source_path}")
+    return path.endswith(f"/{short_path}")
+
+
 def is_docker_official_image(name: str) -> bool:
     """Return whether a full name belongs to a Docker Official Image."""
     return name.startswith(f"docker.io/{OFFICIAL}")

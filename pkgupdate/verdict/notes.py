@@ -33,6 +33,7 @@ class Note(Enum):
     HAND_UPGRADE_RECORDED = "hand-upgrade-recorded", ReasonName.HAND_UPGRADE
     MANIFESTS_CATCH_UP = "manifests-catch-up", _INFORMATION
     PROGRAM_IS_AHEAD = "program-is-ahead", ReasonName.DOWNGRADE
+    PROGRAM_IS_BEHIND = "image-before-lock", ReasonName.NOT_CHECKED
     COPY_IS_GONE = "copy-is-gone", ReasonName.NOT_APPLIED
     NEIGHBOUR_STAYS_BEHIND = "neighbour-stays-behind", ReasonName.NOT_APPLIED
 
@@ -78,6 +79,9 @@ class Note(Enum):
     IMAGES_TO_MIRROR = "images-to-mirror", _INFORMATION
     NAMESPACE_WITHOUT_RULE = "namespace-without-rule", ReasonName.NOT_APPLIED
     NAMESPACE_EXCEPTIONS = "namespace-exceptions", _INFORMATION
+
+    # Images
+    UNKNOWN_IMAGE_TAG = "unknown-image-tag", ReasonName.NOT_CHECKED
 
     # Policies
     POLICY_HAS_NO_EFFECT = "policy-has-no-effect", ReasonName.NOT_CHECKED

@@ -150,3 +150,15 @@ def test_an_overlay_also_holds_an_image_that_upstream_renames(site):
     original = listing("web.yaml") | {"web.yaml": pod("v1.0.0")}
     site.prepare(original, {"web.yaml": renamed}, {"prod/kustomization.yaml": overlay})
     assert ("held-image", "Pod/web") in reasons(site)
+
+
+@pytest.mark.parametrize(
+    ("name", "causes"), [("ghcr.io/someone/web", ["unknown-image-tag"]), ("mirror.corp/a/web", [])]
+)
+def test_an_overlay_that_renames_an_image_follows_its_tag_only_for_a_mirror(site, name, causes):
+    overlay = f"resources: [../base]\nimages: [{{name: example.com/web, newName: {name}}}]\n"
+    overlays = {f"{folder}/kustomization.yaml": overlay for folder in ("prod", "staging")}
+    original = listing("web.yaml") | {"web.yaml": pod("v1.0.0")}
+    site.prepare(original, {"web.yaml": pod("v1.1.0")}, overlays)
+    verdict = site.report()["verdict"]
+    assert [reason["cause"] for reason in verdict["reasons"] if "cause" in reason] == causes

@@ -79,7 +79,8 @@ NOTES_FOR_REVIEW = {
         subpackage-left-behind namespace-without-rule""",
     "not-checked": """release-age-unknown filter-bypassed generated-values-mixed
         secret-values-changed values-not-checked rule-has-no-effect policy-has-no-effect
-        protection-displaced protection-not-followed function-skipped nothing-built""",
+        protection-displaced protection-not-followed function-skipped nothing-built
+        unknown-image-tag""",
 }
 
 

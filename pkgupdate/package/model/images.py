@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.references.fields import field_values, nested_values, value_at_path
-from pkgupdate.references.image_fields import parsed_tagged_images
-from pkgupdate.references.image_ref import ImageRef, parse_image
+from pkgupdate.references.image_fields import parsed_tagged_images, split_images
+from pkgupdate.references.image_ref import ImageRef, base_name, parse_image
 from pkgupdate.references.index import Manifest
+from pkgupdate.secrets.printable import printable
 
 
 def image_overrides(kustomization: Manifest) -> Iterator[ImageRef]:
@@ -39,3 +40,21 @@ def images_that_run(manifest: Manifest) -> Iterator[ImageRef | None]:
             if key == "image" and isinstance(value, str):
                 yield parse_image(value)
     yield from images_with_tag(manifest)
+
+
+def pulled_images(manifest: Manifest) -> set[ImageRef]:
+    """Return the images with a version, under the names by which they are pulled."""
+    images = set(split_images(manifest.data))
+    if not is_kustomization(manifest.file):
+        images.update(images_with_tag(manifest))
+        images.update(image for image in images_that_run(manifest) if image and image.digest)
+    return images
+
+
+def unknown_tag_text(image: ImageRef, sources: Sequence[str]) -> str:
+    """Say that an image got the version of one of upstream's, of which it is no mirror."""
+    namesakes = (source for source in sources if base_name(source) == base_name(image.name))
+    return printable(
+        f"the image {''.join(image)} may not exist: it gets the new version of upstream's "
+        f"{next(namesakes, sources[0])}, but is no mirror of that"
+    )
