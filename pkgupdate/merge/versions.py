@@ -11,11 +11,17 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.document.values import MaybeValue, key_text
+from pkgupdate.document.values import MaybeValue, Value, key_text
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.profiles.prereleases import PRERELEASE_WORDS
-from pkgupdate.references.image_ref import full_name, image_name, parse_image, split_prefixed_image
+from pkgupdate.references.image_ref import (
+    ImageRef,
+    full_name,
+    image_name,
+    parse_image,
+    split_prefixed_image,
+)
 from pkgupdate.util.regex import regex
 
 _NUMBER: Final = regex(r"(?<![\w.])(v?\d{1,9}(?:\.\d{1,14})*)(?!\w|\.\d)((?:[-+][\w.+-]*)?)")
@@ -49,6 +55,29 @@ def differs_only_in_versions(one: MaybeValue, other: MaybeValue, path: Path = ()
     if isinstance(one, dict) and isinstance(other, dict) and one.keys() == other.keys():
         return all(differs_only_in_versions(one[k], other[k], (key_text(k),)) for k in one)
     return False
+
+
+def raised_container_images(old: MaybeValue, new: MaybeValue, path: Path) -> list[ImageRef]:
+    """Return the new images of a container or a list of them, if only their versions changed."""
+    lists = profiles.names("customize", "container_list")
+    if len(path) > 1 and path[-2] in lists and isinstance(old, dict) and isinstance(new, dict):
+        old, new = [old], [new]
+    elif not (path and path[-1] in lists):
+        return []
+    if not (isinstance(old, list) and isinstance(new, list) and len(old) == len(new)):
+        return []
+    changed = (pair for pair in zip(old, new, strict=True) if pair[0] != pair[1])
+    images = [_raised_image(before, after) for before, after in changed]
+    return [image for image in images if image] if all(images) else []
+
+
+def _raised_image(old: Value, new: Value) -> ImageRef | None:
+    if not (isinstance(old, dict) and isinstance(new, dict)):
+        return None
+    before, after = parse_image(old.get("image")), parse_image(new.get("image"))
+    if not (before and after and before.name == after.name):
+        return None
+    return after if {**old, "image": new["image"]} == new else None
 
 
 def find_downgrades(decisions: Iterable[Decision]) -> Iterator[Decision]:

@@ -79,14 +79,17 @@ def keep_local_deletion(node: Node, proposal: Proposal) -> Proposal | None:
 def keep_deletion_of_version(node: Node, proposal: Proposal) -> Proposal | None:
     """Keep a local deletion if upstream changed only version numbers.
 
-    List items still collide. In real merges, people took back a variable and an `images` entry.
+    Of list items, this holds only for containers. In real merges, people took back a variable and
+    an `images` entry.
     """
-    is_field = bool(node.path) and isinstance(node.path[-1], str)
-    if proposal.rule is not Rule.EDIT_DELETE or not is_field:
+    if proposal.rule is not Rule.EDIT_DELETE or not node.path:
         return None
-    from pkgupdate.merge.versions import differs_only_in_versions
+    from pkgupdate.merge.versions import differs_only_in_versions, raised_container_images
 
-    if not differs_only_in_versions(node.values.original, node.values.upstream, node.path):
+    original, upstream, _ = node.values
+    is_field = isinstance(node.path[-1], str)
+    is_version = is_field and differs_only_in_versions(original, upstream, node.path)
+    if not (is_version or raised_container_images(original, upstream, node.path)):
         return None
     return Proposal(Outcome(Kind.KEPT, Rule.LOCAL_ONLY, "local"))
 

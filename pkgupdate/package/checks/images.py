@@ -12,8 +12,10 @@ from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.document.values import Missing
 from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.decisions import Decision, Kind, Place
+from pkgupdate.merge.versions import raised_container_images
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
+from pkgupdate.package.model.images import images_that_run
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.image_fields import (
     count_images,
@@ -21,8 +23,8 @@ from pkgupdate.references.image_fields import (
     parsed_container_images,
     referenced_images,
 )
-from pkgupdate.references.image_ref import base_name, full_name, is_docker_official_image
-from pkgupdate.references.index import ReferenceIndex
+from pkgupdate.references.image_ref import ImageRef, base_name, full_name, is_docker_official_image
+from pkgupdate.references.index import Manifest, ReferenceIndex
 
 _ROUTES: Final = (Route.RESOURCES, Route.KPTFILE)
 
@@ -124,6 +126,40 @@ def _closest_image(image: str, candidates: Iterable[str]) -> str:
         return sum(name.split("/")[-n:] == parts[-n:] for n in range(1, len(parts) + 1))
 
     return max(sorted(filter(shared_components, candidates)), key=shared_components, default="")
+
+
+def moved_containers(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a locally deleted container whose image upstream raised, and still runs elsewhere.
+
+    The team may have renamed it or made it a Job, and no update reaches it there.
+    """
+    for decision in ctx.decisions:
+        if decision.kind is not Kind.KEPT or not isinstance(decision.local, Missing):
+            continue
+        for raised in raised_container_images(decision.original, decision.upstream, decision.path):
+            name = base_name(raised.name)
+            released = {_version(image) for _, image in _uses_of_image(ctx.upstream, name)}
+            for manifest, image in _uses_of_image(ctx.result, name):
+                if _version(image) not in released:
+                    message = (
+                        f"it runs {''.join(image)}; upstream raises that image to "
+                        f"{''.join(raised)} in a container that you deleted or moved"
+                    )
+                    yield Finding(place_of(manifest), message)
+
+
+def _uses_of_image(index: ReferenceIndex, name: str) -> Iterator[tuple[Manifest, ImageRef]]:
+    paths = (p for p in index.paths if _file_route(p) is Route.RESOURCES and name in index.text(p))
+    for manifest in index.for_files(paths).manifests:
+        images = images_that_run(manifest) if name in manifest.text else ()
+        for image in dict.fromkeys(filter(None, images)):
+            if base_name(image.name) == name and any(image.version):
+                yield manifest, image
+
+
+def _version(image: ImageRef) -> str:
+    """A rebuilt image has its own digest, and may lack the `v`."""
+    return image.tag.removeprefix(":").removeprefix("v") or image.digest
 
 
 class _ImageVersions(NamedTuple):

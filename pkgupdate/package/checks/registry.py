@@ -178,7 +178,10 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(successors.superseded_resources, when.has_delete_edit_conflict),
     ],
     "possible-duplicate": [],  # the merge itself reports these
-    "stale-copy": [Probe(files.stale_copies, when.has_local_files, _COPY)],
+    "stale-copy": [
+        Probe(files.stale_copies, when.has_local_files, _COPY),
+        Probe(images.moved_containers, when.no_precondition),
+    ],
     "unmirrored-image": [Probe(images.unmirrored_images, when.changes_files, _IMAGE)],
     "unlisted-file": [
         Probe(unlisted.unlisted_files, when.has_local_files, _UNLISTED),
