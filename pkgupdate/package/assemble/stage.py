@@ -56,9 +56,9 @@ def assemble_package(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
             draft.files, local, draft.decisions, policy.choices
         )
     for i, d in enumerate(draft.decisions if loaded.options.guesses else ()):
-        if not d.matched_by and (
-            guess := enclosing_directory_match(d.file, loaded.options.guesses)
-        ):
+        if d.matched_by or d.file in loaded.options.certain_files:
+            continue
+        if guess := enclosing_directory_match(d.file, loaded.options.guesses):
             draft.decisions[i] = d._replace(matched_by=guess)
     return draft
 

@@ -40,6 +40,7 @@ class MergeOptions(NamedTuple):
     subpackages: renamed subpackages of each version.
     folders: locally renamed directories, applied to original and upstream.
     guesses: the heuristic matches among these renames, by final directory.
+    certain_files: the files in those directories that are matched without the guess.
     """
 
     schema_entries: tuple[SchemaEntry, ...]
@@ -51,6 +52,7 @@ class MergeOptions(NamedTuple):
     folders: Mapping[str, str] = MappingProxyType({})
     guesses: Mapping[str, MatchedBy] = MappingProxyType({})
     reads_templates: bool = True
+    certain_files: frozenset[str] = frozenset()
 
 
 class Loaded:

@@ -6,7 +6,7 @@ import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cached_property
-from typing import Final
+from typing import Final, NamedTuple
 
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.matching.engine import Matcher, Pairs, Pass
@@ -55,16 +55,27 @@ def enclosing_directory_match(path: str, guesses: Mapping[str, MatchedBy]) -> Ma
     return next((guesses[d] for d in ancestors(path) if d in guesses), None)
 
 
-def find_local_renames(loaded: Loaded) -> tuple[dict[str, str], dict[str, MatchedBy]]:
-    """Return the local renames of directories that upstream changed, and the guesses among them."""
+class LocalRenames(NamedTuple):
+    """The local names of directories, and the guesses among them.
+
+    certain_files: the files in them that an exact match finds at the same place.
+    """
+
+    folders: dict[str, str]
+    guesses: dict[str, MatchedBy]
+    certain_files: frozenset[str] = frozenset()
+
+
+def find_local_renames(loaded: Loaded) -> LocalRenames:
+    """Find the local renames of directories that upstream changed."""
     original, upstream, local = loaded.sources
     changed = [p for p in upstream.paths - local.paths if upstream.entry(p) != original.entry(p)]
     side = Successors(loaded, local)
     renamed = side.renamed_ancestors(changed) if changed else {}
     for paths in (original.paths, upstream.paths):
         if len({new_path(path, renamed) for path in paths}) < len(paths):
-            return {}, {}  # two files would get the same path
-    return renamed, side.guesses
+            return LocalRenames({}, {})  # two files would get the same path
+    return LocalRenames(renamed, side.guesses, frozenset(side.certain_files))
 
 
 class Successors:
@@ -80,6 +91,8 @@ class Successors:
         self.guesses: dict[str, MatchedBy] = {}
         """The heuristic directory matches found so far, by new name."""
         self.guessed_files: set[str] = set()
+        self.certain_files: set[str] = set()
+        """The new paths in renamed directories that do not depend on a guess."""
 
     @cached_property
     def renamed_folders(self) -> Mapping[str, str]:
@@ -119,6 +132,9 @@ class Successors:
             hidden = (p for side in self._sources for p in side.paths if p.startswith("."))
             kept = {path.partition("/")[0] for path in (*self.other.paths, *hidden, KPTFILE)}
             renamed = {name: name for name in kept} | renamed
+        for old, places in successors.items():
+            if old not in self.guessed_files and places == {new_path(old, renamed)}:
+                self.certain_files |= places
         return renamed
 
     def _candidate_new_paths_by_file(self, removed: Set[str]) -> Mapping[str, Set[str]]:

@@ -161,7 +161,7 @@ def align_directories(loaded: Loaded) -> Loaded:
     trees, policy = loaded.trees, loaded.policy
     if not policy.refinements.follows_files:
         return loaded
-    folders, guesses = find_local_renames(loaded)
+    folders, guesses, certain_files = find_local_renames(loaded)
     if guesses and not policy.guesses:
         loaded.decisions += (
             d for path, guess in guesses.items() for d in refused_rename_collision(path, guess)
@@ -175,6 +175,6 @@ def align_directories(loaded: Loaded) -> Loaded:
         policy, {*trees.original.entries, *trees.upstream.entries}, folders
     )
     options = loaded.options._replace(
-        folders=folders, guesses={**loaded.options.guesses, **guesses}
+        folders=folders, guesses={**loaded.options.guesses, **guesses}, certain_files=certain_files
     )
     return load_package(Sides(original, upstream, trees.local), policy, options)

@@ -285,3 +285,23 @@ def objects(names: str, keep: int = 1) -> Files:
 def test_shared_names_alone_do_not_confirm_a_namespace_move(before, after, is_guess: bool) -> None:
     result = merge(objects(before), objects(after), objects(before, keep=9))
     assert ("heuristic-match" in {w.check for w in result.warnings}) == is_guess
+
+
+@pytest.mark.parametrize("adds_file", [False, True])
+def test_a_guessed_directory_is_reported_only_for_files_that_depend_on_it(adds_file: bool) -> None:
+    def listing(*names: str) -> str:
+        return f"kind: Kustomization\nresources: [{', '.join(names)}]\n"
+
+    files = {f"{name}.yaml": resource(name, "data: {keep: 1}\n") for name in "abc"}
+    original = {**files, "kustomization.yaml": listing(*files)}
+    local = {
+        "namespaced/a.yaml": files["a.yaml"],
+        "namespaced/b.yaml": files["b.yaml"],
+        "namespaced/kustomization.yaml": listing("a.yaml", "b.yaml"),
+        "cluster/c.yaml": files["c.yaml"],
+    }
+    added = {"d.yaml": resource("d")} if adds_file else {}
+    result = merge(original, {**replaced(original, "keep: 1", "keep: 2"), **added}, local)
+    expected = {**local, **{f"namespaced/{name}": text for name, text in added.items()}}
+    assert texts(local, result) == replaced(expected, "keep: 1", "keep: 2")
+    assert len(warnings(result)) == adds_file
