@@ -62,11 +62,13 @@ class ScanResult(NamedTuple):
     """The proposals, and the folders of manifests that have none.
 
     charts: the chart that each such folder or subfolder was rendered from, if any.
+    unclaimed: the manifests that are in no proposal.
     """
 
     proposals: list[Proposal]
     unknown: list[str]
     charts: dict[str, str]
+    unclaimed: Set[str] = frozenset()
 
 
 class Scan:
@@ -140,7 +142,7 @@ class Scan:
         unknown = {posixpath.dirname(path) for path in left} - {*self._packages, *with_copy}
         outermost = [f for f in unknown if unknown.isdisjoint(ancestors(f))]
         proposals.sort(key=lambda proposal: proposal.path)
-        return ScanResult(proposals, sorted(outermost), self._rendered_charts(left))
+        return ScanResult(proposals, sorted(outermost), self._rendered_charts(left), unclaimed)
 
     def _rendered_charts(self, manifests: Set[str]) -> dict[str, str]:
         charts = {}

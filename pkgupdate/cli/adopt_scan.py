@@ -52,12 +52,23 @@ def scan_lines(report: ScanReport, *, has_adopted: bool = False) -> Iterator[str
     yield from without_upstream_lines(report)
     if not (report.unread or report.unknown or report.suggestions or has_adopted):
         yield "No untracked manifests were found."
+        yield from _whole_folder_lines(report.whole_folders)
     if report.suggestions and has_adopted:
         yield "The copies with evidence above were not adopted. Their notes say why."
     elif report.suggestions:
         yield "Nothing was written. `adopt` checks each address against your files."
         if not all(suggestion.notes for suggestion in report.suggestions):
             yield "To adopt all copies without a note, add --all."
+
+
+def _whole_folder_lines(folders: Sequence[str]) -> Iterator[str]:
+    if folders:
+        text = (
+            f"Not scanned: {abbreviate_names(list(folders), everybody=console.is_verbose())}. "
+            "A package that follows a whole folder owns every file in it. To track another copy "
+            "there, move it into a new folder, and adopt that."
+        )
+        yield console.wrap_for_terminal(printable(text))
 
 
 def without_upstream_lines(report: ScanReport) -> Iterator[str]:

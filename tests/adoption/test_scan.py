@@ -306,7 +306,7 @@ def test_the_printed_command_adopts_the_copy_and_ends_the_proposal(fork):
     write(fork, {"vendir.yml": config, "my shop/a.yaml": WEB, "my shop/b.yaml": resource("b")})
     (command,) = commands(fork)
     assert "path       /p\n" in fork.ok("adopt", *shlex.split(command))
-    assert fork.ok("adopt", "--scan") == "No untracked manifests were found.\n"
+    assert fork.ok("adopt", "--scan").startswith("No untracked manifests were found.\n")
 
 
 def test_scan_of_a_folder_contacts_nobody_and_writes_nothing(fork, monkeypatch):

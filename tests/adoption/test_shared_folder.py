@@ -219,3 +219,21 @@ def test_git_merges_two_branches_that_updated_a_copy(shared, monkeypatch):
     git(shared.local, "merge", "--no-commit", "--no-ff", "other")
     assert "version: v1.2.0" in kptfile.read_text()
     shared.ok("hook", "run", "pre-commit")
+
+
+def test_a_copy_in_a_whole_folder_gets_a_hint_that_works(fork):
+    fork.release({"a.yaml": resource("a"), "../q/b.yaml": resource("b")}, "v1")
+    fork.release({"a.yaml": resource("a", x="2"), "../q/b.yaml": resource("b", x="2")}, "v2")
+    fork.get("v1", {"b.yaml": resource("b")})
+    address = f"file://{fork.upstream}/.git/q/b.yaml"
+    assert "Not scanned: p." in fork.ok("adopt", "--scan")
+    refusal = " ".join(fork.run("adopt", "p/b.yaml", address).err.split())
+    assert "into a new folder, which may be a subfolder" in refusal
+    assert "adopt its file" not in refusal
+
+    fork.edit({"b.yaml": None, "b/b.yaml": resource("b")})
+    fork.ok("adopt", "p/b", address)
+    for package in ("p/b", "p"):
+        fork.edit({})
+        fork.ok("update", f"{package}@v2")
+    assert "x: 2" in fork.read("a.yaml") and "x: 2" in fork.read("b/b.yaml")

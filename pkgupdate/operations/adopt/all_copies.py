@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any, Final
@@ -10,11 +11,12 @@ from pkgupdate.adoption.mentions import UNKNOWN_VERSION
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.operations.adopt.copy import Adoption
 from pkgupdate.operations.adopt.package import adopt_package
-from pkgupdate.operations.adopt.scan import ScanReport, Suggestion
+from pkgupdate.operations.adopt.scan import ScanReport, Suggestion, adopt_command
 from pkgupdate.operations.source_input import source_address, source_input_from_options
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.sources.addresses import SourceAddress
+from pkgupdate.upstream.address import Address
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import package_folder
 
@@ -47,6 +49,9 @@ def adopt_sure_copies(
         if isinstance(outcome, Suggestion) and (from_git := _try_git(outcome, plan_adoption)):
             suggestion, outcome = from_git
         if isinstance(outcome, Adoption):
+            siblings = _sibling_suggestions(suggestion, outcome)
+            outcome = _try_with_siblings(suggestion, outcome, plan_adoption) or outcome
+            left += siblings
             apply(outcome.root, outcome.changes)
             adopted.append((suggestion, outcome))
         else:
@@ -73,8 +78,45 @@ def plan_suggestion(
     elif not suggestion.has_variants:
         address = suggestion.address
     request = UpdateRequest(source=given, remember=remember)
-    path, sharing = Path(suggestion.path), suggestion.sharing
-    return adopt_package(path, address, run, settings, request, dry_run=True, sharing=sharing)
+    path, sharing, siblings = Path(suggestion.path), suggestion.sharing, suggestion.siblings
+    return adopt_package(
+        path, address, run, settings, request, dry_run=True, sharing=sharing, siblings=siblings
+    )
+
+
+def _unclaimed_siblings(suggestion: Suggestion, adoption: Adoption) -> dict[str, Address]:
+    """The team may have dismissed the others, or they have a suggestion of their own."""
+    siblings = adoption.siblings.items()
+    return {name: address for name, address in siblings if name in suggestion.unclaimed}
+
+
+def _try_with_siblings(
+    suggestion: Suggestion, alone: Adoption, plan_adoption: PlanAdoption
+) -> Adoption | None:
+    """Plan one package for a file and those from the same upstream folder; None if in doubt."""
+    siblings = _unclaimed_siblings(suggestion, alone)
+    if not siblings:
+        return None
+    file = next(iter(siblings.values()))
+    folder = file._replace(directory=posixpath.dirname(file.directory))
+    together = suggestion._replace(
+        address=folder.redacted(), has_variants=False, siblings=list(siblings)
+    )
+    outcome = _try_adoption(together, plan_adoption)
+    if isinstance(outcome, Adoption) and set(alone.files) <= set(outcome.files):
+        return outcome
+    return None
+
+
+def _sibling_suggestions(suggestion: Suggestion, adoption: Adoption) -> list[Suggestion]:
+    """Offer the command for each sibling, in case the package does not take it."""
+    suggestions = []
+    note = f"it is from the same upstream folder as {suggestion.path}; check its base"
+    for name, address in _unclaimed_siblings(suggestion, adoption).items():
+        path = str(Path(suggestion.path).with_name(name))
+        command = adopt_command(path, address.redacted())
+        suggestions.append(Suggestion(path, address.redacted(), command, [], [note]))
+    return suggestions
 
 
 def _try_adoption(suggestion: Suggestion, plan_adoption: PlanAdoption) -> Adoption | Suggestion:

@@ -48,6 +48,7 @@ from pkgupdate.settings.policy_file import (
     read_policy_files,
 )
 from pkgupdate.sources.addresses import release_repository
+from pkgupdate.upstream.address import Address
 from pkgupdate.upstream.versions import parse_version
 from pkgupdate.util.package_site import is_package, package_folder, package_path, site_on_disk
 from pkgupdate.util.repository import find_repository
@@ -81,6 +82,8 @@ class Adoption:
     """Those of the notes that say why the base may be wrong."""
     is_extended: bool = field(default=False, kw_only=True)
     """The base explains little of the copy only because the team added much to it."""
+    siblings: dict[str, Address] = field(default_factory=dict, kw_only=True)
+    """The untracked files beside a single one that are from the same upstream folder."""
 
     @property
     def is_in_doubt(self) -> bool:
@@ -93,10 +96,18 @@ class LocalCopy:
 
     remembers: store the `customize` rules that the files follow.
     root: the package's address, if it shares its folder.
+    siblings: the names of further files beside that one file, which belong to the copy.
     """
 
-    def __init__(self, path: Path, *, remembers: bool = False, root: Path | None = None) -> None:
-        self.remembers = remembers
+    def __init__(
+        self,
+        path: Path,
+        *,
+        remembers: bool = False,
+        root: Path | None = None,
+        siblings: Sequence[str] = (),
+    ) -> None:
+        self.remembers, self.siblings = remembers, siblings
         self.value_reader = FeatureReader(parses=True)  # releases have most documents in common
         self.path, self.is_file, self.is_addition = path, path.is_file(), False
         self.root = root or (path.parent if self.is_file else path)
@@ -119,7 +130,7 @@ class LocalCopy:
         skipped = {KPTFILE, BASE_FILE, *POLICY_FILES, *files_of_neighbours(self.tree)}
         names = [name for name in self.tree.entries if name not in skipped]
         if path.is_file():
-            names = [name for name in names if name == path.name]
+            names = [name for name in names if name == path.name or name in siblings]
         names = [name for name in names if name not in self.checkout.ignored_files] or names
         self.contents = {name: self.tree.read(name) for name in names}
         if not self.contents:
@@ -220,7 +231,7 @@ class LocalCopy:
                 f"{self.root.parent} holds several copies, and the files of this one are not clear",
                 hint="adopt its files one by one: pkgupdate adopt FILE REPO.git/PATH",
             )
-        if not self.is_file:
+        if address != self.path:
             kptfile = read_kptfile(self.workspace.read(KPTFILE))
             self.workspace.rewrite_file(KPTFILE, set_name(kptfile, address.stem))
         return address

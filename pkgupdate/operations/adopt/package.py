@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import product
 from pathlib import Path
@@ -26,6 +26,7 @@ from pkgupdate.operations.adopt.from_git import adopt_from_git, git_address
 from pkgupdate.operations.adopt.from_snapshot import adopt_snapshot
 from pkgupdate.operations.adopt.known import known_addresses
 from pkgupdate.operations.adopt.owner import Sharing, new_address, possible_owner
+from pkgupdate.operations.adopt.siblings import note_siblings
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.resource_index import file_documents
 from pkgupdate.package.model.file_types import Route, file_type
@@ -49,11 +50,13 @@ def adopt_package(
     dry_run: bool = False,
     whole_folder: bool = False,
     sharing: Sharing = Sharing.DETECT,
+    siblings: Sequence[str] = (),
 ) -> Adoption:
     """Find the base of a copy and record it. Without an address, the Kptfile supplies one,
     or else the table of well-known add-ons.
 
     whole_folder: follow the upstream folder even if few of its files were copied.
+    siblings: see `LocalCopy`. The address is then that of their upstream folder.
     Raises PackageError `base-not-found` or `already-tracked`, and UpstreamError.
     """
     if isinstance(address, str):
@@ -61,7 +64,7 @@ def adopt_package(
     plan = partial(_plan_adoption, address=address, run=run, settings=settings, request=request)
     with convert_read_errors(path):
         owner = possible_owner(path, address, sharing)
-        copy = LocalCopy(path, remembers=request.remember, root=owner)
+        copy = LocalCopy(path, remembers=request.remember, root=owner, siblings=siblings)
         try:
             adoption = plan(copy, whole_folder=whole_folder, sharing=sharing)
         except PackageError as error:
@@ -97,8 +100,10 @@ def _plan_adoption(
             keeps_shape = copy.kptfile.upstream and copy.kptfile.source_type != GIT_FILES
             coverage = Coverage.WHOLE if whole_folder or keeps_shape else Coverage.DETECT
             is_among_others = copy.shares_folder and not (copy.is_file or copy.kptfile.upstream)
-            coverage = Coverage.COPIED if copy.is_addition or is_among_others else coverage
+            if copy.is_addition or is_among_others or copy.siblings:
+                coverage = Coverage.COPIED
             adoption = adopt_from_git(copy, address, repositories, request.original, coverage)
+            note_siblings(copy, adoption, repositories)
         if request.original is None:
             if not isinstance(address, SourceAddress):
                 _require_same_folder(copy, adoption)
@@ -167,10 +172,16 @@ def _adds_to_tracked_package(
             if is_selection
             else "--original REF replaces the"
         )
+        if kptfile.listed_files:
+            why, second = "", "adopt its file, or move it to its own folder"
+        else:
+            why = "that package has the whole folder, so every file in it counts as its own"
+            second = "move its files into a new folder, which may be a subfolder, and adopt that"
         raise PackageError(
             "already-tracked",
             f"{copy.root} already follows {format_upstream(lock)}",
-            hint=f"{how} base; for a second upstream, adopt its file, or move it to its own folder",
+            why=why,
+            hint=f"{how} base; for a second upstream, {second}",
         )
     elif kptfile.source_type == GIT_JOINED:  # a new base must not turn it into a whole folder
         copy.is_file = True

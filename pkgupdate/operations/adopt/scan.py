@@ -38,6 +38,8 @@ class Suggestion(NamedTuple):
     has_variants: the command has no address, since `adopt` chooses among an add-on's variants.
     is_refused: the command cannot work as it is, and is not offered.
     repository: see `Proposal`.
+    unclaimed: the names of the manifests beside a file that no suggestion has.
+    siblings: those of them to adopt with it.
     """
 
     path: str
@@ -51,18 +53,22 @@ class Suggestion(NamedTuple):
     is_refused: bool = False
     sharing: Sharing = Sharing.DETECT
     repository: str = ""
+    unclaimed: Set[str] = frozenset()
+    siblings: Sequence[str] = ()
 
 
 class ScanReport(NamedTuple):
     """The suggestions, and the folders of manifests without one. charts: see `ScanResult`.
 
     unread: why each manifest could not be scanned.
+    whole_folders: the packages in which no copy was looked for, since they have a whole folder.
     """
 
     suggestions: list[Suggestion]
     unknown: list[str]
     charts: dict[str, str]
     unread: Mapping[str, str] = {}
+    whole_folders: Sequence[str] = ()
 
 
 def scan_for_copies(folder: Path) -> ScanReport:
@@ -94,25 +100,37 @@ def scan_for_copies(folder: Path) -> ScanReport:
 
     inside = "/".join(folder.resolve().relative_to(top.resolve()).parts)
     candidates = {path for path in paths if is_below(path, inside)}
-    followed = set()
+    followed, whole_folders = set(), []
     for site in filter(None, map(site_of_kptfile, paths)):
         text = read(site.path(KPTFILE))
         candidates -= _files_of_package(site, text, candidates)
         with suppress(PkgUpdateError):
-            if read_kptfile(text.encode()).upstream:
+            kptfile = read_kptfile(text.encode())
+            if kptfile.upstream:
                 followed.add(site.address)
+                if not kptfile.listed_files and is_below(site.path(KPTFILE), inside):
+                    whole_folders.append(_from_here(top, site.address))
     if is_repository:
         candidates -= _dismissed(top, candidates)
     own_addresses = _origin_addresses(top) if is_repository else []
     scan = Scan(paths, candidates, read, first_commits, followed, own_addresses=own_addresses)
     result = scan.run()
     proposals = result.proposals
-    suggestions = [_suggest(p, top, _sharing(p, proposals, paths)) for p in proposals]
+    suggestions = []
+    for proposal in proposals:
+        suggestion = _suggest(proposal, top, _sharing(proposal, proposals, paths))
+        beside = _names_beside(proposal.path, result.unclaimed) if proposal.path in paths else ()
+        suggestions.append(suggestion._replace(unclaimed=frozenset(beside)))
     charts = {_from_here(top, path): chart for path, chart in result.charts.items()}
     unknown = [_from_here(top, path) for path in result.unknown]
     reasons = ((path, _why_unread(disk, path, read)) for path in sorted(_yaml_files(candidates)))
     unread = {_from_here(top, path): reason for path, reason in reasons if reason}
-    return ScanReport(suggestions, unknown, charts, unread)
+    return ScanReport(suggestions, unknown, charts, unread, sorted(whole_folders))
+
+
+def _names_beside(file: str, paths: Iterable[str]) -> Iterator[str]:
+    places = map(posixpath.split, paths)
+    return (name for folder, name in places if folder == posixpath.dirname(file))
 
 
 def _yaml_files(paths: Iterable[str]) -> list[str]:
@@ -199,9 +217,14 @@ def _commits_adding(top: Path, files: Set[str]) -> Iterator[tuple[str, tuple[str
                 yield name, (commit, message)
 
 
+def adopt_command(path: str, *words: str) -> list[str]:
+    """Return the command that adopts a path, even one that looks like an option."""
+    return ["pkgupdate", "adopt", f"./{path}" if path.startswith("-") else path, *words]
+
+
 def _suggest(proposal: Proposal, top: Path, sharing: Sharing) -> Suggestion:
     source, path = proposal.source, _from_here(top, proposal.path)
-    command = ["pkgupdate", "adopt", f"./{path}" if path.startswith("-") else path]
+    command = adopt_command(path)
     is_chart = source.kind == "chart"
     if is_chart:  # `adopt` searches for a version that is not given
         source = source._replace(address=source.address.removesuffix(f"@{UNKNOWN_VERSION}"))

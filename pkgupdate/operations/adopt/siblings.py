@@ -1,0 +1,58 @@
+"""Find the files beside an adopted one that were copied from the same upstream folder.
+
+Traefik has ten CRD files, of which one identifies it. The other nine need its updates too.
+"""
+
+from __future__ import annotations
+
+import posixpath
+
+from pkgupdate.adoption.features import is_manifest, resource_keys_in
+from pkgupdate.adoption.known_copies import patch_files
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import GIT_FILE, read_kptfile
+from pkgupdate.operations.adopt.copy import Adoption, LocalCopy
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.shared_folders import files_of_neighbours
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_tree
+from pkgupdate.planning.tracking.split_files import MAX_SIBLINGS
+from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.address import Address
+from pkgupdate.util.listing import abbreviate_names
+
+
+def note_siblings(copy: LocalCopy, adoption: Adoption, repositories: Repositories) -> None:
+    """Name the untracked files that have the name and a resource of a file in upstream's folder."""
+    kptfile = read_kptfile(copy.workspace.read(KPTFILE))
+    if kptfile.source_type != GIT_FILE:
+        return
+    lock = kptfile.require_lock()
+    upstream, folder = repositories.open(lock.repo), posixpath.dirname(lock.directory)
+    candidates = [
+        SelectedFile(name, posixpath.join(folder, name), lock.commit)
+        for name in _untracked_manifests(copy, adoption)[:MAX_SIBLINGS]
+    ]
+    namesakes = [file for file in candidates if upstream.is_file(file.commit, file.path)]
+    if not namesakes:
+        return
+    released = selected_tree(upstream, namesakes)
+    for name, path, _ in namesakes:
+        if resource_keys_in(copy.tree.read(name)) & resource_keys_in(released.read(name)):
+            adoption.siblings[name] = Address(lock.repo, path, lock.ref)
+    if adoption.siblings:
+        names = abbreviate_names(list(adoption.siblings))
+        text = f"also copied from that folder, but not tracked: {names}; adopt each to add it"
+        adoption.notes.append(printable(text))
+
+
+def _untracked_manifests(copy: LocalCopy, adoption: Adoption) -> list[str]:
+    tree = copy.tree
+    beside = [
+        name for name, entry in tree.entries.items() if "/" not in name and entry.kind.is_file
+    ]
+    patches = patch_files(beside, lambda name: decode_lenient(tree.read(name)))
+    taken = {*adoption.files, *files_of_neighbours(tree), *patches}
+    manifests = (name for name in beside if is_manifest(name) and not is_kustomization(name))
+    return sorted(name for name in manifests if name not in taken)
