@@ -43,6 +43,7 @@ from pkgupdate.planning.versions.copy_notes import (
     copy_notes,
     describe_copy,
     describe_missing,
+    earlier_program_notes,
     kept_program_notes,
 )
 from pkgupdate.planning.versions.copy_state import examine_copy
@@ -266,13 +267,14 @@ class Planner:
         if choice and choice.is_only_recorded:
             plan.record = plan.record._replace(is_only_recorded=True)
             return
-        if (
-            not plan.directory
-            and plan.from_commit
-            and _relies_on_lock(plan.strategy, self._request)
-        ):
+        is_locked_root = not plan.directory and plan.from_commit
+        checks_copy = is_locked_root and _relies_on_lock(plan.strategy, self._request)
+        if checks_copy:
             self._require_copy(sides.original)
         self._merger.merge_into_workspace(plan, sides, left_out)
+        if checks_copy:
+            for note in earlier_program_notes(plan.decisions, plan.record, self._root_name):
+                self._add_note(note, plan.directory)
         if not any(note.name is Note.PROGRAM_IS_AHEAD for note in self.notes):
             for note in kept_program_notes(plan.decisions, plan.record):
                 self._add_note(note, plan.directory)

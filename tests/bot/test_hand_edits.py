@@ -476,3 +476,17 @@ def test_the_command_that_moves_a_file_back_overwrites_nothing(team):
     command = shlex.split(re.search(r"git mv .*", hint)[0])
     subprocess.run(command, cwd=team.runner.local, capture_output=True, check=False)
     assert team.runner.read("ledger.yaml") == comment
+
+
+def test_files_that_are_older_than_the_lock_get_the_command_that_merges_from_them(team):
+    team.release("v1.6.0", "v1.6.1")
+    team.runner.ok("update", "p@v1.6.0")
+    team.write(ledger("v1.5.0", replicas=3))
+    report = json.loads(team.runner.ok("update", "p@v1.6.1", "--dry-run", "--format", "json"))
+    reasons = report["verdict"]["reasons"]
+    [message] = [r["message"] for r in reasons if r.get("cause") == "image-before-lock"]
+
+    team.runner.ok(*shlex.split(re.search("`pkgupdate (.*)`", message)[1]))
+    assert ledger("v1.6.1", replicas=3) == re.sub(
+        " # kpt-merge.*", "", team.runner.read("ledger.yaml")
+    )

@@ -9,12 +9,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PackageError
-from pkgupdate.merge.decisions import Decision, Rule
+from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.planning.versions.answers import CopyState
 from pkgupdate.planning.versions.copy_state import is_at_commit
+from pkgupdate.references.image_ref import base_name, parse_image
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import SHORT_ID_LENGTH, ResolvedRef
-from pkgupdate.upstream.versions import higher_version
+from pkgupdate.upstream.versions import compare_versions, higher_version
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.package_site import package_path
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -151,6 +152,38 @@ def kept_program_notes(decisions: Iterable[Decision], step: PackageRecord) -> It
                 f"which would run with the older manifests of {new.tag}"
             )
             yield NamedNote(Note.PROGRAM_IS_AHEAD, printable(text))
+            return
+
+
+def earlier_program_notes(
+    decisions: Iterable[Decision], step: PackageRecord, package: str
+) -> Iterator[NamedNote]:
+    """Report if the package's own image collides because it is older than the lock.
+
+    Someone may have overwritten the files with that release. The merge would then keep its
+    manifests as local edits, and run the new image with them.
+    """
+    locked = version_of(step.from_version or step.from_ref)
+    if locked is None:
+        return
+    for decision in (place for whole in decisions for place in whole.places):
+        is_replaced = decision.kind is Kind.COLLISION and decision.result != decision.local
+        if not is_replaced or decision.rule is Rule.CHOICE or decision.path[-1:] != ("image",):
+            continue
+        original, local = parse_image(decision.original), parse_image(decision.local)
+        if not (original and local and _has_number(original.tag, locked.number)):
+            continue
+        running = version_of(local.tag.removeprefix(":"))
+        is_same_program = base_name(local.name) == base_name(original.name)
+        if running and is_same_program and compare_versions(running, locked) < 0:
+            tag = locked.tag.replace(locked.number, running.number)
+            merge = update_command(package, step.to_ref, "--original", tag)
+            text = (
+                f"your image is at {tag}, before the locked {locked.tag}. If the files are a copy "
+                f"of {tag}, this update takes their old parts for your edits. "
+                f"In that case, run this instead: `{merge}`"
+            )
+            yield NamedNote(Note.PROGRAM_IS_BEHIND, printable(text))
             return
 
 
