@@ -24,7 +24,7 @@ PLAIN_WORDS: Final[dict[str, str]] = {
     ReasonName.DOWNGRADE: "a lower version",
     Note.PROGRAM_IS_AHEAD.label: "an image that is newer than these manifests",
     ReasonName.MOVED_TAG: "a release that upstream rewrote",
-    ReasonName.REVERTED: "a version that you reverted before",
+    ReasonName.REVERTED: "changes that you reverted before",
     ReasonName.COLLISION: "a collision with your edits",
     ReasonName.ERROR: "a failed update",
     ReasonName.NEW_PRIVILEGES: "new privileges",

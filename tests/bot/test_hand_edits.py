@@ -263,6 +263,14 @@ def test_a_range_counts_from_the_raised_image_or_holds_the_package_back(team):
     assert "v1.5.0 → v1.6.0" in team.runner.job("--range=patch")
 
 
+def test_a_range_that_ends_below_the_raised_image_needs_a_person(team):
+    team.release("v1.5.1", "v1.6.0")
+    team.write(ledger("v1.5.0", image="v1.6.0"))
+    team.runner.job("--range=<1.6", *WORDS)
+    first_screen = team.host.issues[0].body.partition("<details>")[0]
+    assert not team.requests and "pkgupdate update p@v1.6.0" in first_screen
+
+
 def test_a_newer_sidecar_needs_no_review_even_with_the_number_of_a_release(team):
     team.runner.release({"ledger.yaml": ledger("v1.5.1", proxy="v0.9.1")}, "v1.5.1")
     team.release("v1.6.0")

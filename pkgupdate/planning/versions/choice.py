@@ -117,8 +117,8 @@ def choose_version(
         return VersionChoice(copy.overwritten, copy.overwritten.ref, copy=copy)
     choice = _choose_update(upstream, package, settings, request)._replace(copy=copy)
     if lock and request.is_unattended and _is_below(choice.target, copy.running):
-        if choice.target.commit.startswith(lock.commit) and choice.held_back:
-            return choice
+        if choice.target.commit.startswith(lock.commit) and choice.waiting:
+            return choice  # time brings the manifests up, which a range never does
         return _stay(package, lock)
     return choice
 

@@ -114,7 +114,8 @@ def copy_notes(
         merge = update_command(package, new, "--original", locked)
         text = (
             f"the files were upgraded to {new} by hand; this records it and changes no manifest. "
-            f"Whatever differs from {new} counts as your edit from now on. "
+            f"Whatever differs from {new} counts as your edit from now on, "
+            "and earlier edits that the new files lack stay lost. "
             f"If they are not a copy of {new}, merge it instead: `{merge}`"
         )
         yield NamedNote(Note.HAND_UPGRADE_RECORDED, text)
