@@ -19,7 +19,6 @@ from pkgupdate.planning.customizing.package_rules import (
     record_rules,
 )
 from pkgupdate.planning.customizing.steps import CustomizingSteps
-from pkgupdate.planning.findings.rebuilt_images import unknown_tag_notes
 from pkgupdate.planning.package_plan import PackagePlan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.policy.upstream_settings import settings_from_upstream
@@ -113,7 +112,10 @@ class PackageMerger:
         plan.warnings += merged.warnings
         self._check_untracked_files(plan, sides.local, trees, merged, settings.policy)
         notes = [*stale_label_notes(trees, plan.from_ref, plan.to_ref)]
-        notes += unknown_tag_notes(trees, merged)
+        if merged.decisions:  # spares an update of the ref alone a dozen imports
+            from pkgupdate.planning.findings.rebuilt_images import unknown_tag_notes
+
+            notes += unknown_tag_notes(trees, merged)
         self._notes.extend(note.in_package(printable(plan.directory)) for note in notes)
         # `sides.local` is a view of the workspace, so it must be read before the changes arrive.
         plan.upstream_settings = settings_from_upstream(sides, merged.decisions)

@@ -30,5 +30,5 @@ spec:
 <<<<<<< ours
 =======
         - name: proxy
-          image: proxy:1.1
+          image: shop/gateway:1.1
 >>>>>>> theirs

@@ -28,4 +28,4 @@ spec:
             - containerPort: 80
               name: http
         - name: proxy
-          image: proxy:1.1
+          image: shop/gateway:1.1
