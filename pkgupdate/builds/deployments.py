@@ -12,7 +12,7 @@ from pkgupdate.builds.resources import deployable_resources
 from pkgupdate.builds.targets import RepositoryUpdate
 from pkgupdate.builds.usage import Reader
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, without_repeated_findings
 from pkgupdate.package.checks.deployers import DeployedBy, Deployers
 from pkgupdate.package.checks.immutable import IMMUTABLE_FIELD, ImmutableFieldCheck
 from pkgupdate.package.model.resource_changes import resource_changes
@@ -88,7 +88,7 @@ def checked_with_deployers(
         for finding in check.refused_changes(old, new):
             repeated.append(MergeWarning(*subject, finding.path, finding.message, finding.hint))
     others = [w for w in warnings if (w.check, w.file, w.resource) not in replaced]
-    return others + apply_warning_rules(repeated, policy)
+    return without_repeated_findings(others + apply_warning_rules(repeated, policy))
 
 
 def _changed_resources(update: RepositoryUpdate, read: Reader) -> list[Manifest]:

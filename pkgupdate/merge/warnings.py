@@ -104,7 +104,22 @@ def apply_warning_rules(warnings: Iterable[MergeWarning], policy: Policy) -> lis
             message, hint = redact(warning.message), warning.hint or HINTS.get(warning.check, "")
             redacted = warning._replace(message=message, brief=redact(warning.brief))
             kept.append(redacted._replace(hint=hint, is_fatal=then == "fail"))
-    return kept
+    return without_repeated_findings(kept)
+
+
+def without_repeated_findings(warnings: Iterable[MergeWarning]) -> list[MergeWarning]:
+    """Drop an `immutable-field` that only repeats an `invalid-combination`, unless it is stricter.
+
+    Both checks report a selector that the pods do not match, so that ignoring one hides nothing.
+    """
+    warnings = list(warnings)
+    invalid = [warning for warning in warnings if warning.check == "invalid-combination"]
+    repeats = {
+        warning._replace(check="immutable-field", is_fatal=is_fatal)
+        for warning in invalid
+        for is_fatal in (False, warning.is_fatal)
+    }
+    return [warning for warning in warnings if warning not in repeats]
 
 
 def is_ignored_everywhere(check: str, policy: Policy) -> bool:

@@ -12,6 +12,7 @@ from pkgupdate import profiles
 from pkgupdate.field_paths import Path
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.package.checks.selectors import describe_changed_selector, unmet_selector_keys
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import (
     evaluate_condition,
@@ -23,6 +24,8 @@ from pkgupdate.references.fields import (
 from pkgupdate.references.index import Manifest, labels_at_path
 from pkgupdate.schema.quantity import parse_quantity
 from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
+
+_UNMET_SELECTOR: Final = "`selector` does not match the template's label"
 
 
 class _Violation(NamedTuple):
@@ -36,16 +39,38 @@ def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
     rows = [*profiles.rows("validation", "rules"), *custom_rows]
     combined = ctx.resources_from_both_sides
     results = [result for result, _ in combined]
+    previous = {new: old for old, new in ctx.changed_resources.edited}
     for (result, sides), violations in zip(combined, _validate_all(results, rows), strict=True):
-        if not violations or is_patch(result, ctx.result):
-            continue
-        known: Counter[str] = Counter()
-        for side in sides:
-            known |= _count_by_rule(_find_violations(side, rows))
-        introduced = _count_by_rule(violations) - known
-        for path, message in violations:
-            if _without_quantities(message) in introduced:
-                yield Finding(place_of(result), message, path)
+        if violations and not is_patch(result, ctx.result):
+            introduced = _introduced_violations(violations, sides, rows)
+            yield from _as_findings(introduced, previous.get(result), result)
+
+
+def new_violations(old: Manifest, new: Manifest) -> list[Finding]:
+    """Return why the API server would not create `new`, whichever side caused it."""
+    rows = profiles.rows("validation", "rules")
+    introduced = _introduced_violations(list(_find_violations(new, rows)), [old], rows)
+    return list(_as_findings(introduced, old, new))
+
+
+def _introduced_violations(
+    violations: Sequence[_Violation], earlier: Iterable[Manifest], rows: Sequence[Row]
+) -> list[_Violation]:
+    known: Counter[str] = Counter()
+    for version in earlier:
+        known |= _count_by_rule(_find_violations(version, rows))
+    introduced = _count_by_rule(violations) - known
+    return [v for v in violations if _without_quantities(v.message) in introduced]
+
+
+def _as_findings(
+    violations: Iterable[_Violation], old: Manifest | None, new: Manifest
+) -> Iterator[Finding]:
+    for path, message in violations:
+        finding = Finding(place_of(new), message, path)
+        if old and message.startswith(_UNMET_SELECTOR):
+            finding = describe_changed_selector(old, new) or finding
+        yield finding
 
 
 def _validate_all(manifests: Sequence[Manifest], rows: Sequence[Row]) -> list[list[_Violation]]:
@@ -235,20 +260,8 @@ def _check_block_volumes(pod: Any) -> Iterator[str]:
 
 
 def _check_selector(spec: Any) -> Iterator[str]:
-    labels = dict(labels_at_path(spec, "template.metadata.labels"))
-    required = labels_at_path(spec, "selector.matchLabels")
-    unmet = [key for key, value in required if labels.get(key) != value]
-    for term in field_values(spec, "selector.matchExpressions.*"):
-        key = str(value_at_path(term, "key"))
-        if value_at_path(term, "values"):
-            has_label = labels.get(key) in field_values(term, "values.*")
-        else:
-            has_label = key in labels
-        needs_label = value_at_path(term, "operator") in ("In", "Exists")
-        if has_label != needs_label:
-            unmet.append(key)
-    for key in sorted(unmet):
-        yield f"`selector` does not match the template's label `{key}`"
+    for key in unmet_selector_keys(spec):
+        yield f"{_UNMET_SELECTOR} `{key}`"
 
 
 def _check_progress_deadline(spec: Any) -> Iterator[str]:

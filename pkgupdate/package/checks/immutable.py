@@ -9,8 +9,11 @@ from typing import Any, Final, NamedTuple
 from pkgupdate import profiles
 from pkgupdate.field_paths import Path, covers_path, parse_pattern
 from pkgupdate.merge.policy import Policy
+from pkgupdate.package.checks.combinations import new_violations
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.deployers import JOB_REMEDIES, DeployersOf, annotated_tools, is_marked
+from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.package.checks.selectors import SELECTOR
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import evaluate_condition, find_fields, value_at_path
@@ -20,13 +23,14 @@ from pkgupdate.schema.quantity import parse_quantity
 IMMUTABLE_FIELD: Final = "immutable-field"
 MAX_EXPIRED_TTL: Final = 3600
 """Heuristic: a Job with at most this `ttlSecondsAfterFinished` is gone by the next update."""
+_FIX_FIRST: Final = "Fix the resource first: if you delete it now, it cannot be created again."
 
 
 def changed_immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
     """Report immutable fields that differ between the local version and the result."""
     check = ImmutableFieldCheck(ctx.policy, lambda path: path in ctx.result.paths, ctx.deployers_of)
     for old, new in ctx.changed_resources.edited:
-        yield from check.refused_changes(old, new)
+        yield from check.refused_changes(old, new, is_whole=lambda m: not is_patch(m, ctx.result))
 
 
 class ImmutableFieldCheck(NamedTuple):
@@ -36,8 +40,18 @@ class ImmutableFieldCheck(NamedTuple):
     has_file: Callable[[str], bool]
     deployers_of: DeployersOf
 
-    def refused_changes(self, old: Manifest, new: Manifest) -> list[Finding]:
-        """Return the changes with which deploying `new` over `old` fails."""
+    def refused_changes(
+        self, old: Manifest, new: Manifest, is_whole: Callable[[Manifest], bool] = lambda _: True
+    ) -> list[Finding]:
+        """Return the changes with which deploying `new` over `old` fails.
+
+        is_whole: false for a patch, which need not be a valid resource.
+        """
+        changes = self._changes_that_need_recreation(old, new)
+        violations = new_violations(old, new) if changes and is_whole(new) else []
+        return [_without_recreation(c, violations) for c in changes] if violations else changes
+
+    def _changes_that_need_recreation(self, old: Manifest, new: Manifest) -> list[Finding]:
         changes = list(self._immutable_changes(old, new))
         if not changes or _is_always_recreated(old, new):
             return []
@@ -74,6 +88,15 @@ class ImmutableFieldCheck(NamedTuple):
         folders = ("", *ancestors(resource.file))
         charts = (path_in(folder, "Chart.yaml") for folder in folders)
         return is_marked(resource, "helm_hook") and any(map(self.has_file, charts))
+
+
+def _without_recreation(change: Finding, violations: list[Finding]) -> Finding:
+    """Whoever deletes an invalid resource to recreate it is left with nothing."""
+    for violation in violations:
+        if violation.path == change.path == SELECTOR:
+            return violation
+    message = f"{change.message}, and the result is invalid ({violations[0].message})"
+    return change._replace(message=message, hint=_FIX_FIRST)
 
 
 def _is_always_recreated(old: Manifest, new: Manifest) -> bool:

@@ -1,0 +1,59 @@
+"""Nobody is told to delete a resource that could not be created again."""
+
+from itertools import product
+
+import pytest
+import yaml
+
+from pkgupdate.merge.policy import Policy, WarningRule
+from tests.package.support import merge
+
+
+def stateful_set(selector, labels, service="web", limit="2", request="1"):
+    resources = {"limits": {"cpu": limit}, "requests": {"cpu": request}}
+    container = {"name": "web", "image": "web:1", "resources": resources}
+    template = {"metadata": {"labels": dict(labels)}, "spec": {"containers": [container]}}
+    spec = {"serviceName": service, "selector": {"matchLabels": selector}, "template": template}
+    head = {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "web"}}
+    return {"a.yaml": yaml.dump(head | {"spec": spec})}
+
+
+APP, BOTH = {"app": "web"}, {"app": "web", "name": "web"}
+SIDES = stateful_set(APP, BOTH), stateful_set(BOTH, BOTH), stateful_set(APP, APP)
+
+
+def test_a_selector_label_that_the_pods_lack_is_one_finding():
+    (warning,) = merge(*SIDES).warnings
+    assert warning.check == "invalid-combination"
+    assert warning.message.startswith("the update adds `name: web`, which the pods lack")
+    assert warning.hint == "Remove `name: web` from the selector."
+
+
+@pytest.mark.parametrize("check", ["invalid-combination", "immutable-field"])
+def test_a_rule_for_either_check_hides_nothing(check):
+    (warning,) = merge(*SIDES, Policy(warning_rules=(WarningRule(check, "ignore"),))).warnings
+    assert warning.check != check and warning.hint.startswith("Remove `name: web`")
+    failing = merge(*SIDES, Policy(warning_rules=(WarningRule(check, "fail"),)))
+    assert any(warning.is_fatal for warning in failing.warnings)
+
+
+def test_any_other_violation_also_replaces_the_advice_to_delete():
+    upstream = stateful_set(APP, APP, service="db", limit="1")
+    warnings = merge(stateful_set(APP, APP), upstream, stateful_set(APP, APP, request="2")).warnings
+    (immutable,) = (warning for warning in warnings if warning.check == "immutable-field")
+    assert "exceeds its limit" in immutable.message
+    assert immutable.hint.startswith("Fix the resource first")
+
+
+def test_a_patch_need_not_repeat_the_labels_of_the_pods():
+    listing = {"kustomization.yaml": "kind: Kustomization\npatches:\n- path: a.yaml\n"}
+    old, new = (stateful_set(selector, APP) | listing for selector in (APP, BOTH))
+    (warning,) = merge(old, new, old).warnings
+    assert warning.hint.startswith("Delete")
+
+
+def test_deletion_is_advised_exactly_if_the_new_selector_matches_the_pods():
+    old = stateful_set(APP, APP)
+    for selector, labels in product([BOTH, {"name": "web"}, {"app": "db"}], [APP, BOTH]):
+        (warning,) = merge(old, stateful_set(selector, labels), old).warnings
+        assert warning.hint.startswith("Delete") == (selector.items() <= labels.items())
