@@ -7,17 +7,13 @@ from __future__ import annotations
 
 import posixpath
 
-from pkgupdate.adoption.features import is_manifest, resource_keys_in
-from pkgupdate.adoption.known_copies import patch_files
-from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.adoption.features import resource_keys_in
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILE, read_kptfile
 from pkgupdate.operations.adopt.copy import Adoption, LocalCopy
-from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.shared_folders import files_of_neighbours
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_tree
-from pkgupdate.planning.tracking.split_files import MAX_SIBLINGS
+from pkgupdate.planning.tracking.untracked_copies import untracked_manifests
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.address import Address
 from pkgupdate.util.listing import abbreviate_names
@@ -32,7 +28,8 @@ def note_siblings(copy: LocalCopy, adoption: Adoption, repositories: Repositorie
     upstream, folder = repositories.open(lock.repo), posixpath.dirname(lock.directory)
     candidates = [
         SelectedFile(name, posixpath.join(folder, name), lock.commit)
-        for name in _untracked_manifests(copy, adoption)[:MAX_SIBLINGS]
+        for name in untracked_manifests(copy.tree, adoption.files)
+        if "/" not in name
     ]
     namesakes = [file for file in candidates if upstream.is_file(file.commit, file.path)]
     if not namesakes:
@@ -45,14 +42,3 @@ def note_siblings(copy: LocalCopy, adoption: Adoption, repositories: Repositorie
         names = abbreviate_names(list(adoption.siblings))
         text = f"also copied from that folder, but not tracked: {names}; adopt each to add it"
         adoption.notes.append(printable(text))
-
-
-def _untracked_manifests(copy: LocalCopy, adoption: Adoption) -> list[str]:
-    tree = copy.tree
-    beside = [
-        name for name, entry in tree.entries.items() if "/" not in name and entry.kind.is_file
-    ]
-    patches = patch_files(beside, lambda name: decode_lenient(tree.read(name)))
-    taken = {*adoption.files, *files_of_neighbours(tree), *patches}
-    manifests = (name for name in beside if is_manifest(name) and not is_kustomization(name))
-    return sorted(name for name in manifests if name not in taken)

@@ -20,9 +20,12 @@ from pkgupdate.adoption.features import (
     resource_keys,
     split_documents,
 )
+from pkgupdate.adoption.known_copies import patch_files
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.resource_id import CRD_KIND
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.shared_folders import files_of_neighbours
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_tree
@@ -63,7 +66,8 @@ def untracked_copy_notes(
         return len(ids) == 1 and "" not in ids
 
     with suppress(UpstreamError):  # such as offline: the update does not need these files
-        untracked = [n for n in _untracked_files(folder, tracked) if not is_unchanged_sibling(n)]
+        candidates = untracked_manifests(folder, tracked.entries)
+        untracked = [name for name in candidates if not is_unchanged_sibling(name)]
         if not untracked or old.commit == new.commit:
             return
         names = set(map(basename, untracked))
@@ -120,14 +124,18 @@ def _note(prerequisites: Mapping[str, str]) -> NamedNote:
     return NamedNote(Note.UNTRACKED_COPY_STAYS_BEHIND, printable(text))
 
 
-def _untracked_files(folder: Tree, tracked: Tree) -> list[str]:
-    """List the manifests in the folder and one level below it that belong to no package."""
-    owned = files_of_neighbours(folder).union(tracked.entries)
+def untracked_manifests(folder: Tree, tracked: Iterable[str]) -> list[str]:
+    """List the files in a folder and one level below it that may be copies, the nearest first.
+
+    A local patch resembles what it patches, but is no copy.
+    """
+    near = [n for n, entry in folder.entries.items() if entry.kind.is_file and n.count("/") <= 1]
+    patches = patch_files(near, lambda name: decode_lenient(folder.read(name)))
+    taken = {*tracked, *files_of_neighbours(folder), *patches}
     names = []
-    for name in folder.entries.keys() - owned:
+    for name in near:
         is_in_package = "/" in name and join(dirname(name), KPTFILE) in folder.entries
-        is_file = folder.entries[name].kind.is_file
-        if is_file and name.count("/") <= 1 and is_manifest(name) and not is_in_package:
+        if is_manifest(name) and not (name in taken or is_in_package or is_kustomization(name)):
             names.append(name)
     return sorted(names, key=lambda name: ("/" in name, name))[:MAX_SIBLINGS]
 

@@ -3,7 +3,7 @@
 import pytest
 
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.planning.tracking.untracked_copies import notes_on_changed_files
+from pkgupdate.planning.tracking.untracked_copies import notes_on_changed_files, untracked_manifests
 from pkgupdate.verdict.reasons import ReasonName
 
 
@@ -77,3 +77,14 @@ def test_a_patch_is_no_copy():
     whole = role("operator", *"abcdefgh")
     wider = role("operator", *"abcdefghi")
     assert not notes_on({"patch.yaml": role("operator")}, {"a.yaml": whole}, {"a.yaml": wider})
+
+
+def test_a_local_patch_is_no_untracked_copy():
+    listing = b"kind: Kustomization\npatches:\n- path: patch.yaml\n"
+    names = ["tracked.yaml", "copy.yaml", "patch.yaml", "prod/patch.yaml", "rbac/role.yaml"]
+    files = dict.fromkeys(names, OLD.encode())
+    files |= dict.fromkeys(["kustomization.yaml", "prod/kustomization.yaml"], listing)
+    assert untracked_manifests(MemoryTree(files), ["tracked.yaml"]) == [
+        "copy.yaml",
+        "rbac/role.yaml",
+    ]
