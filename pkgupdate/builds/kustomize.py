@@ -50,6 +50,10 @@ _WRAPPED: Final = regex(
 )
 _OF_A_FILE: Final = regex(r"(?s).*accumulation err='(.*)': must build at directory: ")
 """If a file of `resources` fails, kustomize tries it as a directory, and reports both errors."""
+_REPEATED_TARGET: Final = regex(
+    r'(?<="): no matches for Id [^\s;]+|; failed to find unique target for patch \S+'
+)
+"""Kustomize names the target of a patch up to three times."""
 _NEEDS_MORE: Final = regex(r"--enable-helm|external plugins disabled")
 _GENERATOR_INPUT: Final = regex(r"(?s)literal sources \[.*|line \[[\d ]*\] has invalid utf8.*")
 """Errors that quote a generator's input, in full or as decimal bytes."""
@@ -200,5 +204,6 @@ def _error_message(error: str, inputs: BuildInputs) -> str:
     if of_file := _OF_A_FILE.match(error):
         error = of_file[1]
     cause = error[found.end() :] if (found := _WRAPPED.match(error)) else error
+    cause = _REPEATED_TARGET.sub("", cause)
     message = " ".join(sanitize_program_output(cause, secrets).split())
     return message if len(message) <= _MAX_MESSAGE else f"{message[:150]} … {message[-340:]}"

@@ -109,7 +109,13 @@ class Manifest:
     @property
     def cluster_key(self) -> tuple[str, str, str, str]:
         """The identity in a cluster, where `extensions` and `apps` serve the same Deployment."""
-        return "" if self.is_built_in else self.group, self.kind, self.namespace, self.name
+        namespace = "" if self.is_cluster_scoped else self.namespace
+        return "" if self.is_built_in else self.group, self.kind, namespace, self.name
+
+    @property
+    def is_cluster_scoped(self) -> bool:
+        """Whether this is a built-in kind whose `metadata.namespace` the API server ignores."""
+        return self.is_built_in and self.kind in profiles.names("functions", "cluster_scoped")
 
     @property
     def is_list(self) -> bool:

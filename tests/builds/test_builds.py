@@ -77,6 +77,14 @@ def test_the_error_of_a_listed_file_omits_the_attempt_to_read_it_as_a_directory(
     assert "directory" not in message
 
 
+def test_the_error_of_a_patch_names_its_target_once(site):
+    local = overlay("patches: [{path: patch.yaml}]\n")
+    local["prod/patch.yaml"] = WEB.partition("spec:")[0]
+    site.prepare(BASE, RENAMED, local)
+    (message,) = (message for name, _, _, message in site.warnings() if name == "build-failed")
+    assert message.count("Deployment.v1.apps/web") == 1
+
+
 def test_broken_overlay_stops_the_update(site):
     site.prepare(BASE, RENAMED, overlay(SCALED))
     ((name, file, _, message),) = site.warnings()

@@ -88,9 +88,27 @@ FIELD_EXAMPLES = {
 }
 
 
+FIELD_MESSAGES = {
+    "container ports": "changes its container ports from `80` to `81`",
+    "ports": "changes its ports from `80` to `80` (targetPort 8080)",
+    "type": "changes its type from `ClusterIP` to `NodePort`",
+    "webhooks": "adds `b` to its webhooks",
+    "served versions": "adds `v2` to its served versions",
+    "stored version": "changes its stored version from `v1` to `v2`",
+}
+
+
 @pytest.mark.parametrize("row", profiles.rows("verdict", "structural_field"), ids=lambda r: r["is"])
 def test_every_listed_field_is_structural(row):
-    assert messages(*FIELD_EXAMPLES[row["is"]]) == [f"the update changes its {row['is']}"]
+    assert messages(*FIELD_EXAMPLES[row["is"]]) == [f"the update {FIELD_MESSAGES[row['is']]}"]
+
+
+def test_only_the_ports_that_differ_are_named():
+    old = service("{port: 80}, {port: 53, protocol: UDP}")
+    assert messages(old, service()) == ["the update removes `53` (protocol UDP) from its ports"]
+    assert messages(old, old.replace("80", "81")) == [
+        "the update replaces `80` with `81` in its ports"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -200,7 +218,7 @@ def test_a_network_policy_is_structural_only_if_it_allows_more(narrow, wide):
 
 def test_any_change_to_the_rules_of_a_calico_policy_is_structural():
     old, new = (network_policy(f"{{order: {n}}}", "projectcalico.org/v3") for n in (1, 2))
-    assert messages(old, new) == ["the update changes its rules"]
+    assert messages(old, new) == ["the update changes its rules: `order` changes from `1` to `2`"]
 
 
 def test_a_wider_network_policy_is_described_by_its_new_peers_and_ports():

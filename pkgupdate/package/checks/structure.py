@@ -8,6 +8,7 @@ from typing import Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.checks.namespace_moves import namespace_moves, with_moves_matched
 from pkgupdate.package.checks.network_policies import widened_traffic
 from pkgupdate.package.model.resource_changes import ResourceChanges, resource_changes
 from pkgupdate.profiles import Row
@@ -15,10 +16,13 @@ from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.image_fields import parsed_tagged_images
 from pkgupdate.references.image_ref import ImageRef, base_name, parse_image, release_line
 from pkgupdate.references.index import Manifest
+from pkgupdate.secrets.printable import redact
+from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 
 _VERSION_IN_NAME: Final = regex(r"[-.]v?\d+(?:[-.]\d+)*(?=-|$)")
+_MAX_VALUES: Final = 3
 _MAJOR_HINT: Final = "A new major version may drop flags: read the image's release notes."
 _UNVERSIONED_HINT: Final = "A tag without a version can change at any time: pin a release."
 
@@ -32,7 +36,8 @@ def structural_changes(
 
 def structural_findings(changes: ResourceChanges) -> Iterator[MergeWarning]:
     """Like `structural_changes`, for resources that are already matched."""
-    changes = with_versioned_jobs_matched(changes)
+    changes = with_moves_matched(with_versioned_jobs_matched(changes))
+    yield from namespace_moves(changes)
     for old in changes.removed:
         yield _finding(old, "the update removes it")
     for new in changes.added:
@@ -41,8 +46,8 @@ def structural_findings(changes: ResourceChanges) -> Iterator[MergeWarning]:
                 yield _finding(new, f"the update adds this {row['is']}")
     for old, new in changes.edited:
         for row in profiles.rows("verdict", "structural_field"):
-            if _changes_field(old, new, row):
-                yield _finding(new, f"the update changes its {row['is']}")
+            if change := _describe_field_change(old, new, row):
+                yield _finding(new, redact(f"the update {change}"))
         yield from (_finding(new, message) for message in _opened_traffic(old, new))
         yield from _major_image_steps(old, new)
 
@@ -71,9 +76,34 @@ def with_versioned_jobs_matched(changes: ResourceChanges) -> ResourceChanges:
     return ResourceChanges(added, edited, removed)
 
 
-def _changes_field(old: Manifest, new: Manifest, row: Row) -> bool:
+def _describe_field_change(old: Manifest, new: Manifest, row: Row) -> str:
+    """For example: adds `53` (protocol UDP) to its ports. Empty if the change does not count."""
     before, after = _field_values(old, row), _field_values(new, row)
-    return bool(after - before) if row.get("only_additions") else before != after
+    added, removed = _name_values(after - before, row), _name_values(before - after, row)
+    if added and removed and before & after:
+        return f"replaces {removed} with {added} in its {row['is']}"
+    if added and removed:
+        return f"changes its {row['is']} from {removed} to {added}"
+    if added:
+        return f"adds {added} to its {row['is']}"
+    if removed and not row.get("only_additions"):
+        return f"removes {removed} from its {row['is']}"
+    return ""
+
+
+def _name_values(values: Iterable[tuple[str, ...]], row: Row) -> str:
+    """Name each by the row's first field, and by the others that differ from their default."""
+    names = []
+    for value in sorted(values):
+        fields = dict(zip(row["fields"], value, strict=True))
+        main, *others = fields
+        details = [
+            f"{name} {fields[name]}"
+            for name in others
+            if fields[name] != _with_default({main: fields[main]}, name, row)
+        ]
+        names.append(f"`{fields[main]}`" + (f" ({', '.join(details)})" if details else ""))
+    return abbreviate_names(names, most=_MAX_VALUES)
 
 
 def _field_values(resource: Manifest, row: Row) -> set[tuple[str, ...]]:
@@ -97,7 +127,17 @@ def _opened_traffic(old: Manifest, new: Manifest) -> Iterator[str]:
             yield ", ".join([summary, *filter(None, widened.values())])
     elif field_values(old.data, "spec", "specs") != field_values(new.data, "spec", "specs"):
         # These kinds have ordered rules that also deny, so any change may allow more.
-        yield "the update changes its rules"
+        yield f"the update changes its rules: {_first_difference(old, new)}"
+
+
+def _first_difference(old: Manifest, new: Manifest) -> str:
+    from pkgupdate.package.checks.routine.differences import differences
+    from pkgupdate.package.checks.routine.wording import describe_difference
+
+    changes = differences(old.value, new.value)
+    in_rules = [change for change in changes if change.path[:1] in ((), ("spec",), ("specs",))]
+    texts = [redact(describe_difference(old, new, change)) for change in in_rules]
+    return abbreviate_names(texts, most=1)
 
 
 def _major_image_steps(old: Manifest, new: Manifest) -> Iterator[MergeWarning]:

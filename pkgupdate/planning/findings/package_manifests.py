@@ -89,7 +89,7 @@ class PackageManifests:
     def is_namespaced(self, resource: Manifest) -> bool:
         """Return whether a resource lives in a namespace. Unknown kinds usually do."""
         if resource.is_built_in:
-            return resource.kind not in profiles.names("functions", "cluster_scoped")
+            return not resource.is_cluster_scoped
         crd = self.crds.get((resource.group, resource.kind))
         return not crd or value_at_path(crd.data, "spec.scope") != "Cluster"
 

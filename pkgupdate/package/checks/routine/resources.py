@@ -12,6 +12,7 @@ from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.checks.namespace_moves import with_moves_matched
 from pkgupdate.package.checks.routine.crd_schemas import CutCrd, breaking_schema_changes
 from pkgupdate.package.checks.routine.documents import document_differences
 from pkgupdate.package.checks.routine.table import is_routine, is_routine_addition
@@ -41,6 +42,7 @@ def resources_not_routine(
         reasons[finding.resource].add(finding.check)
     matched = with_versioned_jobs_matched(changes)
     jobs = {(old.name, new.name) for old, new in matched.edited if old in changes.removed}
+    matched = with_moves_matched(matched)
     for old in matched.removed:
         if ReasonName.STRUCTURAL_CHANGE not in reasons[old.id]:
             yield _finding(old, "the update removes it")
@@ -63,6 +65,8 @@ def edits_not_routine(
         yield from (_finding(new, message) for message in messages)
         old, new = before.outline, after.outline
     for difference in document_differences(old, new):
+        if new.is_cluster_scoped and difference.path == ("metadata", "namespace"):
+            continue
         is_rename = any((difference.old, difference.new) == names for names in renames)
         if not is_rename and not is_routine(new.group, new.kind, difference, reasons):
             yield _finding(new, describe_difference(old, new, difference), difference.path)
