@@ -30,6 +30,7 @@ _ASCIIDOC_LISTING: Final = regex(r"(?m)^(?:\[source.*\n)?(?:----|\.\.\.\.)$")
 def as_markdown(path: str, text: str) -> str:
     """Convert headings, admonitions and code. The markups write lists and paragraphs alike."""
     text = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n") + "\n"
+    text = text.replace("\xa0", " ")  # typed by accident after `##`, it would hide a heading
     text = _FRONT_MATTER.sub("", text)
     if path.lower().endswith(".rst"):
         text = _with_markdown_headings(text).replace("``", "`")

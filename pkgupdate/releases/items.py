@@ -7,15 +7,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from enum import IntEnum
-from itertools import groupby, takewhile, zip_longest
+from itertools import dropwhile, groupby, takewhile, zip_longest
 from typing import Final, NamedTuple
 
 from pkgupdate.releases.blocks import Entry
 from pkgupdate.releases.notes_sections import Heading, Section, Urgency
 from pkgupdate.releases.notes_step import Numbers, Relation, version_numbers_in, without_links
+from pkgupdate.releases.repetition import sentences
 from pkgupdate.releases.vocabulary import says
 
 _FEW_WORDS: Final = 5
+_SHORT_PARAGRAPH_WORDS: Final = 30
 _MAX_START: Final = 240
 """Only the start of a paragraph is shown, so only that may make an unmarked entry an item."""
 
@@ -27,13 +29,15 @@ class Cause(IntEnum):
     ADVICE_SECTION = 1
     MARK = 2
     KUBERNETES_VERSION = 3
-    GUIDE_TOPICS = 4
-    REMOVAL = 5
-    NEW_DEFAULT = 6
-    DEPRECATION = 7
+    NODE_REQUIREMENT = 4
+    GUIDE_TOPICS = 5
+    REMOVAL = 6
+    NEW_DEFAULT = 7
+    DEPRECATION = 8
 
 
-_UNMARKED: Final = (Cause.KUBERNETES_VERSION, Cause.REMOVAL, Cause.NEW_DEFAULT, Cause.DEPRECATION)
+REQUIREMENTS: Final = (Cause.KUBERNETES_VERSION, Cause.NODE_REQUIREMENT)
+_UNMARKED: Final = (*REQUIREMENTS, Cause.REMOVAL, Cause.NEW_DEFAULT, Cause.DEPRECATION)
 """Each has the phrases of the table with its name."""
 
 
@@ -161,10 +165,25 @@ def _unmarked_items(sections: Sequence[Section]) -> Iterator[Item]:
             for number, paragraph in enumerate(entry.paragraphs):
                 cause = _unmarked_cause(paragraph, is_removal=is_removal and not number)
                 # Only the start of a breaking item is quoted, and a requirement may follow it.
-                if cause is not None and (is_plain or cause is Cause.KUBERNETES_VERSION):
+                if cause is not None and (is_plain or cause in REQUIREMENTS):
                     needs_heading = is_removal and not _unmarked_cause(paragraph, is_removal=False)
                     summary = f"{heading.text}: {paragraph}" if needs_heading else paragraph
+                    if cause in REQUIREMENTS:
+                        summary = _from_requirement(summary)
                     yield Item(cause, summary, entry.markdown, heading.version, titles)
+
+
+def states_requirement(text: str) -> bool:
+    """Return whether a text requires a version of Kubernetes, a runtime or a kernel."""
+    return any(says(cause.name.lower(), text) for cause in REQUIREMENTS)
+
+
+def _from_requirement(paragraph: str) -> str:
+    """Skip a long introduction, since a report may have room for only the first sentence."""
+    if len(without_links(paragraph).split()) <= _SHORT_PARAGRAPH_WORDS:
+        return paragraph
+    rest = dropwhile(lambda text: not states_requirement(text), sentences(paragraph))
+    return " ".join(rest) or paragraph
 
 
 def _unmarked_cause(paragraph: str, *, is_removal: bool) -> Cause | None:

@@ -94,6 +94,9 @@ def split_sections(
 
 def _is_own_entry(heading: Heading) -> bool:
     """A heading with nothing below it is itself a change, unless it is an unused marker."""
+    # Rook's template has "Ceph" below "Breaking Changes". A plain word describes no change.
+    if heading.urgency is Urgency.BREAKING and heading.text.isalpha() and heading.text.istitle():
+        return False
     is_below_marker = heading.urgency is not Urgency.NONE and not heading.is_announcing
     return is_below_marker or (_is_long(heading.text) and not starts_with_version(heading.text))
 

@@ -79,6 +79,7 @@ class BreakingItem(NamedTuple):
     other_setting: `name=value` in the copy, if the item is about a different value or the default.
     removed_name: what it names, if the update itself removes that from the copy.
     absent_flag: the flag that it is about, if the copy has nothing that it names.
+    seems_unrelated: it is probably not about the copy, but the step has no other item.
     """
 
     version: str
@@ -90,6 +91,7 @@ class BreakingItem(NamedTuple):
     other_setting: str = ""
     removed_name: str = ""
     absent_flag: str = ""
+    seems_unrelated: bool = False
 
     @property
     def used_setting(self) -> str:

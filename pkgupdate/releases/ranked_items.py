@@ -3,26 +3,27 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import cache
-from itertools import tee
 from typing import Final, NamedTuple
 
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.releases.documents import FoundNotes
-from pkgupdate.releases.items import Cause, Item
-from pkgupdate.releases.notes_step import version_numbers_in, without_links
+from pkgupdate.releases.items import REQUIREMENTS, Cause, Item, states_requirement
+from pkgupdate.releases.notes_step import without_links
 from pkgupdate.releases.project import BreakingItem, LocalFiles
-from pkgupdate.releases.used_names import concerned_use, find_uses, names_in
+from pkgupdate.releases.repetition import sentences, without_repetitions
+from pkgupdate.releases.used_names import concerned_use, find_uses, is_changed, names_in
 from pkgupdate.releases.vocabulary import says
 from pkgupdate.secrets.printable import redact
 
 Items = tuple[BreakingItem, ...]
+_Files = Callable[[], Sequence[tuple[str, bytes]]]
+"""Reads the merged copy when it is first called. Most steps never need it."""
 
 _MAX_ITEMS: Final = 30
 _MAX_RANKED: Final = 300
 _MAX_ITEM_TEXT: Final = 600
-_MAX_REQUIREMENT_WORDS: Final = 9
-"""A longer sentence may say more than which version of Kubernetes is required."""
 
 
 class _Candidate(NamedTuple):
@@ -38,23 +39,43 @@ class _Candidate(NamedTuple):
         return BreakingItem(version, redact(self.item.summary)[:_MAX_ITEM_TEXT], self.url)
 
 
+class _Related(NamedTuple):
+    """An item with what it means for the copy. is_changed: the update changes a value it names."""
+
+    item: Item
+    recorded: BreakingItem
+    is_changed: bool
+
+
 def ranked_items(
     found: Sequence[FoundNotes], before: LocalFiles, after: LocalFiles, *, is_chart: bool = False
 ) -> tuple[Items, Items]:
-    """Return the marked and the unmarked items, first those that name something in the copy."""
-    candidates = _distinct_candidates(found)
-    after, unread = tee(after)
-    files = cache(lambda: [content for _, content in unread])
-    marked, unmarked = list[BreakingItem](), list[BreakingItem]()
-    for candidate, item in zip(candidates, _with_uses(candidates, before, after), strict=True):
-        is_deprecation = candidate.item.cause is Cause.DEPRECATION
-        needs_use = is_deprecation or _is_about_other_part(candidate.item, files, is_chart=is_chart)
-        if item.used_name or not needs_use:
-            (marked if candidate.item.cause <= Cause.MARK else unmarked).append(item)
-    return _used_first(marked), _used_first(unmarked)
+    """Return the warnings and the mentions, first those that name something in the copy.
+
+    A warning is marked by upstream, or is a requirement on the cluster.
+    """
+    files = cache(lambda: list(after))
+    warnings, mentions, unrelated = list[_Related](), list[_Related](), list[_Related]()
+    for related in _with_uses(_distinct_candidates(found), before, files):
+        item, is_used = related.item, bool(related.recorded.used_name)
+        is_deprecation = item.cause is Cause.DEPRECATION
+        if not is_used and (is_deprecation or _is_about_other_part(item, files, is_chart=is_chart)):
+            continue
+        if not is_used and _seems_unrelated(related, files, is_chart=is_chart):
+            unrelated.append(related)
+        else:
+            (warnings if _is_warning(item) else mentions).append(related)
+    if warnings or mentions:
+        return _in_order(warnings), _in_order(mentions)
+    # A guess may shorten a report, but must not let a patch merge itself.
+    return (), tuple(item._replace(seems_unrelated=True) for item in _in_order(unrelated))
 
 
-def _is_about_other_part(item: Item, files: Callable[[], list[bytes]], *, is_chart: bool) -> bool:
+def _is_warning(item: Item) -> bool:
+    return item.cause <= Cause.MARK or item.cause in REQUIREMENTS
+
+
+def _is_about_other_part(item: Item, files: _Files, *, is_chart: bool) -> bool:
     """Return whether upstream files an item under a chart or a component that the copy lacks."""
     for label in (item.summary, *item.titles):
         if says("helm_chart", label):
@@ -63,27 +84,38 @@ def _is_about_other_part(item: Item, files: Callable[[], list[bytes]], *, is_cha
             # `feat(windows): …` concerns a copy that mentions Windows.
             name = re.findall(r"[a-z]+", re.split(r"[:\]]", label.lower())[0])[-1]
             word = re.compile(rf"(?i)(?<![a-z]){name}(?![a-z])".encode())
-            return not any(map(word.search, files()))
+            return not any(word.search(content) for _, content in files())
     return False
 
 
-def _used_first(items: Sequence[BreakingItem]) -> Items:
-    """After what the copy uses comes the required Kubernetes version, which concerns everyone."""
-    required = next((item for item in items if says("kubernetes_version", item.text)), None)
-
-    def rank(item: BreakingItem) -> tuple[bool, ...]:
-        return not item.used_name, item is not required, bool(item.absent_flag)
-
-    distinct = (item for item in items if not (required and _only_repeats(item, required)))
-    return tuple(sorted(distinct, key=rank)[:_MAX_ITEMS])
-
-
-def _only_repeats(item: BreakingItem, required: BreakingItem) -> bool:
-    """Rook's notes and its upgrade guide each state the required version, in their own words."""
-    if item is required or len(item.text.split()) > _MAX_REQUIREMENT_WORDS:
+def _seems_unrelated(related: _Related, files: _Files, *, is_chart: bool) -> bool:
+    """Guess from its words that an item asks nothing of this copy."""
+    item = related.item
+    text = without_links(item.summary)
+    if not _is_warning(item):
+        # A new default reaches exactly those copies that do not set the flag.
+        is_unset = bool(related.recorded.absent_flag) and item.cause is not Cause.NEW_DEFAULT
+        if is_unset or says("no_impact", text):
+            return True
+    if is_chart or item.cause is Cause.GUIDE_TOPICS or states_requirement(text):
         return False
-    has_same_versions = version_numbers_in(item.text) == version_numbers_in(required.text)
-    return has_same_versions and says("kubernetes_version", item.text)
+    is_about_chart = says("chart_in_prose", sentences(text)[0])
+    if not is_about_chart or says("other_installation", without_links(item.details)):
+        return False
+    texts = (text for path, content in files() for text in (path, decode_lenient(content)))
+    return not any(says("works_with_charts", text) for text in texts)
+
+
+def _in_order(items: Sequence[_Related]) -> Items:
+    """After what the copy uses come the requirements on the cluster, which concern everyone."""
+
+    def rank(related: _Related) -> tuple[bool, ...]:
+        item = related.recorded
+        is_required = states_requirement(item.text)
+        return not related.is_changed, not item.used_name, not is_required, bool(item.absent_flag)
+
+    ordered = [related.recorded for related in sorted(items, key=rank)]
+    return tuple(without_repetitions(ordered)[:_MAX_ITEMS])
 
 
 def _distinct_candidates(found: Sequence[FoundNotes]) -> list[_Candidate]:
@@ -110,11 +142,10 @@ def _distinct_candidates(found: Sequence[FoundNotes]) -> list[_Candidate]:
 
 
 def _with_uses(
-    candidates: Sequence[_Candidate], before: LocalFiles, after: LocalFiles
-) -> list[BreakingItem]:
+    candidates: Sequence[_Candidate], before: LocalFiles, files: _Files
+) -> Iterator[_Related]:
     wanted = {name for candidate in candidates for name in names_in(candidate.item.details)}
-    files = list(after) if wanted else []
-    new_uses = find_uses(wanted, files)
+    new_uses = find_uses(wanted, files()) if wanted else {}
     old_uses = find_uses(wanted, before) if wanted else {}
 
     def with_use(candidate: _Candidate) -> BreakingItem:
@@ -127,7 +158,7 @@ def _with_uses(
             if not name:
                 # A field may be in a resource outside the package. A flag is on its workload.
                 is_absent = names and names[0] in item.text and not new_uses.keys() & names
-                is_flag = is_absent and _is_flag_nowhere(names[0], files)
+                is_flag = is_absent and _is_flag_nowhere(names[0], files())
                 return item._replace(absent_flag=redact(names[0]) if is_flag else "")
             if name not in new_uses:
                 return item._replace(removed_name=redact(name))
@@ -136,7 +167,11 @@ def _with_uses(
         value = use.value if use.may_show else ""
         return item._replace(used_name=redact(use.name), used_in=use.file, used_value=value)
 
-    return list(map(with_use, candidates))
+    for candidate in candidates:
+        recorded = with_use(candidate)
+        names = names_in(candidate.item.details) if recorded.used_name else ()
+        has_change = any(is_changed(name, old_uses, new_uses) for name in names)
+        yield _Related(candidate.item, recorded, has_change)
 
 
 def _is_flag_nowhere(name: str, files: Sequence[tuple[str, bytes]]) -> bool:

@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.kubernetes_values import kubernetes_data
-from pkgupdate.document.stream import Stream
+from pkgupdate.document.stream import Part, Stream
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.releases.notes_step import without_links
 from pkgupdate.secrets.documents import hide_secrets, secret_locations
@@ -30,6 +30,9 @@ _GIVEN_VALUE = regex(r"""(?:=["']?([a-z\d][\w./:-]*(?<![.:]))|: ["']?([a-z\d][\w
 _BEFORE_DEFAULT = regex(r"(?i)\bdefault (?:value )?(?:of|for) (?:[a-z]+ ){0,4}`?$")
 _AFTER_DEFAULT = regex(r"`? (?:now defaults|defaults now|will default) to\b")
 _BEFORE_REPLACEMENT = regex(r"(?i)\b(?:in favou?r of|(?:replaced|superseded) by) (?:the )?`?$")
+_SETTING_LINE = regex(
+    r"""(?m)^[ \t]*+["']?([A-Za-z][\w.-]*+)["']?[ \t]*+[:=][ \t]*+["']?([^\s"',]*)"""
+)
 _SHORT_VALUE = regex(r"[\w./:-]{1,30}")
 
 
@@ -63,7 +66,7 @@ def find_uses(names: Collection[str], files: Iterable[tuple[str, bytes]]) -> Use
             for part in Stream(text).parts if mentioned else ():
                 wanted = {name for name in mentioned if _last_key(name) in part.text}
                 if wanted and not _CRD.search(part.text):
-                    for use in _uses_in(kubernetes_data(part.document.data), wanted, path):
+                    for use in _uses_in_part(part, wanted, path):
                         uses[use.name].append(use)
     return dict(uses)
 
@@ -96,6 +99,12 @@ def concerned_use(text: str, before: Uses, after: Uses) -> Use | None:
     return None
 
 
+def is_changed(name: str, before: Uses, after: Uses) -> bool:
+    """Return whether the update gives a name of the copy a different value."""
+    old, new = ({use.value for use in uses.get(name, ())} for uses in (before, after))
+    return bool(old and new - old)
+
+
 def _is_replacement(mention: re.Match[str]) -> bool:
     return bool(_BEFORE_REPLACEMENT.search(mention.string[: mention.start()]))
 
@@ -112,6 +121,19 @@ def _given_values(mentions: Sequence[re.Match[str]]) -> set[str]:
     return {(value[1] or value[2]).lower() for value in values if value} if all(values) else set()
 
 
+def _uses_in_part(part: Part, names: Collection[str], file: str) -> Iterator[Use]:
+    """Templates and config files are read by line. Any value there may be secret, so none shows."""
+    try:
+        data = kubernetes_data(part.document.data)
+    except PkgUpdateError:
+        texts = [part.text]
+    else:
+        yield from _uses_in(data, names, file)
+        texts = _config_files(data)
+    settings = (setting for text in texts for setting in _SETTING_LINE.findall(text))
+    yield from (Use(name, file, value) for name, value in settings if name in names)
+
+
 def _uses_in(data: Any, names: Collection[str], file: str) -> Iterator[Use]:
     settings = dict.fromkeys(setting for setting in _settings(data) if setting[0] in names)
     if not settings:
@@ -124,6 +146,12 @@ def _uses_in(data: Any, names: Collection[str], file: str) -> Iterator[Use]:
         # A chart may put any of its values into a Secret.
         is_harmless = is_public if is_resource else value in ("true", "false")
         yield Use(name, file, value, is_harmless and bool(_SHORT_VALUE.fullmatch(value)))
+
+
+def _config_files(data: Any) -> list[str]:
+    is_config_map = isinstance(data, dict) and data.get("kind") == "ConfigMap"
+    files = data.get("data") if is_config_map else None
+    return list(map(str, files.values())) if isinstance(files, dict) else []
 
 
 def _last_key(name: str) -> str:

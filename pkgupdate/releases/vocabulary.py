@@ -15,6 +15,11 @@ def says(meaning: str, text: str) -> bool:
     return bool(_pattern(meaning, "pattern").search(_pattern(meaning, "except").sub(" ", text)))
 
 
+def without(meaning: str, text: str) -> str:
+    """Replace each phrase with this meaning by a space."""
+    return _pattern(meaning, "pattern").sub(" ", text)
+
+
 def expanded(pattern: str) -> str:
     """Substitute the terms that several phrases share, such as `<kubernetes>`."""
     for row in profiles.rows("release_notes", "term"):

@@ -14,6 +14,8 @@ from pkgupdate.util.regex import regex
 _LINK = regex(r"!?\[([^\[\]]*)\]\([^()]*\)")
 _BADGE = regex(r"!\[[^\[\]]*\]\([^()]*\)")
 _BOLD = regex(r"\*\*(?=\S)([^*]+)\*\*")
+_CODE_OR_ESCAPE = regex(r"`[^`]*`|\\\\|\\([!-/:-@\[\]^_{-~])")
+"""A backslash in a code span is text. An escaped backtick must not come to open one."""
 _ITEM = regex(r"( *)([-*+]|\d{1,3}[.)]) +(.*)")
 _LIVE_IN_CODE = regex(r"#(?=\d)|\b(?i:GH)-(?=\d)|/issues(?=/\d)|<(?=!--|/?details)")
 """GitLab closes issues even from code, and the bot's own markers are HTML comments."""
@@ -25,8 +27,9 @@ def plain_prose(text: str) -> str:
 
 
 def without_links(text: str) -> str:
-    """Keep only the words of links and of bold text."""
-    return _BOLD.sub(r"\1", _LINK.sub(r"\1", _BADGE.sub("", text))).strip()
+    """Keep only the words of links and of bold text, and drop upstream's own escapes."""
+    words = _BOLD.sub(r"\1", _LINK.sub(r"\1", _BADGE.sub("", text))).strip()
+    return _CODE_OR_ESCAPE.sub(lambda match: match[1] or match[0], words)
 
 
 def quote(text: str) -> str:

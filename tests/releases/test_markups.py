@@ -213,3 +213,7 @@ def test_the_label_of_ordinary_changes_ends_a_bold_warning():
 
 def test_an_entry_that_only_its_heading_makes_a_removal_is_quoted_with_it():
     assert items(changelog("### Removed\n\n- The webhook.")) == ["Removed: The webhook."]
+
+
+def test_a_no_break_space_does_not_hide_a_warning():
+    assert items(changelog("##\xa0Breaking changes\n\n-\xa0Drain first.")) == ["Drain first."]

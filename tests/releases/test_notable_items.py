@@ -21,10 +21,6 @@ def notable(text, **options):
 @pytest.mark.parametrize(
     "entry",
     [
-        "drop k8s 1.27 support",
-        "Support for Kubernetes v1.26 was removed",
-        "The minimum supported Kubernetes version is now 1.29.",
-        "This release requires Kubernetes 1.30.",
         "Remove support for tape drives",
         "Remove the `--legacy` flag",
         "The plain endpoint is no longer available.",
@@ -32,15 +28,42 @@ def notable(text, **options):
         "Compression is now enabled by default.",
     ],
 )
-def test_an_unmarked_requirement_removal_or_default_is_notable(entry):
+def test_an_unmarked_removal_or_default_is_notable(entry):
     breaking, items = ranked(f"## v1.1.0\n\n- Add a widget\n- {entry}\n")
     assert breaking == ()
     assert [(item.version, item.text) for item in items] == [("1.1.0", entry)]
 
 
 @pytest.mark.parametrize(
+    "entry",
+    [
+        "drop k8s 1.27 support",
+        "Support for Kubernetes v1.26 was removed",
+        "The minimum supported Kubernetes version is now 1.29.",
+        "This release requires Kubernetes 1.30.",
+        "The sidecars are compatible with Kubernetes 1.17+.",
+        "The configuration has a new format. Requires containerd v1.6+ or CRI-O v1.24+.",
+        "The agent now needs Linux kernel >= 5.10.",
+    ],
+)
+def test_an_unmarked_requirement_on_the_cluster_is_a_warning(entry):
+    warnings, mentions = ranked(f"## v1.1.0\n\n- Add a widget\n- {entry}\n")
+    assert ([item.text for item in warnings], mentions) == ([entry], ())
+
+
+def test_a_long_paragraph_is_quoted_from_its_requirement():
+    required = "It requires kernel 5.10. Check your nodes."
+    (item,) = ranked(f"## v1.1.0\n\n{'The agent is faster now. ' * 6}{required}\n")[0]
+    assert item.text == required
+
+
+@pytest.mark.parametrize(
     "section",
     [
+        "- Add a fast path, which requires kernel 6.6",
+        "- Fixed a crash on kernel 6.12",
+        "- Update to containerd 1.7",
+        "### Breaking changes\n\n#### Storage\n\n### Features",
         "- Add support for Kubernetes 1.34",
         "- drop Kubernetes 1.26 from tests",
         "- ci: remove support for old runners",
@@ -50,15 +73,15 @@ def test_an_unmarked_requirement_removal_or_default_is_notable(entry):
     ],
 )
 def test_other_entries_are_not(section):
-    assert notable(f"## v1.1.0\n\n{section}\n") == []
+    assert ranked(f"## v1.1.0\n\n{section}\n") == ((), ())
 
 
-def test_only_the_latest_kubernetes_requirement_counts_and_it_comes_first():
+def test_only_the_latest_kubernetes_requirement_counts():
     text = (
         "## v1.0.1\n\n- Requires Kubernetes 1.25\n- Remove support for tapes\n\n"
         "## v1.1.0\n\n- Requires Kubernetes 1.28\n"
     )
-    assert notable(text) == ["Requires Kubernetes 1.28", "Remove support for tapes"]
+    assert [item.text for item in ranked(text)[0]] == ["Requires Kubernetes 1.28"]
 
 
 def test_a_deprecation_is_notable_only_for_a_copy_that_uses_the_name():
@@ -80,15 +103,16 @@ def test_a_guide_is_summarized_by_its_headings():
     assert notable(text.partition("## Redis")[0], path="docs/upgrading/1.0-1.1.md") == []
 
 
-def test_a_breaking_item_keeps_its_list_and_a_later_requirement_is_notable():
+def test_a_breaking_item_keeps_its_list_and_a_later_requirement_is_its_own_item():
     text = (
         "## v1.1.0\n\n### Breaking changes\n\n#### A policy\n\n"
         "It now denies one thing:\n\n- Downgrades.\n\n"
         "Its validation requires Kubernetes\n1.31 or higher.\n"
     )
-    breaking, items = ranked(text)
-    assert [item.text for item in breaking] == ["A policy: It now denies one thing: Downgrades."]
-    assert [item.text for item in items] == ["Its validation requires Kubernetes 1.31 or higher."]
+    assert [item.text for item in ranked(text)[0]] == [
+        "Its validation requires Kubernetes 1.31 or higher.",
+        "A policy: It now denies one thing: Downgrades.",
+    ]
 
 
 def test_a_disclaimer_is_no_breaking_item():
@@ -143,7 +167,7 @@ def test_using_the_replacement_is_not_using_what_is_deprecated(field, count):
 def test_a_marked_requirement_is_quoted_once_unless_it_says_more():
     entries = [
         "Minimum K8s version updated to v1.27",
-        "The minimum supported Kubernetes version is v1.27.",
+        "The minimum supported Kubernetes version is v1.27. Upgrade to Kubernetes v1.27 or higher.",
         "The minimum supported Kubernetes version is v1.27, and every node must be drained first.",
     ]
     text = "## v1.1.0\n\n### Breaking changes\n\n" + "".join(f"- {entry}\n" for entry in entries)

@@ -8,6 +8,7 @@ from markdown_it import MarkdownIt
 from pkgupdate.report.quoted_notes import quote
 
 PIECES = ["```", "~~~", "````yaml", "\n", "\n\n", "    ", "- ", "> ", "`", "**", "## ", "a", "\r"]
+PIECES += ["\\", "\\`", "\\<", "\\#7"]
 LIVE = ["<img src=x>", "[a](https://x.test)", "Closes #7", "<!-- state -->", "</details>", "/merge"]
 
 
@@ -26,3 +27,8 @@ def test_no_text_leaves_the_quote_or_becomes_live(text):
     assert html.count("</blockquote>") == 1 and html.endswith("</blockquote>\n<p>after</p>\n")
     assert not [live for live in ("<img", "<a ", "<!--", "</details") if live in html]
     assert "#7" not in quoted
+
+
+def test_upstreams_own_escapes_are_not_shown():
+    html = MarkdownIt().render(quote(r"Use \[or -a\] or \<b\>, but `a\.b`"))
+    assert "Use [or -a] or &lt;b&gt;, but <code>a\\.b</code>" in html
