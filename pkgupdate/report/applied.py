@@ -41,7 +41,13 @@ _SHORT: Final = 15
 _MAX_PER_RESOURCE: Final = 10
 """The most changes of a selected topic that a long report lists for one resource."""
 _MAX_FIELDS: Final = 3
-_SELECTED: Final = (Topic.REMOVED_SETTINGS, Topic.SETTINGS, Topic.EXPOSURE, Topic.OTHER)
+_SELECTED: Final = (
+    Topic.REMOVED_SETTINGS,
+    Topic.SETTINGS,
+    Topic.EXPOSURE,
+    Topic.SCHEDULING,
+    Topic.OTHER,
+)
 """The topics of which a long report lists only the most important changes."""
 
 _Line: TypeAlias = "list[Entry]"

@@ -7,7 +7,7 @@ neighbours nor on whether the file needed a merge.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from functools import cache, partial
 from itertools import accumulate
@@ -16,6 +16,8 @@ from typing import TYPE_CHECKING, Any, Final, TypeAlias, TypeVar
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
+from pkgupdate.document.template import is_template
+from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.document.values import MISSING
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
@@ -269,15 +271,25 @@ def _files_to_compare(
     """Return the changed resources to parse, for each file in which some were replaced."""
     replaced = [(d, change) for d, change in entries if change and _is_replaced_by_upstream(d)]
     whole_files = {decision.file for decision, _ in replaced if not decision.resource}
+    resources = {decision.resource for decision, _ in replaced}
     files: dict[_Paths, FileChange] = {}
     for decision, change in replaced:
         paths = decision.file, change.path
         is_summarized = _is_crd_id(decision.resource) or decision.resource in summarized[paths]
         if paths not in files and not is_summarized:
-            files[paths] = _keep_changed_resources(
-                change, summarized[paths].values(), has_crds=decision.file in whole_files
-            )
+            is_whole = decision.file in whole_files
+            skipped = {text for versions in summarized[paths].values() for text in versions}
+            skipped.update(() if is_whole else _other_templates(change, resources))
+            files[paths] = _keep_changed_resources(change, skipped, has_crds=is_whole)
     return files
+
+
+def _other_templates(change: FileChange, resources: Set[str]) -> Iterator[str]:
+    """Yield the documents with template tags, which would make their neighbours compare as text."""
+    for text in filter(is_template, _texts(change)):
+        for part in Stream(text).parts:
+            if is_template(part.text) and str(document_identity(part)) not in resources:
+                yield part.text
 
 
 def _diff_files_by_field(
@@ -417,12 +429,13 @@ def _changes_by_path(
 
 
 def _is_replaced_by_upstream(decision: Decision) -> bool:
+    path = without_template_suffix(decision.file) if decision.resource else decision.file
     return (
         decision.kind is Kind.APPLIED
         and decision.rule is Rule.UPSTREAM_ONLY
         and decision.subject in (Subject.RESOURCE, Subject.FILE)
         and bool(decision.original and decision.upstream)
-        and (file_type(decision.file) is Route.RESOURCES or _is_subpackage_kptfile(decision.file))
+        and (file_type(path) is Route.RESOURCES or _is_subpackage_kptfile(path))
     )
 
 
@@ -447,19 +460,16 @@ def _is_changed_text(decision: Decision, change: FileChange) -> bool:
     )
 
 
-def _keep_changed_resources(
-    change: FileChange, summarized: Iterable[_Versions], *, has_crds: bool
-) -> FileChange:
-    """Remove unchanged and summarized resources from a file change, and CRDs unless `has_crds`."""
+def _keep_changed_resources(change: FileChange, skipped: Set[str], *, has_crds: bool) -> FileChange:
+    """Remove unchanged and skipped documents from a file change, and CRDs unless `has_crds`."""
     files = [Stream(text) for text in _texts(change)]
     same = set.intersection(*({part.text for part in file.parts} for file in files))
-    skipped = same.union(*summarized)
     states = []
     for state, file in zip(change[1:], files, strict=True):
         left_out = {
             i: None
             for i, part in enumerate(file.parts)
-            if part.text in skipped or (not has_crds and _is_crd(part))
+            if part.text in same or part.text in skipped or (not has_crds and _is_crd(part))
         }
         states.append(state and FileState.whole(state.kind, file.render(left_out).encode()))
     return change._replace(before=states[0], after=states[1])
@@ -472,8 +482,9 @@ def _field_decisions(change: FileChange) -> list[Decision] | None:
 
     if change.before is None or change.after is None:
         return []
+    path = without_template_suffix(change.path)
     before, after = (  # treat an emptied file as absent
-        MemoryTree({change.path: state} if state.content.strip() else {})
+        MemoryTree({path: state} if state.content.strip() else {})
         for state in (change.before, change.after)
     )
     policy = Policy(in_detail=True, warning_rules=rules_enabling_only())

@@ -50,10 +50,12 @@ class Topic(StrEnum):
     REMOVED = "Removed"
     REMOVED_SETTINGS = "Removed settings"
     ADDED = "Added"
+    CONTAINERS = "Containers"
     VERSIONS = "Images and versions"
     SETTINGS = "Arguments and settings"
     PERMISSIONS = "Permissions"
     EXPOSURE = "Exposure"
+    SCHEDULING = "Scheduling"
     SCHEMAS = "CRDs"
     MOVED = "Renamed or moved"
     RULES = "Prometheus rules"
@@ -206,10 +208,21 @@ def _classify_change(item: Item, sign: str) -> Topic:
         return Topic.SCHEMAS if sign == DELETED or is_unknown else Topic.ROUTINE
     if field_name(decision.path) in VERSIONED or changed_image(decision):
         return Topic.VERSIONS
+    # Only a ClusterRole's labels grant something, by aggregation.
+    if resource_location(decision)[2][:2] == ("metadata", "labels") and kind != "ClusterRole":
+        return Topic.REMOVED_SETTINGS if sign == DELETED else Topic.OTHER
     if _is_in_table("permission", kind, decision):  # RBAC and network rules only add up
         return Topic.ROUTINE if decision.subject is Subject.ORDER else Topic.PERMISSIONS
     if _is_in_table("exposure", kind, decision) or _is_exposure_flag(decision):
         return Topic.EXPOSURE
+    return _classify_setting(decision, kind, sign)
+
+
+def _classify_setting(decision: Decision, kind: str, sign: str) -> Topic:
+    if sign != CHANGED and _is_container(decision):
+        return Topic.CONTAINERS
+    if has_profile_field("scheduling", decision):  # what is removed is mostly replaced
+        return Topic.SCHEDULING
     is_long = isinstance(decision.result, str) and decision.result.count("\n") > _LONG_TEXT
     if sign == CHANGED and (is_long or is_prometheus_rule(decision)):
         return Topic.OTHER
@@ -233,6 +246,13 @@ def _is_routine(decision: Decision) -> bool:
 
 def _is_in_table(table: str, kind: str, decision: Decision) -> bool:
     return kind in profiles.names("reports", table) or has_profile_field(table, decision)
+
+
+def _is_container(decision: Decision) -> bool:
+    """Return whether a decision is about a whole container, or a whole list of them."""
+    path = decision.path
+    field = path[-2:-1] if path and isinstance(path[-1], Keyed) else path[-1:]
+    return any(name in profiles.names("reports", "container_list") for name in field)
 
 
 def _is_exposure_flag(decision: Decision) -> bool:

@@ -1,15 +1,19 @@
-"""Group the changed images of an update by the step that they take."""
+"""Group the changed images of an update by the step that they take, and word the steps."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from posixpath import commonpath, dirname
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.references.image_ref import OFFICIAL, ImageRef, base_name, repository_path
 from pkgupdate.report.effects import changed_image
 from pkgupdate.report.images import abbreviate_digests
+from pkgupdate.report.markup import escape, inline_code
+from pkgupdate.util.listing import abbreviate_names
+
+_MAX_NAMES: Final = 3
 
 
 class ImageStep(NamedTuple):
@@ -49,6 +53,29 @@ def group_image_steps(decisions: Iterable[Decision], release: str) -> dict[Image
         return not is_own, step.old.partition(".")[0] == step.new.partition(".")[0]
 
     return {step: list(names[step]) for step in sorted(names, key=rank)}
+
+
+def format_image_steps(steps: Mapping[ImageStep, Sequence[str]]) -> list[str]:
+    """Name the images of each step and their versions. A new registry is spelt out once."""
+    texts = []
+    last_move = ("", "")
+    for step, names in steps.items():
+        move = step.old_location, step.new_location
+        texts.append(_format_step(step, names, is_same_move=move == last_move))
+        last_move = move
+    return texts
+
+
+def _format_step(step: ImageStep, names: Sequence[str], *, is_same_move: bool) -> str:
+    images = abbreviate_names(list(map(inline_code, names)), most=_MAX_NAMES)
+    versions = escape(step.new if step.old == step.new else f"{step.old} → {step.new}")
+    if not step.new_location:
+        return f"{images} {versions}"
+    old, new = inline_code(step.old_location), inline_code(step.new_location)
+    if step.is_renamed:
+        return f"{old} {escape(step.old)} → {new} {escape(step.new)}"
+    move = "moved likewise" if is_same_move else f"from {new} instead of {old}"
+    return f"{images} {versions}, {move}"
 
 
 def short_image_name(name: str) -> str:

@@ -39,6 +39,12 @@ def omitted_count_line(number: int) -> Iterator[str]:
         yield f"- … and {number} more"
 
 
+def as_sentence(text: str) -> str:
+    """Add a full stop, and a capital unless the text starts with a name such as a path."""
+    starts_with_word = text.partition(" ")[0].isalpha()
+    return (text[0].upper() + text[1:] if starts_with_word else text).rstrip(".") + "."
+
+
 def inline_code(text: str) -> str:
     """Format arbitrary text as inline code that is also safe in a table cell."""
     text = printable(text)

@@ -16,7 +16,7 @@ _STAYS_BEHIND: Final = "files of the same upstream that stay at the old version"
 PLAIN_WORDS: Final[dict[str, str]] = {
     ReasonName.HAND_UPGRADE: "an upgrade by hand to confirm",
     ReasonName.MAJOR_VERSION: "a major release",
-    _MAYBE_MAJOR: "a step that may be a major release",
+    _MAYBE_MAJOR: "a step from an unknown version",
     ReasonName.MINOR_VERSION: "a minor release",
     _FROM_PRERELEASE: "a step from or to a prerelease",
     _NOT_COMPARABLE: "a step that is not between two releases",
@@ -52,6 +52,16 @@ PLAIN_WORDS: Final[dict[str, str]] = {
     "dangling-reference": "a dangling reference",
     "stale-override": "an override of yours that no longer fits",
     "unmirrored-image": "an image outside your mirror",
+    "possible-rename": "a resource that may replace another",
+    "possible-duplicate": "two items that may do the same job",
+    "deleted-returns": "a resource that returns after you deleted it",
+    "heuristic-match": "a guessed match to confirm",
+    "stale-namespace": "a namespace that you renamed",
+    "stale-copy": "a copied resource that lacks upstream's changes",
+    "version-downgrade": "a version that goes down",
+    "permissions": "RBAC rules that both sides changed",
+    "broken-file": "a file that is no longer valid",
+    "unlisted-file": "a file that no kustomization lists",
     ReasonName.WARNING: "a warning",
 }
 """Each completes "Needs a review: …", where they appear in this order."""

@@ -78,23 +78,6 @@ def test_the_terminal_names_a_needed_secret_too():
     assert "now needs the Secret `cloud-v2`" in " ".join(render_text(report).split())
 
 
-def three_images(image):
-    return {f"{n}.yaml": deployment(n, image.replace("NAME", n)) for n in ("cni", "node", "api")}
-
-
-@pytest.mark.parametrize(
-    ("mine", "expected"),
-    [
-        ("example.com/NAME:1.5", "your `1.5` of `api`, `cni`, `node` becomes upstream's `2.0`"),
-        ("other.org/x-NAME:1.5", "`other.org/x-node:1.5`"),
-    ],
-)
-def test_the_images_of_one_release_collide_in_one_item(mine, expected):
-    old, new = (three_images(f"example.com/NAME:{tag}") for tag in ("1.0", "2.0"))
-    items = [line for line in actions(report_of(old, new, three_images(mine))) if "your" in line]
-    assert len(items) == 1 and expected in items[0]
-
-
 def test_a_deleted_container_is_described_by_what_upstream_changes():
     sidecar = "      - name: proxy\n        image: example.com/proxy:1\n"
     old = {"w.yaml": deployment() + sidecar}

@@ -124,7 +124,9 @@ def test_the_first_screen_says_where_a_moved_object_went(fork, monkeypatch):
 def test_an_added_workload_is_explained_if_nothing_else_asks(fork, monkeypatch):
     monkeypatch.setenv("PKGUPDATE_VERDICT", "strict")
     fork.release({"second.yaml": agent("second")}, "v1.0.1")
-    assert "**Check:** DaemonSet agent" in fork.ok("update", "p@v1.0.1", "--format=markdown")
+    assert "**Structural change:** DaemonSet agent" in fork.ok(
+        "update", "p@v1.0.1", "--format=markdown"
+    )
 
 
 def test_an_object_without_a_namespace_is_in_that_of_its_own_chart():

@@ -222,15 +222,16 @@ def test_many_collisions_leave_room_for_the_changes():
     old, new, local = ({"c.yaml": config_map(**{k: f"{v}{k}" for k in keys})} for v in "abc")
     shown, _, folded = describe([report_of(old, new, local)]).partition("<details>")
     assert len(re.findall(r"`ck\d+`", shown)) == 4
-    assert "16 more collisions" in shown
+    assert "**Upstream also wins:** ConfigMap" in shown
+    assert "and 13 more" in shown
     assert len(re.findall(r"`ck\d+`", folded)) == 20
 
 
 @pytest.mark.parametrize(
     ("upstream", "local", "words"),
     [
-        ({"k": "b"}, {"k": "c"}, "**your `c` becomes upstream's `b`** (was `a`)."),
-        ({}, {"k": "c"}, "**your `c` stays, but upstream removes it.**"),
+        ({"k": "b"}, {"k": "c"}, "**your `c` becomes upstream's `b`** (upstream had `a`)."),
+        ({}, {"k": "c"}, "**your `c` stays,** although upstream removes it."),
         ({"k": "b"}, {}, "**your deletion stays;** upstream changes `a` → `b`."),
     ],
 )
@@ -523,3 +524,29 @@ def test_access_that_moves_to_another_api_group_names_the_old_one():
     text = unfolded(report_of({"r.yaml": old}, {"r.yaml": new}))
     assert "+ get on `networkpolicies`, `ingresses`;" in text
     assert "`replicasets (extensions)`, `ingresses (extensions)`" in text
+
+
+def test_a_replaced_scheduling_rule_is_shown_beside_its_replacement():
+    term = "{labelSelector: {matchExpressions: [{key: app, operator: Exists}]}, topologyKey: zone}"
+    rule = f"{{podAntiAffinity: {{requiredDuringSchedulingIgnoredDuringExecution: [{term}]}}}}"
+    old = {"w.yaml": f"{deployment()}      nodeSelector: {{disk: ssd}}\n"}
+    text = unfolded(report_of(old, {"w.yaml": f"{deployment()}      affinity: {rule}\n"}))
+    (line,) = (line for line in text.splitlines() if "**Scheduling:**" in line)
+    assert "+ required podAntiAffinity by `zone`" in line
+    assert "disk: ssd" in line
+    assert "Removed" not in text
+
+
+def test_a_new_container_is_not_one_of_the_other_changes():
+    sidecar = "      - name: proxy\n        image: example.com/proxy:1\n"
+    text = unfolded(report_of({"w.yaml": deployment()}, {"w.yaml": deployment() + sidecar}))
+    assert "**Containers:** *Deployment web:* + `proxy`." in text
+
+
+@pytest.mark.parametrize(
+    ("kind", "topic"), [("Role", "Other changes"), ("ClusterRole", "Permissions")]
+)
+def test_a_label_is_a_permission_only_where_it_may_aggregate(kind, topic):
+    old = role("get").replace("ClusterRole", kind)
+    new = old.replace("  name: r\n", "  name: r\n  labels: {example.com/aggregate: 'true'}\n")
+    assert f"**{topic}:**" in unfolded(report_of({"r.yaml": old}, {"r.yaml": new}))

@@ -4,9 +4,8 @@ import pytest
 
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.releases.project import BreakingItem
-from pkgupdate.report.image_steps import ImageStep
+from pkgupdate.report.image_steps import ImageStep, format_image_steps
 from pkgupdate.report.reason_words import plain_words
-from pkgupdate.report.sections.images_line import format_image_steps
 from pkgupdate.verdict.decide import decide
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.rules import VerdictRules
@@ -38,8 +37,26 @@ def test_a_note_may_have_better_words_than_its_reason():
 def test_an_image_that_upstream_raises_in_vain_is_not_called_unchanged():
     images = ("example.com/web:1.0", "example.com/web:2.0", "'{{ .Images.Web }}'")
     old, new, local = ({"a.yaml": deployment(image=image)} for image in images)
-    expected = "**Images:** yours stay as they are, while upstream has `web` 1.0 → 2.0"
-    assert expected in unfolded(report_of(old, new, local))
+    text = unfolded(report_of(old, new, local))
+    assert "stays,** while upstream has `web` 1.0 → 2.0" in text
+    assert "unchanged" not in text
+
+
+@pytest.mark.parametrize(
+    ("old_ref", "has_images", "is_asked"),
+    [("v1.0.0", True, True), ("a" * 40, True, False), ("a" * 40, False, True)],
+)
+def test_release_notes_are_asked_for_unless_the_images_show_the_step(old_ref, has_images, is_asked):
+    package = PACKAGE._replace(from_ref=old_ref, has_images=has_images)
+    old, new = ({"w.yaml": deployment(port=port)} for port in (80, 81))
+    text = unfolded(report_of(old, new, package=package))
+    assert ("Read upstream's release notes" in text) == is_asked
+
+
+def test_where_the_image_stands_is_no_action():
+    notes = [NamedNote(Note.MANIFESTS_CATCH_UP, "the image is already at v2")]
+    opening = unfolded(report_of({}, {}, notes=notes)).partition("###")[0]
+    assert "The image is already at v2." in opening
 
 
 def test_a_move_to_another_registry_is_spelt_out_once():

@@ -16,10 +16,9 @@ from pkgupdate.report.brief import CHANGED, Names, change_sign, kind_and_name, s
 from pkgupdate.report.display import count
 from pkgupdate.report.image_inventory import images_behind_release
 from pkgupdate.report.images import abbreviate_digests
-from pkgupdate.report.markup import escape, escape_name, escape_prose, inline_code
+from pkgupdate.report.markup import as_sentence, escape, escape_name, escape_prose, inline_code
 from pkgupdate.report.message import path_text
 from pkgupdate.report.needed_secrets import newly_needed_secrets
-from pkgupdate.report.reason_words import PLAIN_WORDS
 from pkgupdate.report.replacements import Replacements
 from pkgupdate.report.report import Report
 from pkgupdate.report.sections.collisions import collision_actions, revise_collisions_hint
@@ -49,14 +48,19 @@ _NOTES_TO_ACT_ON: Final = (
     Note.CHART_DEPRECATED,
     Note.GENERATED_VALUES_ADDED,
     Note.LIVE_RELEASE_HAS_OTHER_VALUES,
-    Note.MANIFESTS_CATCH_UP,
     Note.NEEDS_GENERATOR,
     Note.OVERLAY_HIDES_CHANGE,
     Note.TAG_FAMILY_ABANDONED,
     Note.VALUES_WITHOUT_EFFECT,
 )
 """The notes that are no reason for a review, but that should not stay in a fold."""
-_READ_NOTES: Final = "Read upstream's release notes: a major release may need a migration."
+_REQUESTS: Final[dict[str, str]] = {
+    ReasonName.NEW_PRIVILEGES: "Approve the new privileges.",
+    ReasonName.STRUCTURAL_CHANGE: "Structural change:",
+    ReasonName.NOT_CHECKED: "Could not be checked:",
+    ReasonName.GUESSED: "Confirm:",
+}
+"""What starts a reason's item, so that a reader finds it from the first line."""
 
 
 def render_actions(actions: Sequence[str]) -> str:
@@ -84,10 +88,9 @@ def report_actions(
     if not (findings or checks) and len(structural) == len(verdict.reasons):
         # Nothing else would say why it asks.
         checks = reason_actions(structural, report.review_reasons)
-    is_major = ReasonName.MAJOR_VERSION in verdict.names
     guides = guide_items(report) if verdict.reasons else []
     warned = breaking_items(report, spare_words)
-    from_upstream = warned or guides or ([f"- {_READ_NOTES}"] if is_major else [])
+    from_upstream = warned or guides or list(_major_release_items(report, verdict.reasons))
     if verdict.reasons:  # a clean update needs no reading
         checks += _needed_secret_items(report)
         mentions = notable_items(report) if has_mentions else ()
@@ -101,7 +104,7 @@ def report_actions(
         to_act_on.add(Note.OVERLAY_HIDES_IMAGE)
     if verdict.reasons:
         to_act_on.add(Note.UNTRACKED_COPY_STAYS_BEHIND)
-    notes = [escape_prose(_as_sentence(note)) for note in report.notes if note.name in to_act_on]
+    notes = [escape_prose(as_sentence(note)) for note in report.notes if note.name in to_act_on]
     return [*findings, *reasons, *checks, *from_upstream, *(f"- {note}" for note in notes)]
 
 
@@ -147,9 +150,15 @@ def _needed_secret_items(report: Report) -> Iterator[str]:
 
 
 def _request(name: str) -> str:
-    if name == ReasonName.NEW_PRIVILEGES:
-        return f"**Approve the {PLAIN_WORDS[name]}.**"
-    return "**Check:**"
+    return f"**{_REQUESTS.get(name, 'Check:')}**"
+
+
+def _major_release_items(report: Report, reasons: Iterable[Reason]) -> Iterator[str]:
+    # Where the old version is unknown, an image's tag shows whether the step is a major one.
+    has_images = any(package.has_images for package in report.packages)
+    majors = (reason for reason in reasons if reason.name == ReasonName.MAJOR_VERSION)
+    if any(not (reason.is_uncertain and has_images) for reason in majors):
+        yield "- Read upstream's release notes: a major release may need a migration."
 
 
 def _findings(report: Report, collision_hint: str = "") -> list[str]:
@@ -224,14 +233,17 @@ def _join_findings(findings: Iterable[tuple[str, str]]) -> str:
     for place, message in findings:
         places_by_message[message][place] = None
     fitting = bisect_right(list(accumulate(map(len, places_by_message))), _FINDINGS_WIDTH)
-    shown = list(places_by_message)[: max(fitting, _MIN_FINDINGS)]
+    most = max(fitting, _MIN_FINDINGS)
+    if len(places_by_message) == most + 1:  # pointing to the fold would save nothing
+        most += 1
+    shown = list(places_by_message)[:most]
     messages_by_places: dict[str, list[str]] = defaultdict(list)
     texts = abbreviate_digests(shown)
     for message, text in zip(shown, texts, strict=True):
         where = abbreviate_names(list(filter(None, places_by_message[message])), most=_MAX_PLACES)
         messages_by_places[where].append(escape_prose(text.rstrip(".")))
     sentences = [
-        f"{where}: {'; '.join(messages)}." if where else _as_sentence("; ".join(messages))
+        f"{where}: {'; '.join(messages)}." if where else as_sentence("; ".join(messages))
         for where, messages in messages_by_places.items()
     ]
     if omitted := list(places_by_message.values())[len(shown) :]:
@@ -239,9 +251,3 @@ def _join_findings(findings: Iterable[tuple[str, str]]) -> str:
         about = f" about {abbreviate_names(places)}" if places else ""
         sentences.append(f"Folded below: {count(len(omitted), 'similar finding')}{about}.")
     return " ".join(sentences)
-
-
-def _as_sentence(text: str) -> str:
-    """Add a full stop, and a capital unless the text starts with a name such as a path."""
-    starts_with_word = text.partition(" ")[0].isalpha()
-    return (text[0].upper() + text[1:] if starts_with_word else text).rstrip(".") + "."

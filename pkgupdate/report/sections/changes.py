@@ -22,11 +22,10 @@ from pkgupdate.report.brief import (
 from pkgupdate.report.content_summary import CrdAspect
 from pkgupdate.report.display import count
 from pkgupdate.report.effects import Entry, Topic, has_profile_field, is_crd
-from pkgupdate.report.image_steps import group_image_steps, image_step
+from pkgupdate.report.image_steps import format_image_steps, group_image_steps, image_step
 from pkgupdate.report.markup import count_words, escape, escape_name, inline_code, join_blocks
 from pkgupdate.report.message import COMMENTS, DOCUMENT
 from pkgupdate.report.report import Report
-from pkgupdate.report.sections.images_line import format_image_steps
 from pkgupdate.report.sections.phrases import (
     Phrase,
     join_phrases,

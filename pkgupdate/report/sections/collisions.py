@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import accumulate
 from shlex import quote
-from typing import Final, NamedTuple
+from typing import Final
 
 from pkgupdate.document.values import MaybeValue, Missing
-from pkgupdate.merge.decisions import Decision, Kind
-from pkgupdate.references.image_ref import image_name
+from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.report.brief import Names, importance_key, short_field_name, value_text
 from pkgupdate.report.collided import (
     LONG_VALUES,
@@ -31,8 +30,6 @@ from pkgupdate.report.grouping import (
     group_title,
     member_names,
 )
-from pkgupdate.report.image_steps import short_image_name
-from pkgupdate.report.images import versions_of_one_image
 from pkgupdate.report.markup import (
     escape,
     escape_name,
@@ -44,6 +41,11 @@ from pkgupdate.report.message import COMMENTS, describe_outcome, format_value
 from pkgupdate.report.report import (
     Item,
     Report,
+)
+from pkgupdate.report.sections.image_collisions import (
+    ImageOutcome,
+    image_collision_actions,
+    image_outcome,
 )
 from pkgupdate.report.verdict import is_settled
 from pkgupdate.secrets.printable import printable
@@ -61,93 +63,69 @@ _MAX_MEMBERS: Final = 8
 _MAX_UNFOLDED: Final = 4
 """More lines would push the other actions and the changes off the first screen."""
 _MAX_PLACES: Final = 2
-_MAX_IMAGES: Final = 4
+_MAX_FOLDED_PLACES: Final = 3
+_FOLDED_LEADS: Final = {"upstream": "Upstream also wins", "local": "Yours also stays"}
 _PAIR_WIDTH: Final = 110
 """The character budget for the two values of an unfolded collision."""
 
 
 def collision_actions(collisions: Iterable[Item], names: Names, hint: str = "") -> list[str]:
     """Return a list item for each open collision, and for equal ones once. hint: ends the last."""
-    items = sorted((item for item in collisions if not is_settled(item.decision)), key=urgency_key)
-    by_step = defaultdict(list)
-    for item in items:
-        by_step[_version_step(item)].append(item)
-    places_by_outcome: dict[tuple[str, str], list[str]] = defaultdict(list)
-    for step, its_items in by_step.items():
-        for group in [its_items] if step else group_collisions(its_items):
-            if step and len(group) > 1:
-                field, outcome = "image", _outcome_of_images(group, step)
-            else:
-                field, outcome = collision_location(group, names)[1], _outcome(group[0])
-            if step and step.is_kept and step.is_template:
-                outcome += " Raise the version where the template is filled."
-            places = (names.display_name(item.decision) for item in group)
-            places_by_outcome[field, outcome] += places
-    lines = []
-    for (field, outcome), named in list(places_by_outcome.items())[:_MAX_UNFOLDED]:
-        where = escape_name(abbreviate_names(list(dict.fromkeys(named)), most=_MAX_PLACES))
-        lines.append(f"- {where}{field and f', {inline_code(field)}'}: {outcome}")
-    if omitted := sum(map(len, list(places_by_outcome.values())[_MAX_UNFOLDED:])):
-        lines.append(f"- **{count(omitted, 'more collision')}** in the fold below.")
-    if lines and hint:
+    items = [item for item in collisions if not is_settled(item.decision)]
+    lines = list(image_collision_actions(items))
+    others = sorted((item for item in items if not image_outcome(item)), key=_risk_key)
+    by_outcome: dict[tuple[str, str], list[Item]] = defaultdict(list)
+    for group in group_collisions(others):
+        by_outcome[collision_location(group, names)[1], _outcome(group[0])] += group
+    places = {key: _name_place(group, key[0], names) for key, group in by_outcome.items()}
+    # Naming one more collision takes as much room as its own line.
+    shown = len(places) if len(places) == _MAX_UNFOLDED + 1 else _MAX_UNFOLDED
+    lines += (f"- {place}: {outcome}" for (_, outcome), place in list(places.items())[:shown])
+    if folded := {places[key]: by_outcome[key][0] for key in list(places)[shown:]}:
+        lines.append(f"- {' '.join(_name_folded(folded))} The fold below has the values.")
+    # Upstream's image in place of a template is no choice that anybody wants.
+    has_choice = any(image_outcome(item) is not ImageOutcome.TEMPLATE_STAYS for item in items)
+    if hint and has_choice:
         lines[-1] += f"<br>{hint}"
     return lines
 
 
-class _VersionStep(NamedTuple):
-    """What the collisions of a release's images have in common. local: empty for another image."""
-
-    original: str
-    upstream: str
-    local: str
-    is_kept: bool
-    is_template: bool
+def _risk_key(item: Item) -> tuple[bool, bool, int]:
+    """Put lost edits first, and last the edits that stay where upstream has nothing."""
+    is_kept = item.winner == "local"
+    return is_kept, is_kept and isinstance(item.decision.upstream, Missing), urgency_key(item)
 
 
-def _version_step(item: Item) -> _VersionStep | None:
-    decision = item.decision
-    images = [
-        v for v in (decision.original, decision.upstream, decision.local) if isinstance(v, str)
-    ]
-    is_image = decision.path[-1:] == ("image",) and len(images) == 3
-    if not is_image or compared_values(item).winner not in ("upstream", "local"):
-        return None
-    versions = versions_of_one_image(images) or [*versions_of_one_image(images[:2]), ""]
-    if len(versions) < len(images):
-        return None
-    original, upstream, local = map(printable, versions)
-    is_template = images[2].endswith("}")  # such as `${TAG}`
-    return _VersionStep(original, upstream, local, item.winner == "local", is_template)
+def _name_place(group: Sequence[Item], field: str, names: Names) -> str:
+    resources = list(dict.fromkeys(names.display_name(item.decision) for item in group))
+    where = escape_name(abbreviate_names(resources, most=_MAX_PLACES))
+    return f"{where}, {inline_code(field)}" if field else where
 
 
-def _outcome_of_images(group: Sequence[Item], step: _VersionStep) -> str:
-    """Word the collisions of several images that upstream takes from one version to another."""
-    values = dict.fromkeys(str(item.decision.local) for item in group)
-    if step.local:
-        values = dict.fromkeys(short_image_name(image_name(value)) for value in values)
-    yours = abbreviate_names(list(map(inline_code, values)), most=_MAX_IMAGES)
-    theirs, was = inline_code(step.upstream), f"(was {inline_code(step.original)})"
-    if step.local:
-        yours = f"{inline_code(step.local)} of {yours}"
-    ending = "s" if step.local or len(values) == 1 else ""
-    if step.is_kept:
-        return f"**your {yours} stay{ending},** instead of upstream's {theirs} {was}."
-    if step.local:
-        return f"**your {yours} becomes upstream's {theirs}** {was}."
-    return f"**your {yours} become{ending} upstream's image at {theirs}** {was}."
+def _name_folded(collisions: Mapping[str, Item]) -> Iterator[str]:
+    """Say where the other collisions are, and who won them."""
+    places_by_lead = defaultdict(list)
+    for place, item in collisions.items():
+        winner = compared_values(item).winner
+        places_by_lead[_FOLDED_LEADS.get(winner, "More collisions")].append(place)
+    for lead, places in places_by_lead.items():
+        omitted = len(places) - _MAX_FOLDED_PLACES
+        more = f" and {omitted} more" if omitted > 0 else ""
+        yield f"**{lead}:** {'; '.join(places[:_MAX_FOLDED_PLACES])}{more}."
 
 
 def _outcome(item: Item) -> str:
     """Say which value was used, and which was lost."""
     decision = item.decision
     winner, values = compared_values(item)
+    is_kept = winner == "local"
+    if is_kept and decision.is_whole and decision.rule is Rule.DELETE_EDIT:
+        return "**stays because you edited it,** although upstream removes it."
     is_visible = has_values(decision) and not differs_only_in_hidden_values(decision)
     if not is_visible or winner not in values:
         return f"**{escape(describe_outcome(decision, item.winner))}.**"
     original, upstream, local = values["original"], values["upstream"], values["local"]
     yours, theirs = _contrast(decision, local, upstream)
-    before, _ = _contrast(decision, original, upstream)
-    is_kept = winner == "local"
     if winner == "result":
         result, _ = _contrast(decision, values["result"], local)
         return f"**{result} is used** instead of your {yours} or upstream's {theirs}."
@@ -155,21 +133,30 @@ def _outcome(item: Item) -> str:
         effect = "your deletion stays" if is_kept else "it returns although you deleted it"
         return f"**{effect};** upstream {_describe_edit(decision, original, upstream)}."
     if isinstance(upstream, Missing):
-        effect = "stays, but" if is_kept else "is lost, since"
-        if isinstance(decision.local, dict) and isinstance(
-            decision.original, dict
-        ):  # its start would not show the edit
+        effect = "stays,** although" if is_kept else "is lost,** since"
+        # The start of a map would not show the edit.
+        if all(isinstance(side, dict) for side in (decision.local, decision.original)):
             edit = _describe_edit(decision, original, local)
-            return f"**yours {effect} upstream removes it.** Your version {edit}."
-        return f"**your {yours} {effect} upstream removes it.**"
-    was = "" if isinstance(original, Missing) else f" (was {before})"
+            return f"**yours {effect} upstream removes it. Your version {edit}."
+        return f"**your {yours} {effect} upstream removes it."
+    if isinstance(original, Missing):
+        edit, before = f"adds {theirs}", ""
+    else:
+        edit = _describe_edit(decision, original, upstream)
+        before = f" (upstream had {_contrast(decision, original, upstream)[0]})"
     if is_kept:
-        return f"**your {yours} stays,** instead of upstream's {theirs}{was}."
-    return f"**your {yours} becomes upstream's {theirs}**{was}."
+        return f"**your {yours} stays,** while upstream {edit}."
+    return f"**your {yours} becomes upstream's {theirs}**{before}."
 
 
 def _describe_edit(decision: Decision, old: MaybeValue, new: MaybeValue) -> str:
-    """Say what one side did to a value that the other side deleted."""
+    """Say what one side did to the original value."""
+    if isinstance(old, list) and isinstance(new, list):
+        added = [item for item in new if item not in old]
+        removed = [item for item in old if item not in new]
+        if bool(added) != bool(removed):
+            verb = "adds" if added else "removes"
+            return f"{verb} {_contrast(decision, added or removed, '')[0]}"
     if isinstance(old, dict) and isinstance(new, dict):
         old, new = as_yaml(old), as_yaml(new)
     if isinstance(old, str) and isinstance(new, str) and "\n" in old + new:
@@ -189,18 +176,26 @@ def _own_lines(text: str, other: MaybeValue) -> str:
 
 def _contrast(decision: Decision, one: MaybeValue, other: MaybeValue) -> list[str]:
     """Format two values as code, reduced to where they differ."""
-    texts = []
+    texts, line_counts = [], []
     if isinstance(one, dict) and isinstance(other, dict):
         one, other = as_yaml(one), as_yaml(other)
+    is_only_indented = str(one).split() == str(other).split()
     for value, opposite in ((one, other), (other, one)):
-        if isinstance(value, str) and "\n" in value:
-            own = plain_lines(_own_lines(value, opposite))
+        own = plain_lines(_own_lines(value, opposite)) if isinstance(value, str) else []
+        line_counts.append(len(own))
+        if own and (decision.is_about_lines or "\n" in str(value)) and not is_only_indented:
             texts.append(" ⏎ ".join(printable(line.strip()) for line in own))
         elif isinstance(value, dict | list) and decision.subject not in COMMENTS:
             texts.append(value_text(decision, value) or format_value(decision, value, WHOLE))
         else:
             texts.append(format_value(decision, value, WHOLE))
-    return [inline_code(text) for text in cut_around_difference(texts[0], texts[1], _PAIR_WIDTH)]
+    cut = cut_around_difference(texts[0], texts[1], _PAIR_WIDTH)
+    return [
+        f"{inline_code(short)} ({lines} lines)"
+        if short != whole and lines > 1
+        else inline_code(short)
+        for short, whole, lines in zip(cut, texts, line_counts, strict=True)
+    ]
 
 
 def render_collisions(report: Report, most: int) -> str:
@@ -236,7 +231,9 @@ def revise_collisions_hint(reports: Iterable[Report]) -> str:
         if report.command in ("update", "apply")
         if report.counts[Kind.COLLISION] and not report.dry_run
     )
-    return commands and f"To revise collisions, run at the root of this branch: {commands}"
+    return (
+        commands and f"To pick the other side of a collision, run {commands} at this branch's root."
+    )
 
 
 def _name_omitted(report: Report, omitted: Sequence[Decision], names: Names) -> str:

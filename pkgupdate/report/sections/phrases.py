@@ -10,6 +10,7 @@ from pkgupdate import profiles
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.merge.decisions import Decision, Subject
 from pkgupdate.references.rbac import format_rule_items
+from pkgupdate.report.affinity import affinity_labels
 from pkgupdate.report.alerts import rule_changes
 from pkgupdate.report.brief import (
     ADDED,
@@ -69,6 +70,8 @@ def resource_phrases(entries: Sequence[Entry]) -> Iterator[Phrase]:
         elif topic is Topic.EXPOSURE and (label := _tls_label(decision)):
             port = f"{inline_code(change.what)} (**TLS**, judging by {inline_code(label)})"
             yield Phrase(_SIGNS[change.sign], port)
+        elif topic is Topic.SCHEDULING and (rules := list(_affinity_phrases(change, decision))):
+            yield from rules
         elif not change.grant:
             yield _field_phrase(change, topic, decision)
 
@@ -96,6 +99,14 @@ def routine_category(entry: Entry) -> str:
     if "labels" in decision.path:
         return "labels"
     return "descriptions" if "description" in decision.path else "layout"
+
+
+def _affinity_phrases(change: Change, decision: Decision) -> Iterator[Phrase]:
+    if change.sign != CHANGED:
+        value = decision.result if change.sign == ADDED else decision.local
+        for rule, labels in affinity_labels(decision.path, value).items():
+            named = abbreviate_names(list(map(inline_code, labels)), most=_MAX_NAMES)
+            yield Phrase(_SIGNS[change.sign], f"{escape(rule)} by {named}")
 
 
 def _tls_label(decision: Decision) -> str:

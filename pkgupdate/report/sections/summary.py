@@ -6,12 +6,13 @@ from collections.abc import Iterator, Sequence
 
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.versions.copy_notes import update_command
-from pkgupdate.report.markup import escape, inline_code
+from pkgupdate.report.markup import as_sentence, escape, escape_prose, inline_code
 from pkgupdate.report.reason_words import plain_words
 from pkgupdate.report.report import Report, package_line
 from pkgupdate.report.title import abbreviate_hashes, update_title
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
 from pkgupdate.verdict.decide import UpdateVerdict
+from pkgupdate.verdict.notes import Note
 
 
 def render_heading(report: Report) -> str:
@@ -35,7 +36,9 @@ def render_verdict(verdict: UpdateVerdict) -> str:
 def render_summary(report: Report) -> str:
     """Render the verdict, and a line for each package that moves."""
     verdict = [render_verdict(decide_verdict(report))] if shows_verdict(report) else []
-    return "<br>".join([*verdict, *_package_lines(report.packages), *_catch_up_line(report)])
+    running = (note for note in report.notes if note.name is Note.MANIFESTS_CATCH_UP)
+    steps = [*_package_lines(report.packages), *_catch_up_line(report)]
+    return "<br>".join([*verdict, *steps, *(escape_prose(as_sentence(note)) for note in running)])
 
 
 def _moves(package: PackageRecord) -> bool:

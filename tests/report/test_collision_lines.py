@@ -1,0 +1,81 @@
+"""Open collisions on the first screen: lost edits come first, and images take one line."""
+
+import random
+
+import pytest
+
+from pkgupdate.merge.policy import Policy
+from pkgupdate.report.report import make_report
+from tests.package.support import merge
+from tests.report.test_actions import actions
+from tests.report.test_first_screen import PACKAGE, deployment, report_of, unfolded
+from tests.support.forks import config_map
+
+NAMES = ("cni", "node", "api")
+
+
+def workloads(image, names=NAMES):
+    return {f"{name}.yaml": deployment(name, image.replace("NAME", name)) for name in names}
+
+
+@pytest.mark.parametrize(
+    ("upstream", "mine", "expected"),
+    [
+        ("a.io/NAME-x:2.0", "a.io/NAME-x:1.5", "`api-x`, `cni-x`, `node-x` 1.5 → 2.0."),
+        ("b.io/NAME-x:2.0", "corp.io/NAME-x:1.5", "combined with upstream's:** `api-x`, "),
+        ("b.io/NAME-x:2.0", "corp.io/NAME-y:1.5", "replaced by upstream's:** `corp.io/api-y` 1.5"),
+        ("b.io/NAME-x:2.0", "'{{ .NAME }}'", "**Raise the version where the template is filled.**"),
+    ],
+)
+def test_the_images_of_one_release_collide_in_one_item(upstream, mine, expected):
+    report = report_of(workloads("a.io/NAME-x:1.0"), workloads(upstream), workloads(mine))
+    assert expected in actions(report)[0]
+    assert unfolded(report).count("cni-x`") == 1
+
+
+def test_templates_with_different_steps_share_a_line_and_offer_no_choice():
+    old, new = (
+        {f"{n}.yaml": deployment(n, f"a.io/{n}-x:{i}.{minor}") for i, n in enumerate(NAMES)}
+        for minor in (0, 1)
+    )
+    line = actions(report_of(old, new, workloads("'{{ .NAME }}'")))[0]
+    assert all(f"{i}.0 → {i}.1" in line for i in range(len(NAMES)))
+    assert "choose" not in line
+
+
+def test_the_images_line_counts_the_images_that_a_collision_names():
+    old, new = (workloads(f"a.io/NAME-x:{tag}") for tag in ("1.0", "2.0"))
+    local = old | workloads("a.io/NAME-x:1.5", ["cni"])
+    assert "`api-x`, `node-x` 1.0 → 2.0 · 1 more below" in unfolded(report_of(old, new, local))
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_a_lost_edit_is_never_folded_behind_one_that_stays(seed):
+    chance = random.Random(seed)
+    keys = [f"key{n}" for n in range(chance.randint(1, 10))]
+    lost = chance.sample(keys, min(chance.randint(0, 4), len(keys)))
+    old, local = ({"c.yaml": config_map(**{k: side + k for k in keys})} for side in "ac")
+    new = {"c.yaml": config_map(other=1, **{k: f"b{k}" for k in lost})}
+    text = unfolded(report_of(old, new, local))
+    assert all(f"your `c{key}` becomes" in text for key in lost)
+    named = sum(f"`data.{key}`" in text for key in keys)
+    assert named == len(keys) or f"and {len(keys) - named} more" in text
+    assert "more collision" not in text.lower()
+
+
+def test_an_edit_that_stays_is_shown_with_what_upstream_adds():
+    head = "apiVersion: example.com/v1\nkind: Gate\nmetadata:\n  name: g\nspec:\n  ports: "
+    versions = ({"g.yaml": f"{head}{ports}\n"} for ports in ("[80]", "[80, 443]", "any"))
+    result = merge(*versions, Policy(on_conflict="local"))
+    report = make_report("update", result.decisions, result.changes, packages=[PACKAGE])
+    assert "**your `any` stays,** while upstream adds `[443]`." in unfolded(report)
+
+
+def test_a_shortened_text_says_how_many_lines_it_has():
+    def hosts(*lines):
+        text = "".join(f"    {line}\n" for line in ("first", *lines))
+        return {"c.yaml": f"{config_map(a=1)}  hosts: |\n{text}"}
+
+    mine = [f"mine{n} {'k' * 80}" for n in range(3)]
+    report = report_of(hosts("old"), hosts("theirs"), hosts(*mine))
+    assert "(3 lines)" in actions(report)[0]
