@@ -16,7 +16,6 @@ from typing import TYPE_CHECKING, Any, Final, TypeAlias, TypeVar
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
-from pkgupdate.document.template import is_template
 from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.document.values import MISSING
 from pkgupdate.errors import DocumentError
@@ -35,6 +34,7 @@ from pkgupdate.report.content_summary import ContentSummary
 from pkgupdate.report.display import format_line_counts
 from pkgupdate.report.grants import changed_grants, edits_by_rbac_rule
 from pkgupdate.report.message import DOCUMENT, LAYOUT
+from pkgupdate.report.template_files import other_templates, without_conditions
 from pkgupdate.util.garbage import collect_after
 from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.util.regex import regex
@@ -279,17 +279,10 @@ def _files_to_compare(
         if paths not in files and not is_summarized:
             is_whole = decision.file in whole_files
             skipped = {text for versions in summarized[paths].values() for text in versions}
-            skipped.update(() if is_whole else _other_templates(change, resources))
-            files[paths] = _keep_changed_resources(change, skipped, has_crds=is_whole)
+            skipped.update(() if is_whole else other_templates(_texts(change), resources))
+            kept = _keep_changed_resources(change, skipped, has_crds=is_whole)
+            files[paths] = kept if is_whole else without_conditions(kept)
     return files
-
-
-def _other_templates(change: FileChange, resources: Set[str]) -> Iterator[str]:
-    """Yield the documents with template tags, which would make their neighbours compare as text."""
-    for text in filter(is_template, _texts(change)):
-        for part in Stream(text).parts:
-            if is_template(part.text) and str(document_identity(part)) not in resources:
-                yield part.text
 
 
 def _diff_files_by_field(
