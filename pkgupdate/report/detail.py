@@ -34,7 +34,6 @@ from pkgupdate.report.content_summary import ContentSummary
 from pkgupdate.report.display import format_line_counts
 from pkgupdate.report.grants import changed_grants, edits_by_rbac_rule
 from pkgupdate.report.message import DOCUMENT, LAYOUT
-from pkgupdate.report.template_files import other_templates, without_conditions
 from pkgupdate.util.garbage import collect_after
 from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.util.regex import regex
@@ -51,6 +50,7 @@ _JSON_LINE: Final = regex(r"\n *[\"{}\[\],][^\n]*")
 _MAX_TOTAL_SIZE: Final = 3_000_000
 """The same limit for all changed resources together. The largest are counted first."""
 _SEPARATOR: Final = regex(r"(?m)^---[ \t]*\r?$")
+_TAG_START: Final = regex(r"\{[{%]")
 _UNNAMED: Final = str(None)
 _MOVED: Final = (Rule.MOVED, Rule.FILE_MOVED)
 _SCAN_SPEEDUP: Final = 5
@@ -279,9 +279,14 @@ def _files_to_compare(
         if paths not in files and not is_summarized:
             is_whole = decision.file in whole_files
             skipped = {text for versions in summarized[paths].values() for text in versions}
-            skipped.update(() if is_whole else other_templates(_texts(change), resources))
-            kept = _keep_changed_resources(change, skipped, has_crds=is_whole)
-            files[paths] = kept if is_whole else without_conditions(kept)
+            if is_whole or not any(map(_TAG_START.search, _texts(change))):
+                files[paths] = _keep_changed_resources(change, skipped, has_crds=is_whole)
+                continue
+            from pkgupdate.report import template_files  # most files have no tags
+
+            skipped.update(template_files.other_templates(_texts(change), resources))
+            kept = _keep_changed_resources(change, skipped, has_crds=False)
+            files[paths] = template_files.without_conditions(kept)
     return files
 
 

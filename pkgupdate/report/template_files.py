@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Set
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.stream import Stream
+from pkgupdate.document.template import is_template
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.tree import FileState
 from pkgupdate.util.regex import regex
@@ -20,10 +21,6 @@ _STATEMENT: Final = regex(r"(?m)^(?:\{%[^\n]*%\}|\{\{-? *(?:if|end)\b[^\n]*\}\})
 def other_templates(texts: Iterable[str], resources: Set[str]) -> Iterator[str]:
     """Yield the documents with tags, except those resources. They would make a file plain text."""
     for text in texts:
-        if "{{" not in text and "{%" not in text:
-            continue
-        from pkgupdate.document.template import is_template  # most files have no tags
-
         for part in Stream(text).parts:
             if is_template(part.text) and str(document_identity(part)) not in resources:
                 yield part.text

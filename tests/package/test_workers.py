@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import pickle
 import signal
@@ -42,6 +43,7 @@ def worker_pids(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
     """Collect the process IDs of all workers, and check that no worker or open file is left."""
     global PROGRAM
     PROGRAM = os.getpid()
+    gc.collect()  # or files that earlier tests left open may be closed during this one
     files = set(Path("/dev/fd").iterdir())
     forked: list[int] = []
     fork = os.fork
