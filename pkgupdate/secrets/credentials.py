@@ -21,6 +21,10 @@ WORD: Final = r"""[^\s'"\\]{8,}"""
 
 _SHORTEST: Final = len("u:p@h")
 _LONG_TEXT: Final = 4096
+_EARLIER_ARGUMENTS: Final = (
+    r"""(?=\s)(?:[^\n|;&'"\\]|\\\r?\n|\\.|'[^'\n]{0,500}'|"[^"\n]{0,500}"){0,300}?(?<=\s)['"]?"""
+)
+"""What a shell command has between its program and one of its arguments."""
 
 
 class Credential(NamedTuple):
@@ -101,8 +105,24 @@ def is_flag_credential(flag: object, value: object) -> bool:
     )
 
 
+def names_client(text: str) -> bool:
+    """Return whether a text has a program that takes a password as in `mysql -pSECRET`."""
+    return any(
+        any(keyword in text for keyword in row["keywords"]) and re.search(row["name"], text)
+        for row in rows("credentials", "client")
+    )
+
+
+def has_joined_password(arguments: str) -> bool:
+    """Return whether the arguments of such a program have a password."""
+    patterns = (rf"""(?<![^\s'"\[,]){row["argument"]}""" for row in rows("credentials", "client"))
+    return "-p" in arguments and any(re.search(pattern, arguments) for pattern in patterns)
+
+
 def may_have_password_flag(text: str) -> bool:
     """Check cheaply whether YAML or JSON text may have a list item such as `--password`."""
+    if names_client(text) and has_joined_password(text):
+        return True
     lower = _lowercase_keeping_length(text)
     pattern = regex(rf"(?m)[\s'\"\[,]{_password_flag_pattern()}['\"]?[ \t\r]{{0,99}}(?:[,#]|$)")
     return any(
@@ -176,6 +196,10 @@ def _detectors_by_keyword() -> dict[str, list[_Detector]]:
         detector = _Detector(pattern, row.get("multiline", False), row.get("userinfo", False))
         for keyword in row.get("keywords", {word for name in names for word in name["keywords"]}):
             table.setdefault(keyword, []).append(detector)
+    for row in rows("credentials", "client"):
+        command = regex(row["name"] + _EARLIER_ARGUMENTS + row["argument"])
+        for keyword in row["keywords"]:
+            table.setdefault(keyword, []).append(_Detector(command, is_multiline=True))
     return table
 
 

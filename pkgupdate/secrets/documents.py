@@ -28,10 +28,12 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.secrets.credentials import (
     find_credentials,
+    has_joined_password,
     is_credential,
     is_flag_credential,
     may_have_password_flag,
     may_name_credential,
+    names_client,
 )
 from pkgupdate.secrets.lines import (
     GENERATOR,
@@ -72,6 +74,8 @@ class _Context(Enum):
     """A resource that generates a Secret from a template."""
     SHOWN = auto()
     """A field of a Secret that may be shown."""
+    CLIENT_ARGUMENTS = auto()
+    """The `args` of a container whose `command` takes a password as in `mysql -pSECRET`."""
     HIDDEN = auto()
 
 
@@ -114,7 +118,17 @@ def is_secret_value(path: Path, places: Places, values: Iterable[Any] = ()) -> b
     """Return whether the path leads to a Secret's value, or one of its values follows a flag."""
     part, steps = _context_at_path(path, places)
     return part is _Context.HIDDEN or any(
-        _flag_location(steps, value) in places for value in values
+        _flag_location(steps, value) in places or _has_unmarked_secret(value, steps, places)
+        for value in values
+    )
+
+
+def _has_unmarked_secret(value: Any, steps: _Steps, places: Places) -> bool:
+    """Return whether a list has a secret that the list alone does not reveal as one."""
+    items = _unwrap_typed_value(value)
+    return isinstance(items, list) and any(
+        context is not _Context.HIDDEN and _flag_location((*steps, None), item) in places
+        for item, context in zip(items, _list_item_contexts(_Context.ORDINARY, items), strict=True)
     )
 
 
@@ -128,8 +142,19 @@ def _unwrap_typed_value(value: Any) -> Any:
 
 def _list_item_contexts(part: _Context, items: Iterable[Any]) -> Iterator[_Context]:
     """Yield the context of each list item, which is hidden after a flag such as `--password`."""
+    follows_client = part is _Context.CLIENT_ARGUMENTS
     for before, item in pairwise([None, *map(_unwrap_typed_value, items)]):
-        yield _Context.HIDDEN if is_flag_credential(before, item) else _child_context(part, None)
+        word = item if isinstance(item, str) else ""
+        is_joined = follows_client and word.startswith("-") and has_joined_password(word)
+        is_secret = is_joined or is_flag_credential(before, item)
+        yield _Context.HIDDEN if is_secret else _child_context(part, None)
+        follows_client = follows_client or names_client(word)
+
+
+def _arguments_context(key: Any, data: Mapping[Any, Any]) -> _Context:
+    """Return the context of a value in an ordinary map, which may be a container."""
+    is_of_client = key == "args" and names_client(str(data.get("command")))
+    return _Context.CLIENT_ARGUMENTS if is_of_client else _Context.ORDINARY
 
 
 def secret_locations(versions: Iterable[Any]) -> Places:
@@ -294,10 +319,12 @@ class _Redactor:
         if part is _Context.HIDDEN or (isinstance(value, list) and part is _Context.SECRET):
             return value if value in _NULLS else self._label(value)
         if isinstance(value, list):
-            contexts = zip(value, _list_item_contexts(part, value), strict=True)
-            items = [
-                self.redact_value(item, inner, (*steps, None), places) for item, inner in contexts
-            ]
+            items, below = [], (*steps, None)
+            for item, inner in zip(value, _list_item_contexts(part, value), strict=True):
+                # What makes an argument secret may be outside its list.
+                is_known = bool(places) and _flag_location(below, item) in places
+                context = _Context.HIDDEN if is_known else inner
+                items.append(self.redact_value(item, context, below, places))
             return value if all(a is b for a, b in zip(value, items, strict=True)) else items
         if isinstance(value, str):
             return self.redact_text(value)
@@ -486,7 +513,9 @@ def _entries_with_ends(collection: Collection, end: int) -> Iterator[tuple[Entry
     return zip(collection.entries, [*starts, end][1:], strict=True)
 
 
-def _collect_secret_locations(value: Any, steps: _Steps, found: dict[_Steps, _Context]) -> None:
+def _collect_secret_locations(
+    value: Any, steps: _Steps, found: dict[_Steps, _Context], context: _Context = _Context.ORDINARY
+) -> None:
     value = _unwrap_typed_value(value)
     if isinstance(value, dict):
         part = _map_context(_Context.ORDINARY, _declared_kinds(value.items()))
@@ -498,9 +527,10 @@ def _collect_secret_locations(value: Any, steps: _Steps, found: dict[_Steps, _Co
             is_named_value = key == "value" and _is_password(value.get("name"), item, value)
             if is_named_value or _patches_secret(key, value):
                 _collect_hidden_values(item, (*steps, key), found)
-            _collect_secret_locations(item, (*steps, _segment_key(key)), found)
+            below = _arguments_context(key, value)
+            _collect_secret_locations(item, (*steps, _segment_key(key)), found, below)
     elif isinstance(value, list):
-        for item, part in zip(value, _list_item_contexts(_Context.ORDINARY, value), strict=True):
+        for item, part in zip(value, _list_item_contexts(context, value), strict=True):
             if part is _Context.HIDDEN:
                 found[_flag_location((*steps, None), item)] = part
             _collect_secret_locations(item, (*steps, None), found)
@@ -569,15 +599,16 @@ def _child_context(part: _Context, step: object) -> _Context:
         return _Context.SECRETS
     if part is _Context.SHOWN and isinstance(step, str) and _COPY in step:
         return _Context.HIDDEN
-    return part
+    return _Context.ORDINARY if part is _Context.CLIENT_ARGUMENTS else part
 
 
 def _map_value_context(part: _Context, key: Any, data: Mapping[Any, Any]) -> _Context:
     """Return the context of a map's value, also considering password-like names."""
     is_password = _is_password(_value_name(key, data), data[key], data)
-    return (
-        _Context.HIDDEN if is_password or _patches_secret(key, data) else _child_context(part, key)
-    )
+    if is_password or _patches_secret(key, data):
+        return _Context.HIDDEN
+    below = _child_context(part, key)
+    return _arguments_context(key, data) if below is _Context.ORDINARY else below
 
 
 def _patches_secret(key: Any, data: Mapping[Any, Any]) -> bool:

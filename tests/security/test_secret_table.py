@@ -9,6 +9,7 @@ import pytest
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
+from pkgupdate.secrets.documents import Mask
 from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.sources.masking import Masker
 from pkgupdate.sources.programs import run_program
@@ -33,6 +34,13 @@ KINDS = {
     "assignment": "args:\n- --db-password=VALUE\n",
     "url": "dsn: postgres://app:VALUE@db/app\n",
     "bearer": "header: Bearer VALUE\n",
+    "header": "httpHeaders:\n- name: Authorization\n  value: VALUE\n",
+    "header-with-scheme": "httpHeaders:\n- name: authorization\n  value: ApiKey VALUE\n",
+    "header-line": "run: |\n  curl -H 'Authorization: VALUE' localhost\n",
+    "client-script": "run: |\n  mysql -e 'a; b' \\\n    -pVALUE app\n",
+    "client-list": "command:\n- mysqladmin\n- ping\n- -pVALUE\n",
+    "client-flow": "command: [/usr/bin/mariadb, -pVALUE]\n",
+    "client-args": "args:\n- -pVALUE\ncommand: [mysqldump]\n",
     "prefix": "login: ghp_VALUE0123456789\n",
     "json-patch": "steps:\n- op: add\n  path: /stringData/dsn\n  value: VALUE\n",
     "json-patch-by-name": "steps:\n- op: add\n  path: /spec/password\n  value: VALUE\n",
@@ -129,6 +137,46 @@ def test_literals_of_a_config_map_generator_stay_visible(fork, tmp_path):
     fork.get("v1", template("ours"))
     report = fork.ok("update", "p@v2", "-v")
     assert "color=new" in report and not leaks(report)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "run: mkdir -p /var/lib/mysql && cp -pr /a /b",
+        "run: find /var/lib/mysql -print",
+        "run: mysql -P3306 --port 3306 -p app; ssh -p22 db",
+        'run: mysql -p"$PASS" -p$(PASS) -p${PASS}',
+        "run: docker run --name mysql -p3306:3306 mysql:8",
+        "{command: [ssh, -p2222], image: mysql}",
+        "{command: [mysql, -p, app], args: [-p$(PASS)]}",
+        "authorization: Webhook",
+        "note: 'Authorization: fix the cache'",
+        "{name: ENABLE_AUTHORIZATION, value: 'true'}",
+        "{name: Authorization, value: Bearer $(TOKEN)}",
+    ],
+)
+def test_what_only_resembles_a_password_flag_or_a_header_stays_visible(text):
+    assert Mask().mask_text(text) == text
+
+
+@pytest.mark.parametrize("form", FORMATS)
+def test_a_changed_probe_or_argument_of_a_workload_is_hidden(fork, form):
+    def workload(side):
+        probe = f"{{httpGet: {{httpHeaders: [{{name: Authorization, value: Z9{side}h}}]}}}}"
+        container = (
+            f"{{name: db, command: [mysqldump], args: [-uapp, -pZ9{side}a], livenessProbe: {probe},"
+            f" readinessProbe: {{exec: {{command: [sh, -c, mysql -pZ9{side}s]}}}}}}"
+        )
+        head = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: db}\n"
+        return {"a.yaml": f"{head}spec: {{template: {{spec: {{containers: [{container}]}}}}}}\n"}
+
+    fork.release(workload("old"), "v1")
+    fork.release(workload("new"), "v2")
+    fork.get("v1", {})
+    update = ("update", "p@v2", "--dry-run", "-v", "--format", form)
+    assert not leaks(fork.ok(*update))
+    fork.edit(workload("ours"))
+    assert not leaks(fork.ok(*update))
 
 
 def test_base_that_a_release_masked_is_restored():
