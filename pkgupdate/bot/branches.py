@@ -32,6 +32,8 @@ BRANCH_HINT: Final = (
 _MAX_COMMITS: Final = 100
 """How far a proof of ownership is searched for."""
 _FETCH_FLAGS: Final = ("--quiet", "--no-tags", "--no-recurse-submodules")
+_ALL_COMMITS: Final = "--unshallow"
+_HISTORY_STEPS: Final = ("--deepen=50", "--deepen=500", _ALL_COMMITS)
 _SIMILARITY: Final = "--find-renames=80%"
 """The Kptfiles of different packages have much in common, so Git's default is too low."""
 _AUTHOR: Final = {"user.name": "pkgupdate", "user.email": "pkgupdate@users.noreply.github.com"}
@@ -57,9 +59,12 @@ def _ask_origin(*words: str) -> str:
     return output.strip()
 
 
-def _fetch_history(ref: str) -> None:
-    if _git("rev-parse", "--is-shallow-repository") == "true":
-        _ask_origin("fetch", *_FETCH_FLAGS, "--unshallow", "origin", ref)
+def _fetch_history(ref: str, extent: str = _ALL_COMMITS) -> bool:
+    """Fetch earlier commits; return False if the checkout has all of them already."""
+    is_shallow = _git("rev-parse", "--is-shallow-repository") == "true"
+    if is_shallow:
+        _ask_origin("fetch", *_FETCH_FLAGS, extent, "origin", ref)
+    return is_shallow
 
 
 def exists_on_origin(branch: str) -> bool:
@@ -136,18 +141,31 @@ class JobCheckout:
 
     def former_addresses(self, folder: str) -> list[str]:
         """Return the addresses from which a package was moved, the latest first."""
-        _fetch_history(f"refs/heads/{self.base}" if self.base else "HEAD")
         kptfile = posixpath.normpath(site_on_disk(Path(folder)).path(KPTFILE))
-        words = ["log", "--follow", "-z", "--format=", "--name-status", "--diff-filter=ACR"]
+        ref = f"refs/heads/{self.base}" if self.base else "HEAD"
+        addresses, is_complete = self._trace_moves(kptfile)
+        # A shallow checkout needs the commits since the package was created, and no earlier ones.
+        for extent in _HISTORY_STEPS:
+            if is_complete or not _fetch_history(ref, extent):
+                break
+            addresses, is_complete = self._trace_moves(kptfile)
+        return addresses
+
+    def _trace_moves(self, kptfile: str) -> tuple[list[str], bool]:
+        """Return the former addresses, and whether the Kptfile's creation was certainly found."""
+        words = ["log", "--follow", "-z", "--format=%P", "--name-status", "--diff-filter=ACR"]
         words += [_SIMILARITY, self.start, "--", f":(literal){kptfile}"]
-        changes = iter(_git(*words).split("\0"))
-        addresses = []
-        # Git also follows a copy, which is another package.
-        while next(changes, "").startswith("R"):
-            source, _ = next(changes), next(changes)
+        fields = iter(_git(*words).split("\0"))
+        addresses: list[str] = []
+        for parents in fields:
+            # Git also follows a copy, which is another package.
+            if not next(fields, "").lstrip().startswith("R"):
+                # Where a shallow history ends, every file seems to be added without a parent.
+                return addresses, bool(parents)
+            source, _ = next(fields), next(fields)
             if site := site_of_kptfile(source):
                 addresses.append(site.address or ".")
-        return addresses
+        return addresses, False
 
     def start_branch(self, branch: str) -> None:
         """Check out a branch at the start, replacing any local one of that name."""

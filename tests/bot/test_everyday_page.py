@@ -4,6 +4,7 @@ import shutil
 
 import pytest
 
+from pkgupdate.bot.branches import JobCheckout
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
 
@@ -92,3 +93,24 @@ def test_a_shallow_checkout_finds_the_move_too(runner, host):
     git(runner.local, "fetch", "-q", "--depth=1", "origin", "main")
     assert git(runner.local, "rev-list", "--count", "main").strip() == "1"
     assert "(reverted)" in runner.job(AUTO)
+
+
+@pytest.mark.parametrize(("age", "stays_shallow"), [(0, True), (60, False)])
+def test_a_shallow_checkout_is_deepened_only_to_where_the_package_began(runner, age, stays_shallow):
+    def commit_other_work(number):
+        for _ in range(number):
+            git(runner.local, "commit", "-q", "--allow-empty", "-m", "Other work")
+
+    commit_other_work(60)
+    shutil.copytree(runner.local / "p", runner.local / "q")
+    git(runner.local, "add", "q")
+    git(runner.local, "commit", "-q", "-m", "Copy")
+    git(runner.local, "mv", "q", "r")
+    git(runner.local, "commit", "-q", "-m", "Move")
+    commit_other_work(age)
+    commit_move(runner, "r", "s")
+    git(runner.local, "fetch", "-q", "--depth=1", "origin", "main")
+    for _ in range(2):  # the second time, nothing is missing
+        assert JobCheckout("up").former_addresses("s") == ["r", "q"]
+        is_shallow = git(runner.local, "rev-parse", "--is-shallow-repository").strip() == "true"
+        assert is_shallow == stays_shallow

@@ -58,19 +58,29 @@ def next_version(
     if kptfile.source_type == GIT_FILES:
         version = _next_selected_files(upstream, kptfile, target, chosen, merging)
     else:
-        version = _next_file_or_folder(upstream, kptfile, lock, target, chosen, merging)
-    if merging and lock and kptfile.listed_files and same_repo(lock.repo, upstream.repo):
-        from pkgupdate.planning.tracking.untracked_copies import untracked_copy_notes
-        from pkgupdate.planning.tracking.views import tracked_sides
+        version = _next_file_or_folder(upstream, kptfile, lock, target, chosen)
+    is_single_file = kptfile.source_type == GIT_FILE
+    is_partial = is_single_file or bool(kptfile.listed_files)
+    if not (merging and lock and is_partial and same_repo(lock.repo, upstream.repo)):
+        return version
+    from pkgupdate.planning.tracking.views import tracked_sides
 
-        original, local = merging
-        paths = [normalize_directory(lock.directory), version.path]
-        if kptfile.source_type == GIT_FILE:
-            paths = list(map(dirname, paths))
+    original, local = merging
+    sides = tracked_sides(Sides(original, version.tree, local), kptfile)
+    paths = [normalize_directory(lock.directory), version.path]
+    if is_single_file:
+        from pkgupdate.planning.tracking.split_files import split_file_warnings
+
+        old = SelectedFile(kptfile.tracking["file"], paths[0], lock.commit)
+        new = SelectedFile(old.local, paths[1], target.commit)
+        version.warnings += split_file_warnings(upstream, [old], [new], sides)
+        paths = list(map(dirname, paths))
+    if kptfile.listed_files:
+        from pkgupdate.planning.tracking.untracked_copies import untracked_copy_notes
+
         old = SelectedFile("", paths[0], lock.commit)
         new = SelectedFile("", paths[1], target.commit)
-        tracked = tracked_sides(Sides(original, version.tree, local), kptfile).local
-        version.notes += untracked_copy_notes(upstream, old, new, local, tracked)
+        version.notes += untracked_copy_notes(upstream, old, new, local, sides.local)
     return version
 
 
@@ -80,7 +90,6 @@ def _next_file_or_folder(
     lock: LockSection | None,
     target: ResolvedRef,
     chosen: Mapping[str, str],
-    merging: tuple[Tree, Tree] | None,
 ) -> NextVersion:
     path = old_path = normalize_directory(kptfile.require_upstream().directory)
     upstream.cache_commits([target.commit], path)
@@ -108,18 +117,7 @@ def _next_file_or_folder(
     if path != old_path and not notes:
         text = f"upstream moved {old_path} to {path}; the package follows it"
         notes = [_move_note(text, path, chosen)]
-    found = NextVersion(CommitTree(upstream, target.commit, path), path, notes)
-    if is_file and merging and lock and same_repo(lock.repo, upstream.repo):
-        from pkgupdate.planning.tracking.split_files import split_file_warnings
-        from pkgupdate.planning.tracking.views import tracked_sides
-
-        old = SelectedFile(
-            kptfile.tracking["file"], normalize_directory(lock.directory), lock.commit
-        )
-        sides = tracked_sides(Sides(merging[0], found.tree, merging[1]), kptfile)
-        new = SelectedFile(old.local, path, target.commit)
-        found.warnings += split_file_warnings(upstream, [old], [new], sides)
-    return found
+    return NextVersion(CommitTree(upstream, target.commit, path), path, notes)
 
 
 def follows_path_of_other_release(upstream: Upstream, lock: LockSection) -> bool:
