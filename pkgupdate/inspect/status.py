@@ -174,6 +174,11 @@ class PackageStatus:
         return bool(self.commits_behind or self.pending_files or self.mismatch)
 
     @property
+    def held_back(self) -> str:
+        """Why a package that is not behind does not get a newer version; else empty."""
+        return self.choice.held_back if self.choice and not (self.is_behind or self.error) else ""
+
+    @property
     def has_local_changes(self) -> bool:
         """Whether the package has local changes or an unfinished operation."""
         return bool(self.local_changes) or self.state is not OperationState.SETTLED
@@ -301,7 +306,7 @@ class _StatusCollector:
         ref, directory = check_ref(follows.ref), package.directory
         status.is_fixed = upstream.is_pinned_ref(ref, directory)
         if self._in_range:
-            request = VersionRequest(default_range=LATEST)
+            request = VersionRequest(default_range=LATEST, names_excluded=True)
             status.choice = choose_version(upstream, package, status.settings, request)
             status.newest = status.choice.target
             status.is_fixed &= not has_edited_ref(upstream, package)
@@ -511,27 +516,34 @@ def render_outdated(statuses: Sequence[PackageStatus], *, style: Style = unstyle
     return "\n".join(lines or ["Everything is up to date."]) + "\n"
 
 
-def render_status_markdown(statuses: Sequence[PackageStatus]) -> str:
-    """Format warnings and the status table as Markdown."""
+def render_status_markdown(
+    statuses: Sequence[PackageStatus], *, held_back: Sequence[PackageStatus] = ()
+) -> str:
+    """Format warnings, the status table and the packages that are held back as Markdown."""
     attention = [
         f"> **Warning:** {escape(f'{status.root}: {line}')}"
         for status in statuses
         for line in _detail_lines(status, unstyled, verbose=False)
     ]
+    held = [f"- {escape(_describe_held_back(status))}" for status in held_back]
     if not statuses:
-        return "Everything is up to date.\n"
+        return "\n".join(held or ["Everything is up to date."]) + "\n"
     width = len(_HEAD) - all(status.local_changes is None for status in statuses)
     rows = ([inline_code(row[0]), *map(escape, row[1:width])] for row in map(_table_row, statuses))
     lines = list(table_lines([cell.lower() for cell in _HEAD[:width]], rows))
-    return "\n\n".join(["\n".join(block) for block in (attention, lines) if block]) + "\n"
+    return "\n\n".join(["\n".join(block) for block in (attention, lines, held) if block]) + "\n"
 
 
-def render_status_json(statuses: Sequence[PackageStatus]) -> str:
-    """Format the statuses as JSON."""
+def render_status_json(
+    statuses: Sequence[PackageStatus], *, held_back: Sequence[PackageStatus] = ()
+) -> str:
+    """Format the statuses as JSON. Scripts take `outdated`'s packages to be behind."""
+    held = [{"directory": str(status.root), "reason": status.held_back} for status in held_back]
     data = {
         "apiVersion": API_VERSION,
         "kind": KIND,
         "packages": [_status_json(status) for status in statuses],
+        **({"heldBack": held} if held else {}),
     }
     return json.dumps(data, indent=2) + "\n"
 
@@ -604,6 +616,10 @@ def _describe_pending_files(status: PackageStatus) -> str:
     )
 
 
+def _describe_held_back(status: PackageStatus) -> str:
+    return printable(f"{status.root} is held back: {status.held_back}")
+
+
 def _describe_stopped_walk(root: Path, walk: StoppedWalk, lock: LockSection | None) -> str:
     target = f" to {walk.target}" if walk.target else ""
     if lock and lock.commit == walk.at:
@@ -635,8 +651,8 @@ def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
         yield f"{style('Update', 'title')} {name} {printable(f'{old} → {new}')} ({commits})"
         if mismatch := status.mismatch:
             yield f"  {mismatch.problem}"
-    elif status.choice and status.choice.waiting:
-        yield f"{name}: {status.choice.waiting}"
+    elif status.held_back:
+        yield _describe_held_back(status)
     elif status.family_note:
         yield f"{name}: {status.family_note}"
     elif lock and newest is None and status.stores_base:

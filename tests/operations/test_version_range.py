@@ -1,5 +1,7 @@
 """The `range` setting selects the version when no ref is given."""
 
+import json
+
 import pytest
 
 import pkgupdate
@@ -27,12 +29,22 @@ def released(fork):
 def test_update_and_outdated_stay_in_the_range(released, versions, start, end):
     released.get(start, {"../pkgupdate.yaml": f"{POLICY}range: {versions}\n"})
     outdated = released.run("outdated")
-    assert (f"→ {end}" if start != end else "up to date") in outdated.out
+    at_end = "up to date" if versions == "latest" else "p is held back: "
+    assert (f"→ {end}" if start != end else at_end) in outdated.out
     assert "@latest" not in outdated.err
     assert pkgupdate.plan("p").packages[0].to_ref == end
     released.ok("update", "p")
     assert f"version: {end}" in released.read("cm.yaml")
-    assert "up to date" in released.ok("outdated")
+    assert at_end in released.ok("outdated")
+
+
+def test_a_package_that_is_held_back_is_named_in_every_format_but_is_not_behind(released):
+    released.get("v1.0.1", {"../pkgupdate.yaml": f"{POLICY}range: patch\n"})
+    why = "v2.0.0 is outside the range patch"
+    assert released.ok("outdated", "--exit-code") == f"p is held back: {why}\n"
+    assert released.ok("outdated", "--format=markdown") == f"- p is held back: {why}\n"
+    listed = json.loads(released.ok("outdated", "--format=json"))
+    assert (listed["packages"], listed["heldBack"]) == ([], [{"directory": "p", "reason": why}])
 
 
 def test_given_ref_edited_ref_and_branch_override_the_range(released):

@@ -87,7 +87,7 @@ def outdated(
     """List the packages that are behind: upstream has newer commits in their directory.
 
     Versions outside a package's `range`, or younger than its `minimumReleaseAge`, do not
-    count.
+    count; such a package is listed as held back.
     """
     from pkgupdate.inspect.status import render_outdated
 
@@ -95,7 +95,7 @@ def outdated(
     for status in statuses:
         warn_if_interrupted(status.root)
     found = [s for s in statuses if s.is_behind or s.error]
-    text = _render_json_or_markdown(found, form)
+    text = _render_json_or_markdown(found, form, [s for s in statuses if s.held_back])
     if text is None:
         text = console.wrap_for_terminal(render_outdated(statuses, style=console.style))
     console.print_result(text)
@@ -135,13 +135,17 @@ def _collect_statuses(
     return package_statuses(roots, run, local=local, in_range=not local, flags=flags, blames=blames)
 
 
-def _render_json_or_markdown(found: list[PackageStatus], form: StatusFormat) -> str | None:
+def _render_json_or_markdown(
+    found: list[PackageStatus], form: StatusFormat, held_back: Sequence[PackageStatus] = ()
+) -> str | None:
     """Format JSON or Markdown; return None for text, which differs between the commands."""
     from pkgupdate.inspect.status import render_status_json, render_status_markdown
 
     if form is StatusFormat.JSON:
-        return render_status_json(found)
-    return render_status_markdown(found) if form is StatusFormat.MARKDOWN else None
+        return render_status_json(found, held_back=held_back)
+    if form is StatusFormat.MARKDOWN:
+        return render_status_markdown(found, held_back=held_back)
+    return None
 
 
 def _exit_code(found: list[PackageStatus], *, wanted: bool) -> int:

@@ -96,6 +96,7 @@ class VersionRequest(NamedTuple):
     is_unattended: a constraint never downgrades, and versions outside the range are named.
     may_step: the update gets its own pull request, so a strict one skips no minor version.
     is_fetched_next: a ref may be fetched while it is resolved, which saves a round trip.
+    names_excluded: versions outside the range are named, also if a person attends.
     """
 
     ref: str | None = None
@@ -103,6 +104,7 @@ class VersionRequest(NamedTuple):
     is_unattended: bool = False
     may_step: bool = False
     is_fetched_next: bool = False
+    names_excluded: bool = False
 
 
 def choose_version(
@@ -186,12 +188,13 @@ def _choose_update(
         else:
             is_needed = settings.is_strict or bool(age)
             choice = _choose_unmarked(upstream, lock, candidates, choose_among, is_needed=is_needed)
-        if request.is_unattended and (newest := newest_outside(upstream, lock, highest, wanted)):
+        names_excluded = request.is_unattended or request.names_excluded
+        if names_excluded and (newest := newest_outside(upstream, lock, highest, wanted)):
             is_own_ref = request.ref is None and not constraint and versions == KPTFILE_REF
             limit = f"the range {versions}" if constraint or is_own_ref else f"the ref {wanted}"
             choice = choice._replace(out_of_range=printable(f"{newest} is outside {limit}"))
         has_relative_range = request.ref is None and versions not in (LATEST, KPTFILE_REF)
-        if request.is_unattended and has_relative_range and highest.kind == "commit":
+        if names_excluded and has_relative_range and highest.kind == "commit":
             choice = choice._replace(out_of_range=_why_commit_stays(upstream, package, versions))
     return choice._replace(
         ref=ref_to_record(wanted, choice.target, own_ref),
