@@ -15,7 +15,7 @@ import pytest
 from tests.support.conda_programs import program
 
 HOST = "127.0.0.1"
-CLUSTER_SCOPED = {"StorageClass", "PriorityClass", "PersistentVolume"}
+CLUSTER_SCOPED = {"StorageClass", "PriorityClass", "PersistentVolume", "CSIDriver"}
 READY_WHEN_CREATED = (
     "/api/v1/namespaces/default",
     "/apis/rbac.authorization.k8s.io/v1/namespaces/kube-public/rolebindings"

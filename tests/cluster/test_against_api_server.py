@@ -86,6 +86,38 @@ def test_warnings_agree_with_the_api_server(api_server, file):
     assert len(missed) <= 0.05 * rejected and len(false) <= 0.01 * accepted
 
 
+CSI_DRIVER_EDITS = {
+    "attachRequired": (True, False),
+    "volumeLifecycleModes": (["Persistent"], ["Persistent", "Ephemeral"]),
+    "podInfoOnMount": (False, True),
+    "fsGroupPolicy": ("ReadWriteOnceWithFSType", "File"),
+    "storageCapacity": (False, True),
+    "requiresRepublish": (False, True),
+    "seLinuxMount": (False, True),
+}
+"""Each field's default, and a different value."""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("field", CSI_DRIVER_EDITS)
+def test_warnings_about_a_csi_driver_agree_with_the_api_server(api_server, field):
+    name = field.lower()
+    head = {"apiVersion": "storage.k8s.io/v1", "kind": "CSIDriver", "metadata": {"name": name}}
+    specs = [{}, *({field: value} for value in CSI_DRIVER_EDITS[field])]
+    wrong = []
+    for old, new in permutations((head | {"spec": spec} for spec in specs), 2):
+        assert not api_server.apply(old, name)
+        reason = api_server.apply(new, name, dry_run=True)
+        assert not api_server.delete(old, name)
+        warnings = merge_yaml(dump(old), dump(new), dump(old)).warnings
+        # This server is newer than 1.29, so it must accept what only older ones refuse.
+        is_refused = any("before Kubernetes 1.29" not in w.message for w in warnings)
+        is_same = {**specs[1], **old["spec"]} == {**specs[1], **new["spec"]}
+        if is_refused != bool(reason) or (is_same and warnings):
+            wrong.append((old["spec"], new["spec"], reason, [w.message for w in warnings]))
+    assert not wrong
+
+
 @pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("kubectl"), reason="needs kubectl")
 def test_kubectl_applies_only_the_resources_of_an_adopted_package(
