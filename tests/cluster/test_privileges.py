@@ -8,6 +8,7 @@ import re
 import runpy
 import time
 from collections import Counter
+from copy import deepcopy
 from itertools import count, product
 from pathlib import Path
 
@@ -173,9 +174,21 @@ def may_allow(listed_rule, verb, name):
     return has_resource and not {verb, "*"}.isdisjoint(listed_rule["verbs"])
 
 
+def without_known_capabilities(pod, earlier):
+    """Admission does not consider that a privileged container already had every capability."""
+    pod = deepcopy(pod)
+    for key in pod.keys() & earlier.keys() & {"containers", "initContainers"}:
+        contexts = {one["name"]: one.get("securityContext", {}) for one in earlier[key]}
+        for container in pod[key]:
+            if contexts.get(container["name"], {}).get("privileged"):
+                container.get("securityContext", {}).pop("capabilities", None)
+    return pod
+
+
 def has_pod_gain(cluster, old, new):
     for was, now in zip(old.workloads, new.workloads, strict=True):
-        if cluster.violations(pod_of(now)) - cluster.violations(pod_of(was)):
+        pod = without_known_capabilities(pod_of(now), pod_of(was))
+        if cluster.violations(pod) - cluster.violations(pod_of(was)):
             return True
     plain = {"containers": [{"name": "a", "image": "a"}]}
     return any(

@@ -230,3 +230,15 @@ def test_a_wider_network_policy_is_described_by_its_new_peers_and_ports():
     assert messages(network_policy(narrow), network_policy(wide)) == [
         "the update allows more ingress traffic, from all pods in all namespaces on port 9090"
     ]
+
+
+def test_a_further_privileged_container_is_named_but_a_renamed_one_is_not():
+    def privileged(*names):
+        shared = {"image": "a:1", "securityContext": {"privileged": True}}
+        containers = [{"name": name} | shared for name in names]
+        return resource("Pod", f"spec: {json.dumps({'containers': containers})}")
+
+    assert messages(privileged("a"), privileged("a", "b")) == [
+        "the update adds `b` to its privileged containers"
+    ]
+    assert messages(privileged("a"), privileged("b")) == []

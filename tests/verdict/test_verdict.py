@@ -127,11 +127,11 @@ TEMPLATE = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: p\nspec:\n{{- if .Valu
         (READER + binding("reader", "a"), RENAMED + binding("viewer", "a", "b"), "for User/b)"),
         (IN_WEB, IN_WEB.replace("web", "kube-system"), "(admin in kube-system for User/a)"),
         (binding("admin", "a", kind="RoleBinding"), IN_WEB, ""),
-        (pod(), pod(container="securityContext: {capabilities: {add: [all]}}"), "(capability ALL)"),
+        (pod(), pod(container="securityContext: {capabilities: {add: [all]}}"), "capability (ALL)"),
         (
             pod(),
             pod(container="securityContext: {capabilities: {add: [CAP_BPF]}}"),
-            "capability BPF",
+            "capability (BPF)",
         ),
         (TEMPLATE + "  hostPID: true\n", TEMPLATE + "  hostPID: true\n" * 2, "(hostPID:)"),
         (

@@ -10,6 +10,8 @@ from pkgupdate import profiles
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.namespace_moves import namespace_moves, with_moves_matched
 from pkgupdate.package.checks.network_policies import widened_traffic
+from pkgupdate.package.checks.privileges.fields import privileged_containers
+from pkgupdate.package.model.images import containers_by_name
 from pkgupdate.package.model.resource_changes import ResourceChanges, resource_changes
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import field_values, value_at_path
@@ -49,6 +51,7 @@ def structural_findings(changes: ResourceChanges) -> Iterator[MergeWarning]:
             if change := _describe_field_change(old, new, row):
                 yield _finding(new, redact(f"the update {change}"))
         yield from (_finding(new, message) for message in _opened_traffic(old, new))
+        yield from _further_privileged_containers(old, new)
         yield from _major_image_steps(old, new)
 
 
@@ -140,6 +143,16 @@ def _first_difference(old: Manifest, new: Manifest) -> str:
     return abbreviate_names(texts, most=1)
 
 
+def _further_privileged_containers(old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
+    """`new-privileges` judges a pod as a whole, and so reports only its first such container."""
+    if "privileged" not in new.text:
+        return
+    before, after = privileged_containers(old), privileged_containers(new)
+    if before and len(after) > len(before):
+        names = abbreviate_names([f"`{name}`" for name in sorted(after - before)], most=_MAX_VALUES)
+        yield _finding(new, f"the update adds {names} to its privileged containers")
+
+
 def _major_image_steps(old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
     before, after = _image_majors(old), _image_majors(new)
     for name in sorted(before.keys() & after.keys()):
@@ -161,12 +174,8 @@ def _major_image_steps(old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
 
 
 def _container_images(resource: Manifest) -> dict[str, ImageRef]:
-    if "image" not in resource.text or resource.holds_arbitrary_data:
-        return {}
-    containers = field_values(resource.data, "**.containers.*", "**.initContainers.*")
-    images = {
-        str(value_at_path(c, "name")): parse_image(value_at_path(c, "image")) for c in containers
-    }
+    containers = containers_by_name(resource)
+    images = {name: parse_image(value_at_path(c, "image")) for name, c in containers.items()}
     return {name: image for name, image in images.items() if image}
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import Any
 
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.references.fields import field_values, nested_values, value_at_path
@@ -42,6 +43,14 @@ def images_that_run(manifest: Manifest) -> Iterator[ImageRef | None]:
     yield from images_with_tag(manifest)
 
 
+def containers_by_name(resource: Manifest) -> dict[str, Any]:
+    """Return a resource's containers and init containers."""
+    if "image" not in resource.text or resource.holds_arbitrary_data:
+        return {}
+    containers = field_values(resource.data, "**.containers.*", "**.initContainers.*")
+    return {str(value_at_path(container, "name")): container for container in containers}
+
+
 def pulled_images(manifest: Manifest) -> set[ImageRef]:
     """Return the images with a version, under the names by which they are pulled."""
     images = set(split_images(manifest.data))
@@ -52,9 +61,9 @@ def pulled_images(manifest: Manifest) -> set[ImageRef]:
 
 
 def unknown_tag_text(image: ImageRef, sources: Sequence[str]) -> str:
-    """Say that an image got the version of one of upstream's, of which it is no mirror."""
+    """Say that an image got the version of one of upstream's, without being a known mirror."""
     namesakes = (source for source in sources if base_name(source) == base_name(image.name))
     return printable(
-        f"the image {''.join(image)} may not exist: it gets the new version of upstream's "
-        f"{next(namesakes, sources[0])}, but is no mirror of that"
+        f"the image {''.join(image)} may not exist: it only follows the tag of upstream's "
+        f"{next(namesakes, sources[0])}; make sure that its registry has it"
     )

@@ -269,3 +269,17 @@ def test_a_workload_of_another_kind_keeps_its_access_only_under_its_name(name, i
     old = [*READER, account("web"), workload("web", "web") | {"kind": "StatefulSet"}]
     renamed = [role("reader-2", SECRETS), binding("b-2", "reader-2", account_subject("next"))]
     assert bool(messages(old, [*renamed, account("next"), workload(name, "next")])) == is_reported
+
+
+def pod_with(**contexts):
+    containers = [{"name": name, "image": "a:1"} | context for name, context in contexts.items()]
+    return [resource("Pod", "a") | {"spec": {"containers": containers}}]
+
+
+def test_a_capability_is_no_gain_for_a_container_that_was_privileged():
+    net_admin = {"securityContext": {"capabilities": {"add": ["NET_ADMIN"]}}}
+    old = pod_with(agent=PRIVILEGED, web={})
+    assert messages(old, pod_with(agent=net_admin, web={})) == []
+    assert messages(old, pod_with(agent=PRIVILEGED, web=net_admin)) == [
+        "a: a Linux capability (NET_ADMIN)"
+    ]

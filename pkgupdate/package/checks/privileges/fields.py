@@ -6,7 +6,7 @@ A resource is judged as a whole. It does not matter which of a pod's containers 
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple
 
@@ -14,8 +14,9 @@ from pkgupdate import profiles
 from pkgupdate.field_paths import Path
 from pkgupdate.package.checks.privileges.rows import values_of_row
 from pkgupdate.package.checks.privileges.versions import Gain, Versions
+from pkgupdate.package.model.images import containers_by_name
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import field_values, value_at_path
+from pkgupdate.references.fields import field_values, find_fields, value_at_path
 from pkgupdate.references.index import Manifest
 
 
@@ -33,18 +34,38 @@ def field_gains(versions: Versions) -> Iterator[Gain]:
             if not (settings := list(_settings(new, row))):
                 continue
             old = versions.original_of(new)
+            if old and row.get("is_capability"):
+                settings = list(_settings(new, row, skipped=privileged_containers(old)))
             known = list(_settings(old, row)) if old else []
             for setting in settings:
                 if not any(_covers(earlier, setting, row) for earlier in known):
                     yield Gain(new, row["what"], _describe(setting, row))
 
 
-def _settings(resource: Manifest, row: Row) -> Iterator[_Setting]:
+def privileged_containers(resource: Manifest) -> set[str]:
+    """Return the names of the privileged containers, which have every capability."""
+    containers = containers_by_name(resource).items()
+    return {n for n, c in containers if value_at_path(c, "securityContext.privileged") is True}
+
+
+def _settings(resource: Manifest, row: Row, skipped: Collection[str] = ()) -> Iterator[_Setting]:
+    """skipped: the names of containers whose settings do not count."""
     for path, value in values_of_row(resource, row):
+        if skipped and _container_name(resource, path) in skipped:
+            continue
         if row.get("is_volume"):
             yield from _host_paths(value, resource)
         elif _is_privilege(path, value, row):
             yield _Setting(_canonical(value, row))
+
+
+def _container_name(resource: Manifest, path: Path) -> str:
+    containers = find_fields(resource.data, "**.containers.*")
+    init_containers = find_fields(resource.data, "**.initContainers.*")
+    for start, container in (*containers, *init_containers):
+        if path[: len(start)] == start:
+            return str(value_at_path(container, "name"))
+    return ""
 
 
 def _is_privilege(path: Path, value: Any, row: Row) -> bool:
