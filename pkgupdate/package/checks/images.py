@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Set
-from functools import cache
+from functools import cache, partial
 from typing import Any, Final, NamedTuple, Self
 
 from pkgupdate.document.stream import Stream
@@ -15,18 +15,28 @@ from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.versions import raised_container_images
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
-from pkgupdate.package.model.images import images_that_run
-from pkgupdate.references.fields import field_values
+from pkgupdate.package.model.images import containers_by_name, images_that_run
+from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.image_fields import (
     count_images,
     is_kustomize_images_entry,
     parsed_container_images,
     referenced_images,
 )
-from pkgupdate.references.image_ref import ImageRef, base_name, full_name, is_docker_official_image
+from pkgupdate.references.image_ref import (
+    ImageRef,
+    base_name,
+    full_name,
+    image_name,
+    is_docker_official_image,
+    parse_image,
+    repository_path,
+)
 from pkgupdate.references.index import Manifest, ReferenceIndex
+from pkgupdate.util.listing import abbreviate_names
 
 _ROUTES: Final = (Route.RESOURCES, Route.KPTFILE)
+_MAX_NAMED: Final = 6
 
 
 def stale_overrides(ctx: CheckContext) -> Iterator[Finding]:
@@ -170,6 +180,15 @@ class _ImageVersions(NamedTuple):
     result: Set[str]
 
 
+class _Unmirrored(NamedTuple):
+    """A new image, and why it is reported. mirrors: the local registries that it bypasses."""
+
+    image: str
+    reason: str
+    mirrors: Set[str] = frozenset()
+    hint: str = ""
+
+
 def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
     """Report new images from a registry that the local package replaced with a mirror.
 
@@ -187,12 +206,46 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
     in_upstream = {image for path in paths for image in referenced(path, ctx.upstream.text(path))}
     composed = files_by_image.keys() - in_upstream
     collided = set(_images_in_collisions(ctx.decisions))
-    for image, reason in _find_unmirrored_images(pods, functions, composed):
+    replaced = cache(partial(_replaced_images, ctx))
+    candidates = _find_unmirrored_images(pods, functions, composed, replaced)
+    unmirrored = [candidate for candidate in candidates if candidate.image in files_by_image]
+    summary = _summarize(unmirrored)
+    for image, reason, mirrors, hint in unmirrored:
         name = base_name(image)
-        files = [path for path in files_by_image.get(image, ()) if (path, name) not in collided]
+        files = [path for path in files_by_image[image] if (path, name) not in collided]
         if files:
             count = f" (in {len(files)} files)" if len(files) > 1 else ""
-            yield Finding(Place(files[0]), f"{image}{count} is {reason}")
+            message, brief = f"{image}{count} is {reason}", summary if mirrors else ""
+            yield Finding(Place(files[0]), message, hint=hint, brief=brief)
+
+
+def _summarize(unmirrored: Iterable[_Unmirrored]) -> str:
+    """Name all images that bypass the mirror at once, also those that a collision shows."""
+    outside = [candidate for candidate in unmirrored if candidate.mirrors]
+    if len(outside) < 2:
+        return ""
+    mirrors = sorted({mirror for candidate in outside for mirror in candidate.mirrors})
+    names = abbreviate_names([f"`{base_name(c.image)}`" for c in outside], most=_MAX_NAMED)
+    return f"{len(outside)} images do not come from your {', '.join(mirrors)}: {names}"
+
+
+def _replaced_images(ctx: CheckContext) -> dict[str, str]:
+    """Map upstream's names to what the same containers run locally, which may be a template."""
+
+    def images_in(index: ReferenceIndex) -> dict[tuple[str, str, str], Any]:
+        return {
+            (resource.kind, resource.name, name): value_at_path(container, "image")
+            for resource in index.for_files(ctx.customized_files).manifests
+            for name, container in containers_by_name(resource).items()
+        }
+
+    local = images_in(ctx.local)
+    replaced = {}
+    for container, text in images_in(ctx.original).items():
+        image, own = parse_image(text), local.get(container)
+        if image and isinstance(own, str) and image_name(own) != image.name:
+            replaced[full_name(image.name)] = own
+    return replaced
 
 
 def _files_by_new_image(
@@ -227,11 +280,15 @@ def _may_rename_images(
 
 
 def _find_unmirrored_images(
-    pods: _ImageVersions, functions: _ImageVersions, composed: Set[str]
-) -> Iterator[tuple[str, str]]:
+    pods: _ImageVersions,
+    functions: _ImageVersions,
+    composed: Set[str],
+    replaced: Callable[[], Mapping[str, str]],
+) -> Iterator[_Unmirrored]:
     """Yield images with reasons.
 
     composed: the new images that upstream does not name, so the merge put their names together.
+    replaced: returns the `_replaced_images`.
     """
     original = pods.original | functions.original
     local = pods.local | functions.local
@@ -249,11 +306,20 @@ def _find_unmirrored_images(
         mirror = pod_mirror if image in pods.result else function_mirror
         registry = _registry_host(image)
         if image in original and (replacement := _closest_image(image, local - original)):
-            yield image, f"upstream's image; the local package used {replacement}"
+            reason = f"upstream's image; the local package used {replacement}"
+            yield _Unmirrored(image, reason, mirror.registries & {_registry_host(replacement)})
         elif image in composed and registry in mirror.registries:
-            yield image, "a guess: upstream moved the image, and the mirror may not have this path"
+            reason = "a guess: upstream moved the image, and the mirror may not have this path"
+            yield _Unmirrored(image, reason)
         elif base_name(image) not in moved and mirror.mirrors_registry(registry):
-            yield image, f"new; other images come from {', '.join(sorted(mirror.registries))}"
+            reason = f"new; other images come from {', '.join(sorted(mirror.registries))}"
+            yield _Unmirrored(image, reason, mirror.registries)
+        elif image not in composed:
+            # Upstream may have moved the image to a different registry.
+            earlier = [n for n in original - local if repository_path(n) == repository_path(image)]
+            if own := [replaced()[name] for name in sorted(earlier) if name in replaced()]:
+                reason = f"upstream's image; the local package used `{own[0]}`"
+                yield _Unmirrored(image, reason, hint="Replace it in the same way.")
 
 
 class _RegistryMirror(NamedTuple):

@@ -8,12 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence, Set
 from functools import cache, partial
-from itertools import dropwhile
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
-from pkgupdate.document.values import MISSING
+from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError
-from pkgupdate.field_paths import Keyed, Path, format_path
+from pkgupdate.field_paths import format_path
 from pkgupdate.matching.scores import Feature
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.match.same_item import shares_words
@@ -22,8 +21,14 @@ from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.checks.possible_renames import MAX_PAIRS, new_resources
 from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.similarity import string_features, value_features
-from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.references.fields import value_at_path
+from pkgupdate.references.image_ref import base_name, parse_image
+from pkgupdate.references.index import Manifest
+
+if TYPE_CHECKING:
+    from pkgupdate.package.combine.resources import Merged
 
 MIN_SHARED: Final = 3
 """Heuristic: a successor has at least this many of the old resource's strings."""
@@ -31,8 +36,7 @@ MIN_SHARE: Final = 0.6
 MIN_SHARE_IF_RELATED: Final = 0.25
 """The share of a successor's strings that the old resource had, and that for related names."""
 _LOCATION: Final = ((), ("",), ("metadata",))
-_WRAPPERS: Final = ("spec", "template", "jobTemplate", "metadata")
-_MAX_EDITS: Final = 6
+_CONTAINER_LISTS: Final = (("containers",), ("initContainers",))
 
 
 def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
@@ -51,6 +55,8 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
         ]
         for new in _find_successors(old, decision, candidates):
             yield _replacement_warning(new, decision, _name_edits(old, edited, decision))
+    for merged in ctx.merged:
+        yield from _superseded_containers(merged)
 
 
 def _delete_edit_conflicts(ctx: CheckContext) -> Iterator[tuple[Resource, Resource, Decision]]:
@@ -121,32 +127,57 @@ def _replacement_warning(new: Resource, decision: Decision, edits: str) -> Findi
 
 
 def _name_edits(old: Resource, edited: Resource, decision: Decision) -> str:
-    """Name the edited fields. Their values may be secret."""
-    from pkgupdate.package.checks.routine.differences import differences
+    """Name the edited fields, and upstream's values, which appear nowhere in the diff."""
+    from pkgupdate.package.checks.edit_names import name_edits
 
+    if decision.path:
+        return name_edits(decision.original, decision.local)
     try:
         before, after = (without_fetch_metadata(r.part.document.data) for r in (old, edited))
     except DocumentError:
         return ""
-    if decision.path:
-        before, after = decision.original, decision.local
-    names = dict.fromkeys(_field_name(found.path) for found in differences(before, after))
-    return abbreviate_names([f"`{name}`" for name in names if name], most=_MAX_EDITS)
+    if decision.rule is not Rule.EDIT_DELETE:
+        return name_edits(before, after)
+    key = document_identity(old.part)
+    return name_edits(before, after, (Manifest(old.part, key), Manifest(edited.part, key)))
 
 
-def _field_name(path: Path) -> str:
-    """``image``, ``env TOKEN``, ``volumes data``: the outermost field that says something."""
-    fields = list(dropwhile(_WRAPPERS.__contains__, path))
-    if fields[:1] in (["containers"], ["initContainers"]) and fields[2:]:
-        fields = fields[2:]
-    match fields:
-        case [str(field), Keyed(pairs=((_, name), *_)), *_]:
-            return f"{field} {name}"
-        case ["data" | "labels" | "annotations" as field, str(key), *_]:
-            return f"{field} {key}"
-        case [str(field), *_]:
-            return field
-    return ""
+def _superseded_containers(merged: Merged) -> Iterator[Finding]:
+    """Name the container that upstream adds in place of one that was edited locally."""
+    from pkgupdate.package.checks.edit_names import name_edits
+
+    containers = [d for d in merged.decisions if d.path[-2:-1] in _CONTAINER_LISTS]
+    added = [d.upstream for d in containers if d.original is MISSING and d.local is MISSING]
+    for decision in containers:
+        if decision.rule is not Rule.DELETE_EDIT:
+            continue
+        old = decision.original
+        for new in (new for new in added if _is_next_container(old, new)):
+            old_name, new_name = (value_at_path(container, "name") for container in (old, new))
+            message = (
+                f"the added container `{new_name}` may replace `{old_name}`, "
+                f"but lacks your edits to {name_edits(old, decision.local) or 'it'}"
+            )
+            hint = "If it does, repeat them there."
+            if decision.result is not MISSING:
+                message += "; both will run"
+                hint = f"If it does, repeat them there and delete `{old_name}`."
+            yield Finding(Place(decision.file, decision.resource), message, hint=hint)
+
+
+def _is_next_container(old: MaybeValue, new: MaybeValue) -> bool:
+    """Heuristic: the same image, in any registry, and mostly the same command and settings.
+
+    Calico renamed `mount-bpffs` to `ebpf-bootstrap`, and moved its image in the same release.
+    """
+    old_image, new_image = (parse_image(value_at_path(c, "image")) for c in (old, new))
+    if not (old_image and new_image) or base_name(old_image.name) != base_name(new_image.name):
+        return False
+    before, after = (
+        {f for f in string_features(value_features(c)) if f[0] not in (("name",), ("image",))}
+        for c in (old, new)
+    )
+    return len(before & after) >= MIN_SHARE * min(len(before), len(after))
 
 
 def _content_features(resource: Resource) -> Set[Feature]:

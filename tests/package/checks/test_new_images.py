@@ -227,3 +227,29 @@ def test_kpt_compat_adds_no_decision() -> None:
     upstream = pod("quay.io/web:v2") | pod("quay.io/job:v1", "job")
     result = merge(pod("quay.io/web:v1"), upstream, OURS, Policy(kpt_compat=True))
     assert not any(d.note for d in result.decisions)
+
+
+@pytest.mark.parametrize("own", ["{{ .Images.Web }}", "${WEB}", "mirror.corp/rebuilt:v1"])
+@pytest.mark.parametrize("registry", ["quay.io", "ghcr.io"])
+def test_new_container_with_an_image_that_was_replaced_is_reported(own: str, registry: str) -> None:
+    new = f"{registry}/shop/web"
+    upstream = uses("web", "web=quay.io/shop/web:v1", f"init={new}:v2")
+    result = merge(uses("web", "web=quay.io/shop/web:v1"), upstream, uses("web", f"web='{own}'"))
+    messages = [w.message for w in result.warnings if w.check == "unmirrored-image"]
+    assert messages == [f"{new} is upstream's image; the local package used `{own}`"]
+
+
+def test_image_of_a_deleted_container_was_not_replaced() -> None:
+    original = uses("web", "web=quay.io/web:v1", "log=quay.io/log:v1")
+    upstream = original | pod("quay.io/log:v1", "job")
+    assert not merge(original, upstream, uses("web", "web=quay.io/web:v1")).warnings
+
+
+def test_all_images_that_leave_the_mirror_are_named_together() -> None:
+    original = uses("web", "web=quay.io/web:v1", "log=quay.io/a/log:v1")
+    upstream = uses("web", "web=quay.io/web:v1", "log=ghcr.io/b/log:v2", "init=quay.io/web:v1")
+    local = uses("web", "web=mirror.corp/web:v1", "log=mirror.corp/log:v1")
+    warnings = merge(original, upstream | pod("quay.io/job:v1", "job"), local).warnings
+    assert {w.brief for w in warnings if w.check == "unmirrored-image"} == {
+        "3 images do not come from your mirror.corp: `log`, `job`, `web`"
+    }

@@ -79,3 +79,57 @@ def test_an_unedited_resource_is_replaced_silently():
     other = workload("DaemonSet", name="agent")
     original, upstream = ([workload(kind), other] for kind in ("StatefulSet", "Deployment"))
     assert not warned(original, upstream, [original[0], other.replace(":1", ":2")])
+
+
+def with_containers(kind, *containers):
+    return [document(kind, "web", {"template": {"spec": {"containers": list(containers)}}})]
+
+
+MAIN = {"name": "main", "image": "shop/web:1"}
+
+
+@pytest.mark.parametrize(
+    ("edit", "named"),
+    [
+        ({"image": "shop/web:2"}, "`image` (now `shop/web:2`)"),
+        ({"args": ["--strict=true"]}, "`args` (+ `--strict=true`)"),
+        ({"env": [{"name": "MODE", "value": "fast"}]}, "`env MODE` (now `fast`)"),
+        ({"resources": {"limits": {"memory": "1Gi"}}}, "`resources` (`memory: 1Gi`)"),
+        ({"env": [{"name": "DB_PASSWORD", "value": "hunter2hunter2"}]}, "`env DB_PASSWORD`"),
+        ({"args": ["--password=hunter2hunter2"]}, "`args` (+ `--password`)"),
+        ({"args": ["--password", "hunter2hunter2"]}, "`args` (+ `--password`)"),
+        ({"workingDir": "/x" * 100}, "`workingDir`"),
+    ],
+)
+def test_upstreams_values_are_named_unless_secret_or_long(edit, named):
+    original, upstream = (with_containers("Deployment", main) for main in (MAIN, MAIN | edit))
+    messages = warned(original, upstream, with_containers("StatefulSet", MAIN))
+    assert messages["apps/StatefulSet/web"].endswith(f"changes to it ({named})")
+
+
+def test_the_values_of_a_secret_are_not_named():
+    def secret(name, **data):
+        head = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}}
+        return yaml.dump(head | {"stringData": {key: f"plain-{key}" for key in "abcd"} | data})
+
+    local = [secret("web-a", x="1", y="2"), secret("web-b", x="3", y="4")]
+    messages = warned([secret("web")], [secret("web", a="changed", e="added")], local)
+    assert messages["Secret/web-a"].endswith("changes to it (`stringData`)")
+
+
+MOUNT = {"name": "mount", "image": "docker.io/net/node:1", "command": ["node", "-init"]}
+
+
+@pytest.mark.parametrize(
+    ("change", "is_reported"),
+    [({}, True), ({"image": "quay.io/net/other:2"}, False), ({"command": ["serve"]}, False)],
+)
+def test_the_container_that_replaces_an_edited_one_is_named(change, is_reported):
+    added = MOUNT | {"name": "bootstrap", "image": "quay.io/net/node:2"} | change
+    versions = MOUNT, added, MOUNT | {"image": "{{ .Node }}"}
+    messages = warned(*(with_containers("DaemonSet", MAIN, one) for one in versions)).values()
+    expected = (
+        "the added container `bootstrap` may replace `mount`, but lacks your edits to `image`;"
+        " both will run"
+    )
+    assert list(messages) == [expected] * is_reported

@@ -28,7 +28,7 @@ def describe_difference(before: Manifest, after: Manifest, difference: Differenc
     path, action = difference.path, difference.action
     if not path:
         return "its content changes"
-    old, new = _shown_value(before, path, difference.old), _shown_value(after, path, difference.new)
+    old, new = shown_value(before, path, difference.old), shown_value(after, path, difference.new)
     if action is Action.CHANGED and old and new and old != new:
         return f"{_field(path)} changes from `{old}` to `{new}`"
     if action in (Action.ADDED, Action.REMOVED) and (value := old or new):
@@ -50,7 +50,8 @@ def _field(path: Path) -> str:
     return f"`{format_path(end)}`" if end else "the document"
 
 
-def _shown_value(resource: Manifest, path: Path, value: MaybeValue) -> str:
+def shown_value(resource: Manifest, path: Path, value: MaybeValue) -> str:
+    """Return a short scalar that is no secret, a flag without its value, or else nothing."""
     if isinstance(value, Missing | dict | list):
         return ""
     text = key_text(value)
