@@ -57,3 +57,10 @@ def test_deletion_is_advised_exactly_if_the_new_selector_matches_the_pods():
     for selector, labels in product([BOTH, {"name": "web"}, {"app": "db"}], [APP, BOTH]):
         (warning,) = merge(old, stateful_set(selector, labels), old).warnings
         assert warning.hint.startswith("Delete") == (selector.items() <= labels.items())
+
+
+def test_a_violation_that_only_gets_another_value_is_not_new():
+    without_ports = "apiVersion: v1\nkind: Service\nmetadata: {name: a}\nspec: {clusterIP: IP}\n"
+    old, new = ({"a.yaml": without_ports.replace("IP}", f"10.0.0.{n}}}")} for n in (1, 2))
+    (warning,) = merge(old, new, old).warnings
+    assert warning.hint.startswith("Delete the Service")
