@@ -8,8 +8,12 @@ from typing import Final
 
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.releases.project import BreakingItem
+from pkgupdate.releases.repetition import sentences
 from pkgupdate.report.quoted_notes import without_links
+from pkgupdate.report.report import Report
+from pkgupdate.report.verdict import decide_verdict, shows_verdict
 from pkgupdate.util.regex import regex
+from pkgupdate.verdict.reasons import ReasonName
 
 _SHOWN_ITEMS: Final = 3
 _SHOWN_WORDS: Final = 90
@@ -24,7 +28,6 @@ _LINE_WORDS: Final = 15
 """An item takes a line, however short it is."""
 _TITLE_WORDS: Final = 5
 """A title of this length says what changes, also without its text."""
-_SENTENCE_END = regex(r"(?<=[.!?])(?<!e\.g\.)(?<!i\.e\.) (?=[A-Z`(])")
 _CREDITS = regex(r"<!--.{0,200}?-->|\([#@][\w@#, -]{1,60}\)")
 """`(#9200, @name)`, and the comments in which CloudNativePG lists its backports."""
 
@@ -59,11 +62,18 @@ def _room_for(item: BreakingItem) -> int:
     return max(len(f"{item.text}{relation_to_copy(item)}".split()), _LINE_WORDS)
 
 
-def shortened_notable_items(package: PackageRecord) -> list[BreakingItem]:
+def shortened_notable_items(report: Report, package: PackageRecord) -> list[BreakingItem]:
     """Return the notable items for which the breaking ones leave room, and at least one."""
+    items = [item for item in package.notable_items if not item.seems_unrelated]
+    # Every reason is visible, also one that rests on an item that seems unrelated.
+    if package.notable_items and not items and _are_notes_a_reason(report):
+        items = list(package.notable_items)
     most = max(_SHOWN_ITEMS - len(package.breaking_items), 1)
-    shown = package.notable_items[:most]
-    return [_with_most(item, _NOTABLE_WORDS) for item in shown]
+    return [_with_most(item, _NOTABLE_WORDS) for item in items[:most]]
+
+
+def _are_notes_a_reason(report: Report) -> bool:
+    return shows_verdict(report) and ReasonName.RELEASE_NOTES in decide_verdict(report).names
 
 
 def relation_to_copy(
@@ -89,7 +99,7 @@ def _shorten(text: str, most: int) -> str:
 
 def _first_sentences(text: str, most: int) -> str:
     """Shorten a text to `most` words. A sentence has its point at the end, so avoid cutting one."""
-    starts = accumulate(_SENTENCE_END.split(text), lambda start, more: f"{start} {more}")
+    starts = accumulate(sentences(text), lambda start, more: f"{start} {more}")
     if fitting := [start for start in starts if len(start.split()) <= most]:
         return fitting[-1]
     title = text.partition(": ")[0]

@@ -122,7 +122,7 @@ def render_text_details(
     yield from (collisions, warnings)
     yield _render_deletions(report, page) if report.deletions else ()
     yield from (_render_breaking_items(p, page) for p in report.packages if p.breaking_items)
-    yield from (_render_notable_items(p, page) for p in report.packages if p.notable_items)
+    yield from (_render_notable_items(report, p, page) for p in report.packages if p.notable_items)
     yield from changes
     yield _render_all_decisions(report, page) if verbose else ()
     yield _render_files(report) if verbose or not report.items else ()
@@ -167,12 +167,13 @@ def _render_breaking_items(package: PackageRecord, page: Page) -> Iterator[Text]
         yield from page.wrap(Text(line), 4)
 
 
-def _render_notable_items(package: PackageRecord, page: Page) -> Iterator[Text]:
+def _render_notable_items(report: Report, package: PackageRecord, page: Page) -> Iterator[Text]:
     from pkgupdate.report.breaking import shortened_notable_items
 
     of_package = f" of {printable(package.directory)}" if package.directory else ""
-    yield Text(f"Upstream{of_package} mentions", "bold")
-    for item in shortened_notable_items(package):
+    if items := shortened_notable_items(report, package):
+        yield Text(f"Upstream{of_package} mentions", "bold")
+    for item in items:
         yield from page.wrap(Text(_item_line(item)), 4)
 
 

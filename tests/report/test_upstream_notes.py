@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pkgupdate.releases.project import BreakingItem
+from pkgupdate.report.text import render_text
 from pkgupdate.verdict.rules import VerdictRules
 from tests.report.test_first_screen import PACKAGE, deployment, report_of, unfolded
 
@@ -15,6 +16,8 @@ def test_an_item_that_seems_unrelated_is_quoted_only_as_the_reason(version, is_r
     package = PACKAGE._replace(to_ref=version, notable_items=(item,))
     old, new = ({"w.yaml": deployment(image=f"example.com/web:{v}")} for v in ("v1.0.0", version))
     report = report_of(old, new, package=package)
-    text = unfolded(replace(report, verdict_rules=VerdictRules(is_strict=True)))
+    report = replace(report, verdict_rules=VerdictRules(is_strict=True))
+    text = unfolded(report)
     assert text.startswith("**Needs a review")
     assert (item.text in text) == is_reason
+    assert ("Upstream mentions" in render_text(report)) == is_reason

@@ -31,7 +31,8 @@ def name_edits(
         if field := _field_name(difference.path):
             values_by_field[field] += _values(difference, field, *resources) if resources else ()
     names: list[str] = []
-    for field, values in values_by_field.items():
+    # Only the first fields get their values, and the image's matters most.
+    for field, values in sorted(values_by_field.items(), key=lambda pair: pair[0] != "image"):
         has_room = len(names) < _MAX_FIELDS_WITH_VALUES
         shown = abbreviate_names(list(dict.fromkeys(values))) if has_room else ""
         names.append(f"`{field}` ({shown})" if shown else f"`{field}`")

@@ -30,18 +30,8 @@ def breaking_items(report: Report, spare_words: int = 0) -> list[str]:
 def notable_items(report: Report) -> Iterator[str]:
     """Yield list items for what the notes say that upstream does not mark as breaking."""
     for package in report.packages:
-        items = tuple(item for item in package.notable_items if not item.seems_unrelated)
-        # Every reason is visible, also one that rests on an item that seems unrelated.
-        if package.notable_items and not items and _are_notes_a_reason(report):
-            items = package.notable_items
         lead = f"Upstream{_of_package(package)} mentions"
-        yield from _quoted_items(
-            lead, shortened_notable_items(package._replace(notable_items=items))
-        )
-
-
-def _are_notes_a_reason(report: Report) -> bool:
-    return shows_verdict(report) and ReasonName.RELEASE_NOTES in decide_verdict(report).names
+        yield from _quoted_items(lead, shortened_notable_items(report, package))
 
 
 def mentions_can_wait(report: Report) -> bool:
