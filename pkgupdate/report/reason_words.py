@@ -4,18 +4,21 @@ from __future__ import annotations
 
 from typing import Final
 
+from pkgupdate.upstream.refs import is_commit_id, is_short_id
 from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.reasons import ReasonName
 from pkgupdate.verdict.versions import is_prerelease_step
 
 _MAYBE_MAJOR: Final = "maybe-major"
+_FROM_COMMIT: Final = "from-commit"
 _FROM_PRERELEASE: Final = "prerelease"
 _NOT_COMPARABLE: Final = "not-comparable"
-_STAYS_BEHIND: Final = "files of the same upstream that stay at the old version"
+_STAYS_BEHIND: Final = "files of the same upstream that stay at another version"
 PLAIN_WORDS: Final[dict[str, str]] = {
     ReasonName.HAND_UPGRADE: "an upgrade by hand to confirm",
     ReasonName.MAJOR_VERSION: "a major release",
+    _FROM_COMMIT: "a step from an untagged commit",
     _MAYBE_MAJOR: "a step from an unknown version",
     ReasonName.MINOR_VERSION: "a minor release",
     _FROM_PRERELEASE: "a step from or to a prerelease",
@@ -79,7 +82,8 @@ def plain_words(reasons: tuple[Reason, ...]) -> str:
 
 def _name_in_table(reason: Reason) -> str:
     if reason.name == ReasonName.MAJOR_VERSION and reason.is_uncertain:
-        return _MAYBE_MAJOR
+        old = reason.step.old if reason.step else ""
+        return _FROM_COMMIT if is_commit_id(old) or is_short_id(old) else _MAYBE_MAJOR
     if reason.name == ReasonName.MINOR_VERSION and reason.is_uncertain:
         return _NOT_COMPARABLE
     if reason.name == ReasonName.MINOR_VERSION and reason.step and is_prerelease_step(reason.step):

@@ -137,3 +137,25 @@ def test_an_image_that_a_build_holds_is_one_item(is_held):
     report = report_of({"w.yaml": deployment()}, {"w.yaml": deployment(args="--b")}, notes=[note])
     items = actions(replace(report, review_reasons=(held,) * is_held))
     assert sum("build of prod" in item for item in items) == 1
+
+
+@pytest.mark.parametrize(("label", "is_kept"), [("app", False), ("name", True)])
+def test_nobody_is_told_to_repeat_a_change_to_a_selector(label, is_kept):
+    def workload(kind, label, tag):
+        text = deployment(image=f"example.com/web:{tag}").replace("Deployment", kind)
+        selector = f"  selector: {{matchLabels: {{{label}: web}}}}\n  template:\n"
+        return {"w.yaml": text.replace("  template:\n", selector)}
+
+    old, new = workload("Deployment", "app", "1.0"), workload("Deployment", label, "1.1")
+    report = report_with_warnings(old, new, workload("StatefulSet", "app", "1.0"))
+    (item,) = (line for line in actions(report) if "may replace" in line)
+    assert "`image` (now `example.com/web:1.1`)" in item
+    assert ("Keep your selector" in item) == is_kept
+
+
+def test_a_downgrade_is_the_first_action_and_asks_for_no_notes():
+    notes = [NamedNote(Note.DOWNGRADE, "this downgrades from main to v2.0.0")]
+    versions = ({"w.yaml": deployment(args=f"--a={n}")} for n in (1, 2, 3))
+    items = actions(report_of(*versions, notes=notes))
+    assert items[0].startswith("- **Take a later release")
+    assert not any("release notes" in item for item in items)

@@ -304,7 +304,7 @@ def test_a_name_with_a_colon_does_not_become_an_emoji():
 
 
 def test_every_reason_has_plain_words():
-    steps = {"maybe-major", "prerelease", "not-comparable"}
+    steps = {"from-commit", "maybe-major", "prerelease", "not-comparable"}
     known = {*ReasonName, *HINTS, *(note.label for note in Note), *steps}
     assert set(ReasonName) <= set(PLAIN_WORDS) <= known
 

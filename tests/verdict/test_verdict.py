@@ -248,7 +248,7 @@ def test_prefer_newer_needs_a_review_only_if_it_undoes_a_step_back(fork, local, 
 
 @pytest.mark.parametrize(
     ("old", "words"),
-    [("7ebd2294" * 5, "a step from an unknown version"), ("v0.26.5", "a major release")],
+    [("7ebd2294" * 5, "a step from an untagged commit"), ("v0.26.5", "a major release")],
 )
 def test_only_a_known_step_is_called_a_major_release(old, words):
     record = UpdateRecord(subpackage_steps=(VersionStep("", old, "v1.0.0"),))

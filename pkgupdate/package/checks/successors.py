@@ -7,8 +7,9 @@ The collision is reported at the old resource; these warnings are at the new one
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence, Set
+from contextlib import suppress
 from functools import cache, partial
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, cast
 
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError
@@ -36,6 +37,7 @@ MIN_SHARE: Final = 0.6
 MIN_SHARE_IF_RELATED: Final = 0.25
 """The share of a successor's strings that the old resource had, and that for related names."""
 _LOCATION: Final = ((), ("",), ("metadata",))
+_KEEP_SELECTOR: Final = "Keep your selector, which is immutable, and the labels that it selects."
 _CONTAINER_LISTS: Final = (("containers",), ("initContainers",))
 
 
@@ -54,9 +56,19 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
             if not ctx.finder.are_configs_of_other_packages(old, new, is_local=is_local)
         ]
         for new in _find_successors(old, decision, candidates):
-            yield _replacement_warning(new, decision, _name_edits(old, edited, decision))
+            warning = _replacement_warning(new, decision, _name_edits(old, edited, decision))
+            if is_local and _selector(old) != _selector(edited):
+                warning = warning._replace(hint=f"{warning.hint} {_KEEP_SELECTOR}")
+            yield warning
     for merged in ctx.merged:
         yield from _superseded_containers(merged)
+
+
+def _selector(workload: Resource) -> MaybeValue:
+    with suppress(DocumentError):
+        if _has_containers(_content_features(workload)):
+            return cast("MaybeValue", value_at_path(workload.part.document.data, "spec.selector"))
+    return MISSING
 
 
 def _delete_edit_conflicts(ctx: CheckContext) -> Iterator[tuple[Resource, Resource, Decision]]:

@@ -125,7 +125,7 @@ def copy_notes(
             text = f"the image is at {running}, so it would run with the older manifests of {new}"
             yield NamedNote(Note.PROGRAM_IS_AHEAD, text)
         elif is_at_commit(lock):
-            text = f"the package is at the commit {locked}, and its image is at {running}"
+            text = f"the package is at the commit {locked}, and one of its images is at {running}"
             yield NamedNote(Note.MANIFESTS_CATCH_UP, text)
         else:
             text = f"the image is already at {running}; this brings the manifests up from {locked}"

@@ -44,6 +44,7 @@ _SHOWN_ELSEWHERE: Final = (
     ReasonName.MINOR_VERSION,
     ReasonName.RELEASE_NOTES,
 )
+_PLACED_APART: Final = (ReasonName.DOWNGRADE, ReasonName.STRUCTURAL_CHANGE)
 _NOTES_TO_ACT_ON: Final = (
     Note.CHART_DEPRECATED,
     Note.GENERATED_VALUES_ADDED,
@@ -59,6 +60,7 @@ _REQUESTS: Final[dict[str, str]] = {
     ReasonName.STRUCTURAL_CHANGE: "Structural change:",
     ReasonName.NOT_CHECKED: "Could not be checked:",
     ReasonName.GUESSED: "Confirm:",
+    ReasonName.DOWNGRADE: "Take a later release, unless you mean to go back.",
 }
 """What starts a reason's item, so that a reader finds it from the first line."""
 
@@ -82,7 +84,9 @@ def report_actions(
     findings = _findings(report, revise_collisions_hint([report]))
     # Structural changes are the last reasons: they only point at what the next section describes.
     structural = [r for r in verdict.reasons if r.name == ReasonName.STRUCTURAL_CHANGE]
-    others = (r for r in verdict.reasons if r.name != ReasonName.STRUCTURAL_CHANGE)
+    # Whoever declines a downgrade need not read on.
+    downgrades = [r for r in verdict.reasons if r.name == ReasonName.DOWNGRADE]
+    others = (r for r in verdict.reasons if r.name not in _PLACED_APART)
     reasons = reason_actions(reason for reason in others if reason not in shown)
     checks = reason_actions(_without_listed_resources(structural, report), report.review_reasons)
     if not (findings or checks) and len(structural) == len(verdict.reasons):
@@ -105,7 +109,8 @@ def report_actions(
     if verdict.reasons:
         to_act_on.add(Note.UNTRACKED_COPY_STAYS_BEHIND)
     notes = [escape_prose(as_sentence(note)) for note in report.notes if note.name in to_act_on]
-    return [*findings, *reasons, *checks, *from_upstream, *(f"- {note}" for note in notes)]
+    own = [*reason_actions(downgrades), *findings, *reasons, *checks]
+    return [*own, *from_upstream, *(f"- {note}" for note in notes)]
 
 
 def own_actions(report: Report, spare_words: int = 0) -> list[str]:
@@ -153,11 +158,12 @@ def _request(name: str) -> str:
     return f"**{_REQUESTS.get(name, 'Check:')}**"
 
 
-def _major_release_items(report: Report, reasons: Iterable[Reason]) -> Iterator[str]:
+def _major_release_items(report: Report, reasons: Sequence[Reason]) -> Iterator[str]:
     # Where the old version is unknown, an image's tag shows whether the step is a major one.
     has_images = any(package.has_images for package in report.packages)
     majors = (reason for reason in reasons if reason.name == ReasonName.MAJOR_VERSION)
-    if any(not (reason.is_uncertain and has_images) for reason in majors):
+    is_downgrade = any(reason.note == Note.DOWNGRADE.label for reason in reasons)
+    if not is_downgrade and any(not (reason.is_uncertain and has_images) for reason in majors):
         yield "- Read upstream's release notes: a major release may need a migration."
 
 

@@ -114,7 +114,11 @@ def _without_steps(
     has_new_version = any(entry.topic is Topic.VERSIONS for entry in entries)
     # A report without files, such as a stored one, cannot know.
     is_known = bool(report.changes) and not has_new_version
-    return "unchanged" if has_images and is_known and is_unchanged else ""
+    # The word would reassure a reader who has to raise an image by hand.
+    is_due = report.counts[Kind.COLLISION] or any(
+        w.check == "possible-rename" for w in report.warnings
+    )
+    return "unchanged" if has_images and is_known and is_unchanged and not is_due else ""
 
 
 def _own_registries(decisions: Iterable[Decision]) -> list[str]:

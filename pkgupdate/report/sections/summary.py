@@ -13,6 +13,7 @@ from pkgupdate.report.title import abbreviate_hashes, update_title
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
 from pkgupdate.verdict.decide import UpdateVerdict
 from pkgupdate.verdict.notes import Note
+from pkgupdate.verdict.versions import version_of
 
 
 def render_heading(report: Report) -> str:
@@ -36,9 +37,15 @@ def render_verdict(verdict: UpdateVerdict) -> str:
 def render_summary(report: Report) -> str:
     """Render the verdict, and a line for each package that moves."""
     verdict = [render_verdict(decide_verdict(report))] if shows_verdict(report) else []
-    running = (note for note in report.notes if note.name is Note.MANIFESTS_CATCH_UP)
     steps = [*_package_lines(report.packages), *_catch_up_line(report)]
-    return "<br>".join([*verdict, *steps, *(escape_prose(as_sentence(note)) for note in running)])
+    return "<br>".join([*verdict, *steps, *_raised_image_line(report)])
+
+
+def _raised_image_line(report: Report) -> Iterator[str]:
+    # At a commit, a sidecar's tag may be taken for the package's version.
+    if all(version_of(package.from_ref) for package in report.packages[:1]):
+        notes = (note for note in report.notes if note.name is Note.MANIFESTS_CATCH_UP)
+        yield from (escape_prose(as_sentence(note)) for note in notes)
 
 
 def _moves(package: PackageRecord) -> bool:
