@@ -17,6 +17,7 @@ from pkgupdate.releases.documents import Excerpt, NotesDocument
 from pkgupdate.releases.notes_files import (
     NotesScope,
     file_relation,
+    is_guide,
     is_notes_file,
     name_words,
     reading_order,
@@ -24,6 +25,7 @@ from pkgupdate.releases.notes_files import (
 from pkgupdate.releases.notes_step import NUMBERS, NotesStep, Relation, notes_step
 from pkgupdate.releases.project import ProjectStep, Release
 from pkgupdate.releases.project_tags import holds_charts, tags_of_step
+from pkgupdate.releases.vocabulary import says
 from pkgupdate.upstream.versions import parse_version
 from pkgupdate.upstream.web_pages import file_url
 
@@ -120,15 +122,16 @@ class NotesFinder:
         return self._files
 
     def _with_old_place(self, file: _File, upstream: Upstream) -> _File:
-        """A file that only moved to another folder says nothing new."""
+        """A file that only moved, or a guide that was renamed or split, says nothing new."""
         if file.old or file_relation(file.path, self._step) is Relation.IN_STEP:
             return file
-        for path, remaining, old in upstream.changed_files(
-            self._new, self._old, self._scope.may_enter
-        ):
-            if not remaining and basename(path) == basename(file.path):
-                return file._replace(old=old, moved_from=path)
-        return file
+        changed = upstream.changed_files(self._new, self._old, self._scope.may_enter)
+        removed = {path: old for path, remaining, old in changed if not remaining}
+        sources = [path for path in removed if basename(path) == basename(file.path)]
+        if not sources and is_guide(file.path):
+            guides = [p for p in removed if is_guide(p) and says("document_name", basename(p))]
+            sources = guides if len(guides) == 1 else []
+        return file._replace(old=removed[sources[0]], moved_from=sources[0]) if sources else file
 
     def _with_previous_path(self, file: _File, upstream: Upstream) -> _File:
         old = ".".join(map(str, self._step.old))

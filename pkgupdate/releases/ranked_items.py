@@ -97,7 +97,11 @@ def _seems_unrelated(related: _Related, files: _Files, *, is_chart: bool) -> boo
         is_unset = bool(related.recorded.absent_flag) and item.cause is not Cause.NEW_DEFAULT
         if is_unset or says("no_impact", text):
             return True
-    if is_chart or item.cause is Cause.GUIDE_TOPICS or states_requirement(text):
+    if item.cause is Cause.GUIDE_TOPICS or states_requirement(text):
+        return False
+    if says("internal_change", text) and len(sentences(text)) == 1:
+        return True
+    if is_chart:
         return False
     is_about_chart = says("chart_in_prose", sentences(text)[0])
     if not is_about_chart or says("other_installation", without_links(item.details)):

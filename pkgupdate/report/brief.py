@@ -40,6 +40,7 @@ from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets.documents import HIDDEN
 from pkgupdate.secrets.printable import REDACTED, printable, redact
 from pkgupdate.util.lines import plain_lines, without_comment_lines
+from pkgupdate.util.regex import regex
 
 ADDED: Final = "+"
 DELETED: Final = "-"
@@ -73,7 +74,7 @@ class Change(NamedTuple):
     lines: the changed lines of a multi-line string.
     is_counted: the changed lines are only counted.
     grant, crd_changes: the facts that `what` describes.
-    is_rbac_rule: the value is a whole RBAC rule.
+    is_rbac_rule: the value is a whole RBAC rule. is_layout: only white space changes.
     """
 
     sign: str
@@ -85,6 +86,7 @@ class Change(NamedTuple):
     grant: PolicyRule | None = None
     crd_changes: tuple[CrdChange, ...] = ()
     is_rbac_rule: bool = False
+    is_layout: bool = False
 
 
 class Name(NamedTuple):
@@ -276,6 +278,7 @@ def _path_words(path: Path, name: str, item_names: Sequence[str]) -> list[str]:
 
 
 _SCHEMA: Final = "openAPIV3Schema"
+_PADDING: Final = regex(r" {3,}")
 _MAX_TEXT_LINES: Final = 8
 """If more lines of a multi-line string changed, they are counted instead of shown."""
 
@@ -441,9 +444,14 @@ def text_changes(what: str, old: str, new: str) -> Iterator[Change]:
         return
     for line, now in changes:
         sign = ADDED if line is None else DELETED if now is None else CHANGED
-        x, y = (printable((side or "").strip()) for side in (line, now))
+        # Columns are aligned with spaces, which only take room here.
+        x, y = (printable(_PADDING.sub(" ", (side or "").strip())) for side in (line, now))
         blank = "white space in a line" if x else "a blank line"
-        yield Change(sign, what, "", blank) if x.split() == y.split() else Change(sign, what, x, y)
+        yield (
+            Change(sign, what, "", blank, is_layout=True)
+            if x.split() == y.split()
+            else Change(sign, what, x, y)
+        )
 
 
 def describe_decision(item: Item) -> str:

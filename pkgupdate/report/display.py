@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from collections.abc import Callable, Sequence, Set
+from collections.abc import Callable, Iterator, Sequence, Set
 from contextlib import suppress
 from itertools import combinations, groupby, takewhile, zip_longest
 from unicodedata import combining, is_normalized
@@ -347,11 +347,24 @@ def changed_lines(old: str, new: str) -> list[tuple[str | None, str | None]]:
     changes: list[tuple[str | None, str | None]] = []
     i = j = 0
     for a, b in pairs:
-        changes += zip_longest(before[i:a], after[j:b])
+        changes += _pair_lines(before[i:a], after[j:b])
         if before[a : a + 1] != after[b : b + 1]:
             changes.append((before[a], after[b]))
         i, j = a + 1, b + 1
     return changes
+
+
+def _pair_lines(before: list[str], after: list[str]) -> Iterator[tuple[str | None, str | None]]:
+    """Pair by position, but skip ahead to a new line that starts with the same word."""
+    rest = list(after)
+    for number, line in enumerate(before):
+        spare = len(rest) - (len(before) - number)
+        starts = [new.split()[:1] for new in rest[: max(spare, 0) + 1]]
+        skipped = starts.index(line.split()[:1]) if line.split()[:1] in starts else 0
+        yield from ((None, new) for new in rest[:skipped])
+        yield line, rest[skipped] if rest else None
+        del rest[: skipped + 1]
+    yield from ((None, new) for new in rest)
 
 
 def format_line_counts(old: str, new: str) -> str:

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.field_paths import Keyed
-from pkgupdate.merge.decisions import Decision, Kind, Subject, list_item_resource
+from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Subject, list_item_resource
 from pkgupdate.merge.resource_id import CRD_KIND, parse_resource_id
 from pkgupdate.references.image_ref import ImageRef, has_registry, parse_image
 from pkgupdate.report.alerts import changes_prometheus_rules
@@ -26,8 +26,11 @@ from pkgupdate.report.brief import (
     is_prometheus_rule,
     kind_and_name,
     resource_location,
+    shown_value,
     summarize_change,
     summarize_crd,
+    value_text,
+    variable_name,
 )
 from pkgupdate.report.content_summary import ContentSummary
 from pkgupdate.report.message import (
@@ -98,7 +101,33 @@ def classify_changes(report: Report) -> list[Entry]:
             entries.append(Entry(_crd_topic(summary), name, summarize_crd(summary), decision))
         else:
             entries.append(_make_entry(item, names))
-    return [_as_routine_if_empty(entry, report) for entry in entries]
+    return _with_moved_variables([_as_routine_if_empty(entry, report) for entry in entries])
+
+
+def _with_moved_variables(entries: list[Entry]) -> list[Entry]:
+    """Describe a variable that leaves a container for a ConfigMap as a move, with any new value."""
+    removed = {variable_name(e.decision): e for e in entries if e.change.sign == DELETED}
+    removed.pop("", None)
+    replacements: dict[DecisionKey, Entry] = {}
+    for entry in entries if removed else ():
+        path, change = entry.decision.path, entry.change
+        is_new_key = change.sign == ADDED and len(path) == 2 and path[0] == "data"
+        source = (
+            removed.get(str(path[-1])) if is_new_key and entry.name.kind == "ConfigMap" else None
+        )
+        old = value_text(source.decision, source.decision.local) if source else ""
+        if source is None or not isinstance(
+            shown_value(source.decision, source.decision.local), str
+        ):
+            continue
+        replacements[source.decision.key] = source._replace(topic=Topic.MOVED)
+        if old == change.new:
+            replacements[entry.decision.key] = entry._replace(topic=Topic.MOVED)
+        else:
+            replacements[entry.decision.key] = entry._replace(
+                change=change._replace(sign=CHANGED, old=old)
+            )
+    return [replacements.get(entry.decision.key, entry) for entry in entries]
 
 
 def _as_routine_if_empty(entry: Entry, report: Report) -> Entry:

@@ -16,6 +16,8 @@ UNRELATED = [
     CHART_ONLY,
     "The exporter is now disabled by default in the Helm chart",
     "Remove the `--legacy` flag",
+    "[CHANGE] Update go version and dependencies",
+    "BREAKING: remove the build container, now unused by the CI",
     "The port now defaults to 81. This was already the default in the manifests.",
     "The dump command now skips printing tables by default. Use --tables to see them.",
 ]

@@ -157,5 +157,14 @@ def test_a_downgrade_is_the_first_action_and_asks_for_no_notes():
     notes = [NamedNote(Note.DOWNGRADE, "this downgrades from main to v2.0.0")]
     versions = ({"w.yaml": deployment(args=f"--a={n}")} for n in (1, 2, 3))
     items = actions(report_of(*versions, notes=notes))
-    assert items[0].startswith("- **Take a later release")
+    assert items[0].startswith("- **Prefer a later release")
     assert not any("release notes" in item for item in items)
+
+
+@pytest.mark.parametrize(
+    ("ports", "has_remedy"), [("81", True), ("80}, {containerPort: 81", False)]
+)
+def test_a_port_that_is_gone_has_a_remedy(ports, has_remedy):
+    versions = (split_manifests("w.yaml", deployment(port=port)) for port in (80, ports))
+    (finding,) = structural_changes(*versions)
+    assert ("old port" in finding.hint) == has_remedy

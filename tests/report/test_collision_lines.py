@@ -79,3 +79,13 @@ def test_a_shortened_text_says_how_many_lines_it_has():
     mine = [f"mine{n} {'k' * 80}" for n in range(3)]
     report = report_of(hosts("old"), hosts("theirs"), hosts(*mine))
     assert "(3 lines)" in actions(report)[0]
+
+
+def test_lines_that_both_sides_add_are_not_offered_as_alternatives():
+    def hosts(*lines):
+        text = "".join(f"    {line}\n" for line in ("first", *lines))
+        return {"c.yaml": f"{config_map(a=1)}  hosts: |\n{text}"}
+
+    line = actions(report_of(hosts(), hosts("theirs"), hosts("mine")))[0]
+    assert "**your `mine` is left out** for upstream's `theirs`" in line
+    assert "If you need both" in line

@@ -550,3 +550,45 @@ def test_a_label_is_a_permission_only_where_it_may_aggregate(kind, topic):
     old = role("get").replace("ClusterRole", kind)
     new = old.replace("  name: r\n", "  name: r\n  labels: {example.com/aggregate: 'true'}\n")
     assert f"**{topic}:**" in unfolded(report_of({"r.yaml": old}, {"r.yaml": new}))
+
+
+@pytest.mark.parametrize(
+    ("value", "words"),
+    [
+        ("safe", "*ConfigMap c:* + `MODE` `safe`"),
+        ("fast", "*ConfigMap c:* `MODE` `safe` → `fast`"),
+    ],
+)
+def test_a_variable_that_moves_to_a_config_map_is_not_removed(value, words):
+    variables = "        env: [{name: MODE, value: safe}, {name: A, value: b}]\n"
+    old = {"w.yaml": deployment() + variables, "c.yaml": config_map("c", a=1)}
+    new = {
+        "w.yaml": deployment() + variables.replace("{name: MODE, value: safe}, ", ""),
+        "c.yaml": config_map("c", a=1, MODE=value),
+    }
+    text = unfolded(report_of(old, new))
+    assert words in text
+    assert "Removed" not in text
+
+
+def test_a_changed_line_is_paired_with_the_one_that_has_its_key():
+    old, new = settings_file("a"), settings_file("a", level="debug")
+    new["a.yaml"] = new["a.yaml"].replace("    level", "    grace      30;\n    level")
+    text = unfolded(report_of(old, new))
+    assert "`level info;` → `level debug;`" in text
+    assert "`grace 30;`" in text
+
+
+def test_a_removed_list_that_is_cut_short_says_how_long_it_was():
+    items = ", ".join(f"{{key: example.com/taint-{n}, operator: Exists}}" for n in range(4))
+    old = {"w.yaml": f"{deployment()}      tolerations: [{items}]\n"}
+    assert "(all 4)" in unfolded(report_of(old, {"w.yaml": deployment()}))
+
+
+@pytest.mark.parametrize(
+    ("directory", "is_named"), [("kube-system", True), ("apps/gateway", False)]
+)
+def test_the_upstream_is_named_unless_the_title_has_its_name(directory, is_named):
+    package = PACKAGE._replace(repo="https://github.com/o/gateway.git")
+    text = unfolded(report_of({}, {}, package=package, directory=directory))
+    assert ("`gateway` v1.0.0 → v2.0.0" in text) == is_named

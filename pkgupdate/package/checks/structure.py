@@ -49,7 +49,8 @@ def structural_findings(changes: ResourceChanges) -> Iterator[MergeWarning]:
     for old, new in changes.edited:
         for row in profiles.rows("verdict", "structural_field"):
             if change := _describe_field_change(old, new, row):
-                yield _finding(new, redact(f"the update {change}"))
+                finding = _finding(new, redact(f"the update {change}"))
+                yield finding._replace(hint=_remedy(old, new, row))
         yield from (_finding(new, message) for message in _opened_traffic(old, new))
         yield from _further_privileged_containers(old, new)
         yield from _major_image_steps(old, new)
@@ -92,6 +93,11 @@ def _describe_field_change(old: Manifest, new: Manifest, row: Row) -> str:
     if removed and not row.get("only_additions"):
         return f"removes {removed} from its {row['is']}"
     return ""
+
+
+def _remedy(old: Manifest, new: Manifest, row: Row) -> str:
+    before, after = ({value[0] for value in _field_values(side, row)} for side in (old, new))
+    return str(row.get("if_removed", "")) if before - after else ""
 
 
 def _name_values(values: Iterable[tuple[str, ...]], row: Row) -> str:

@@ -76,11 +76,19 @@ def next_version(
         version.warnings += split_file_warnings(upstream, [old], [new], sides)
         paths = list(map(dirname, paths))
     if kptfile.listed_files:
-        from pkgupdate.planning.tracking.untracked_copies import untracked_copy_notes
+        from pkgupdate.planning.tracking.untracked_copies import (
+            untracked_copy_notes,
+            untracked_manifests,
+        )
 
         old = SelectedFile("", paths[0], lock.commit)
         new = SelectedFile("", paths[1], target.commit)
-        version.notes += untracked_copy_notes(upstream, old, new, local, sides.local)
+        notes = list(untracked_copy_notes(upstream, old, new, local, sides.local))
+        if not notes and (untracked := untracked_manifests(local, sides.local.entries)):
+            from pkgupdate.planning.tracking.untracked_programs import untracked_program_notes
+
+            notes += untracked_program_notes(upstream.repo, lock.ref, target.ref, local, untracked)
+        version.notes += notes
     return version
 
 

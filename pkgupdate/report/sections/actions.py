@@ -22,6 +22,7 @@ from pkgupdate.report.needed_secrets import newly_needed_secrets
 from pkgupdate.report.replacements import Replacements
 from pkgupdate.report.report import Report
 from pkgupdate.report.sections.collisions import collision_actions, revise_collisions_hint
+from pkgupdate.report.sections.commits import new_default_items
 from pkgupdate.report.sections.deletions import deletion_actions
 from pkgupdate.report.sections.upstream_notes import breaking_items, guide_items, notable_items
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
@@ -60,7 +61,7 @@ _REQUESTS: Final[dict[str, str]] = {
     ReasonName.STRUCTURAL_CHANGE: "Structural change:",
     ReasonName.NOT_CHECKED: "Could not be checked:",
     ReasonName.GUESSED: "Confirm:",
-    ReasonName.DOWNGRADE: "Take a later release, unless you mean to go back.",
+    ReasonName.DOWNGRADE: "Prefer a later release.",
 }
 """What starts a reason's item, so that a reader finds it from the first line."""
 
@@ -97,6 +98,7 @@ def report_actions(
     from_upstream = warned or guides or list(_major_release_items(report, verdict.reasons))
     if verdict.reasons:  # a clean update needs no reading
         checks += _needed_secret_items(report)
+        checks += new_default_items(report)
         mentions = notable_items(report) if has_mentions else ()
         from_upstream = [*from_upstream, *mentions, *_lagging_image_items(report)]
     # A mirror needs new images with every update, which is news only when its rule is made.
@@ -109,8 +111,9 @@ def report_actions(
     if verdict.reasons:
         to_act_on.add(Note.UNTRACKED_COPY_STAYS_BEHIND)
     notes = [escape_prose(as_sentence(note)) for note in report.notes if note.name in to_act_on]
+    # Upstream's quotes come last, since they may run off the screen.
     own = [*reason_actions(downgrades), *findings, *reasons, *checks]
-    return [*own, *from_upstream, *(f"- {note}" for note in notes)]
+    return [*own, *(f"- {note}" for note in notes), *from_upstream]
 
 
 def own_actions(report: Report, spare_words: int = 0) -> list[str]:

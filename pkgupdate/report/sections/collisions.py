@@ -63,6 +63,7 @@ _MAX_MEMBERS: Final = 8
 _MAX_UNFOLDED: Final = 4
 """More lines would push the other actions and the changes off the first screen."""
 _MAX_PLACES: Final = 2
+_KEEP_BOTH: Final = "**If you need both, add it by hand.**"
 _MAX_FOLDED_PLACES: Final = 3
 _FOLDED_LEADS: Final = {"upstream": "Upstream also wins", "local": "Yours also stays"}
 _PAIR_WIDTH: Final = 110
@@ -139,6 +140,9 @@ def _outcome(item: Item) -> str:
             edit = _describe_edit(decision, original, local)
             return f"**yours {effect} upstream removes it. Your version {edit}."
         return f"**your {yours} {effect} upstream removes it."
+    if isinstance(original, Missing) and decision.is_about_lines:
+        used, lost = (f"your {yours}", f"upstream's {theirs}")[:: 1 if is_kept else -1]
+        return f"both sides add lines here, and **{lost} is left out** for {used}. {_KEEP_BOTH}"
     if isinstance(original, Missing):
         edit, before = f"adds {theirs}", ""
     else:

@@ -61,7 +61,7 @@ def resource_phrases(entries: Sequence[Entry]) -> Iterator[Phrase]:
         if notable := [part for part in change.crd_changes if part.is_notable]:
             yield from (Phrase("", _with_first_names(p.headline, p.names)) for p in notable)
         elif change.lines:
-            settings = [line for line in change.lines if not _is_comment(line)]
+            settings = [line for line in change.lines if not _is_comment_or_space(line)]
             yield from map(_line_phrase, settings or change.lines)
         elif decision.function and isinstance(decision.result, dict) and "exec" in decision.result:
             yield Phrase(_SIGNS[change.sign], f"{inline_code(change.what)} (an `exec` step)")
@@ -193,8 +193,9 @@ def _with_first_names(headline: str, names: Iterable[str]) -> str:
     return f"{escape(headline)} ({listed}{rest})" if distinct else escape(headline)
 
 
-def _is_comment(line: Change) -> bool:
-    return all(text.startswith("#") for text in (line.old, line.new) if text)
+def _is_comment_or_space(line: Change) -> bool:
+    is_comment = all(text.startswith("#") for text in (line.old, line.new) if text)
+    return is_comment or line.is_layout
 
 
 def _line_phrase(change: Change) -> Phrase:
@@ -235,6 +236,8 @@ def _field_phrase(change: Change, topic: Topic, decision: Decision) -> Phrase:
     item = decision.local if change.sign == DELETED else decision.result
     if is_named_item and isinstance(item, dict) and isinstance(shown_value(decision, item), dict):
         values = ""
+    if isinstance(item, list) and len(item) > 1 and change.sign != CHANGED and "…" in values:
+        values += f" (all {len(item)})" if change.sign == DELETED else f" ({len(item)} items)"
     if change.sign != CHANGED and (item_names := _item_names(item)):
         values = abbreviate_names(list(map(inline_code, item_names)), most=_MAX_NAMES)
     if decision.path[:-1] == ("data",) and not decision.text:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
+from posixpath import basename
 
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.versions.copy_notes import update_command
@@ -37,7 +38,7 @@ def render_verdict(verdict: UpdateVerdict) -> str:
 def render_summary(report: Report) -> str:
     """Render the verdict, and a line for each package that moves."""
     verdict = [render_verdict(decide_verdict(report))] if shows_verdict(report) else []
-    steps = [*_package_lines(report.packages), *_catch_up_line(report)]
+    steps = [*_package_lines(report), *_catch_up_line(report)]
     return "<br>".join([*verdict, *steps, *_raised_image_line(report)])
 
 
@@ -52,11 +53,14 @@ def _moves(package: PackageRecord) -> bool:
     return (package.from_ref, package.from_commit) != (package.to_ref, package.to_commit)
 
 
-def _package_lines(packages: Sequence[PackageRecord]) -> Iterator[str]:
-    for package in filter(_moves, packages):
+def _package_lines(report: Report) -> Iterator[str]:
+    for package in filter(_moves, report.packages):
         if package.from_commit:
             name = f"{package.directory}: " if package.directory else ""
-            yield " · ".join([escape(name + _version_step(package)), *_links(package)])
+            step = (
+                escape(name) + _project(package, report.directory) + escape(_version_step(package))
+            )
+            yield " · ".join([step, *_links(package)])
         elif package.directory:
             yield escape(package_line(package))
 
@@ -76,6 +80,13 @@ def _version_step(package: PackageRecord) -> str:
     if package.has_new_values:
         return f"{ref} with changed values"
     return f"{ref}, {package.from_commit[:7]} → {package.to_commit[:7]}"
+
+
+def _project(package: PackageRecord, directory: str) -> str:
+    """Name the upstream, unless the title does. A folder may be called `kube-system`."""
+    project = basename(package.repo.rstrip("/")).removesuffix(".git")
+    is_named = project.casefold() in f"{directory}/{package.directory}".casefold()
+    return f"{inline_code(project)} " if package.comparison_url and not is_named else ""
 
 
 def _links(package: PackageRecord) -> list[str]:

@@ -97,11 +97,23 @@ def test_notes_cost_no_fetch_after_a_get_and_outdated_needs_one(fork, tmp_path, 
     assert fetches[1:] == [2, 1]
 
 
-def test_a_guide_that_moves_to_another_folder_says_only_what_is_new(fork):
+@pytest.mark.parametrize("path", ["how-to/upgrade.md", "upgrade-guide.md"])
+def test_a_guide_that_is_moved_or_renamed_says_only_what_is_new(fork, path):
     old = "## Breaking changes\n\n* Empty every kettle.\n"
     fork.release({"a.yaml": config_map(a=2), GUIDE: old}, "v2.3.1")
     fork.ok("update", "p@v2.3.1", "--commit")
-    moved = {GUIDE: None, "../docs/how-to/upgrade.md": old + "* Descale the urn.\n"}
+    moved = {GUIDE: None, f"../docs/{path}": old + "* Descale the urn.\n"}
     fork.release({"a.yaml": config_map(a=3), **moved}, "v2.4.0")
     first_screen = preview(fork, "--format=markdown").partition("<details")[0]
     assert "Descale the urn" in first_screen and "kettle" not in first_screen
+
+
+@pytest.mark.parametrize(
+    ("subject", "is_shown"),
+    [("csi: disable the [metrics](x) sidecar by default", True), ("Fix a typo", False)],
+)
+def test_a_review_names_a_commit_that_changes_a_default(fork, subject, is_shown):
+    fork.release({"a.yaml": config_map(a=2)}, "v3.0.0", message=subject)
+    text = fork.ok("update", "p@v3.0.0", "--dry-run", "--format=markdown").partition("<details")[0]
+    assert ("new defaults" in text) == is_shown
+    assert "[metrics](x)" not in text

@@ -1,0 +1,59 @@
+"""Find the upstream's program in the files beside the tracked ones, which no update raises.
+
+A team tracks Traefik's CRDs and RBAC, and has written the Deployment itself.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from posixpath import basename
+
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.package.model.images import containers_by_name
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.tree import Tree
+from pkgupdate.references.fields import value_at_path
+from pkgupdate.references.image_ref import ImageRef, base_name, parse_image
+from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.versions import compare_versions
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.notes import NamedNote, Note
+from pkgupdate.verdict.versions import version_of
+
+
+def untracked_program_notes(
+    repo: str, old_ref: str, new_ref: str, folder: Tree, untracked: Iterable[str]
+) -> Iterator[NamedNote]:
+    """Heuristic: name the older images that have the repository's name or the locked version."""
+    old, new = version_of(old_ref), version_of(new_ref)
+    if not (old and new and old.has_patch_number):
+        return
+    project = basename(repo.rstrip("/")).removesuffix(".git").lower()
+
+    def stays_behind(image: ImageRef) -> bool:
+        version = version_of(image.tag.removeprefix(":"))
+        if not version or compare_versions(version, new) >= 0:
+            return False
+        # A repository of manifests may have the program's name, but versions of its own.
+        is_namesake = base_name(image.name) == project and version.numbers[0] == old.numbers[0]
+        return is_namesake or version.numbers == old.numbers
+
+    places: list[str] = []
+    for file in untracked:
+        text = decode_lenient(folder.read(file))
+        if f"{project}:" in text or old.number in text:
+            images = filter(stays_behind, _container_images(file, text))
+            places += (f"`{base_name(image.name)}{image.tag}` in `./{file}`" for image in images)
+    if places := list(dict.fromkeys(places)):
+        text = (
+            f"the update does not raise {abbreviate_names(places, most=3)}, which you do not track;"
+            f" raise by hand what belongs to {new_ref}"
+        )
+        yield NamedNote(Note.UNTRACKED_COPY_STAYS_BEHIND, printable(text))
+
+
+def _container_images(file: str, text: str) -> Iterator[ImageRef]:
+    for manifest in split_manifests(file, text):
+        for container in containers_by_name(manifest).values():
+            if image := parse_image(value_at_path(container, "image")):
+                yield image
