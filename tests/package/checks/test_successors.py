@@ -98,6 +98,7 @@ MAIN = {"name": "main", "image": "shop/web:1"}
         ({"env": [{"name": "DB_PASSWORD", "value": "hunter2hunter2"}]}, "`env DB_PASSWORD`"),
         ({"args": ["--password=hunter2hunter2"]}, "`args` (+ `--password`)"),
         ({"args": ["--password", "hunter2hunter2"]}, "`args` (+ `--password`)"),
+        ({"command": ["mysql"], "args": ["-phunter2"]}, "`args`, `command`"),
         ({"workingDir": "/x" * 100}, "`workingDir`"),
     ],
 )

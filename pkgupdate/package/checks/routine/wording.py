@@ -9,7 +9,7 @@ from pkgupdate.field_paths import Keyed, Path, format_path
 from pkgupdate.merge.match.cli_flags import is_flag
 from pkgupdate.package.checks.routine.differences import Action, Difference
 from pkgupdate.references.index import Manifest
-from pkgupdate.secrets.documents import hide_secrets, secret_locations
+from pkgupdate.secrets.documents import hide_secrets, is_secret_value, secret_locations
 from pkgupdate.util.regex import regex
 
 _SHORT_VALUE: Final = regex(r"[\w.:/@=,+-]{1,80}")
@@ -59,6 +59,8 @@ def shown_value(resource: Manifest, path: Path, value: MaybeValue) -> str:
     # Only its context shows that a value is secret: the flag before it, or the generator above it.
     has_context = resource.name and (is_flag(value) or not is_in_list)
     places = secret_locations([resource.value])
+    if is_secret_value(path, places, [value]):  # it may look like a flag, as in `mysql -pSECRET`
+        return ""
     is_plain = has_context and hide_secrets(value, path, places) is value
     if is_plain and _SHORT_VALUE.fullmatch(text):
         return text
