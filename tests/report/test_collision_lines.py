@@ -43,6 +43,17 @@ def test_templates_with_different_steps_share_a_line_and_offer_no_choice():
     assert "choose" not in line
 
 
+@pytest.mark.parametrize(
+    ("mine", "is_templated"),
+    [("a.io/web:${TAG}", True), ("${REGISTRY}/web:0.9", False), ("'{{ image }}:0.9'", False)],
+)
+def test_only_a_templated_version_is_raised_where_the_template_is_filled(mine, is_templated):
+    versions = (workloads(image, ["web"]) for image in ("a.io/web:1.0", "a.io/web:2.0", mine))
+    result = merge(*versions, Policy(on_conflict="local"))
+    report = make_report("update", result.decisions, result.changes, packages=[PACKAGE])
+    assert ("where the template is filled" in unfolded(report)) == is_templated
+
+
 def test_the_images_line_counts_the_images_that_a_collision_names():
     old, new = (workloads(f"a.io/NAME-x:{tag}") for tag in ("1.0", "2.0"))
     local = old | workloads("a.io/NAME-x:1.5", ["cni"])

@@ -17,10 +17,13 @@ from pkgupdate.report.report import Item
 from pkgupdate.report.verdict import is_settled
 from pkgupdate.secrets.printable import redact
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.regex import regex
 
 _MAX_STEPS: Final = 8
 _MAX_VALUES: Final = 3
 _VALUE_WIDTH: Final = 100
+_TEMPLATED_VERSION: Final = regex(r"[{}$][^:/]*$")
+"""`web:${TAG}` or `{{ image }}`, but not `${REGISTRY}/web:1.0`."""
 
 
 class ImageOutcome(IntEnum):
@@ -48,7 +51,7 @@ def image_outcome(item: Item) -> ImageOutcome | None:
         return ImageOutcome.REPLACED if item.winner == "upstream" else ImageOutcome.COMBINED
     if item.winner != "local" or not changed_image(as_upstream_change(decision)):
         return None
-    is_template = any(mark in decision.local for mark in "{$")  # no image reference has these
+    is_template = _TEMPLATED_VERSION.search(decision.local)
     return ImageOutcome.TEMPLATE_STAYS if is_template else ImageOutcome.STAYS
 
 
