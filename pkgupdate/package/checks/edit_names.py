@@ -53,13 +53,13 @@ def _values(difference: Difference, field: str, old: Manifest, new: Manifest) ->
     is_field_itself = key in (field.rpartition(" ")[2], "value") or isinstance(key, Keyed)
     if is_removed and not is_item:
         yield "removed" if is_field_itself else f"without `{key}`"
+    elif is_removed:
+        if value := shown_value(old, path, difference.old):
+            yield f"without `{value}`"
     elif entries := entries_of(difference):
         for entry in entries:
             if entry.path[-1] != "name" or not isinstance(key, Keyed):
                 yield from _values(entry, field, old, new)
-    elif is_removed:
-        if value := shown_value(old, path, difference.old):
-            yield f"without `{value}`"
     elif value := shown_value(new, path, difference.new):
         if is_item:
             yield f"+ `{value}`" if difference.action is Action.ADDED else f"now `{value}`"

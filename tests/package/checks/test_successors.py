@@ -108,6 +108,14 @@ def test_upstreams_values_are_named_unless_secret_or_long(edit, named):
     assert messages["apps/StatefulSet/web"].endswith(f"changes to it ({named})")
 
 
+def test_a_removed_item_is_not_described_as_missing_fields():
+    sources = [{"configMapRef": {"name": "a"}}, {"secretRef": {"name": "b"}, "prefix": "B_"}]
+    old, new = MAIN | {"envFrom": sources}, MAIN | {"envFrom": sources[:1]}
+    original, upstream = (with_containers("Deployment", main) for main in (old, new))
+    messages = warned(original, upstream, with_containers("StatefulSet", old))
+    assert messages["apps/StatefulSet/web"].endswith("changes to it (`envFrom`)")
+
+
 def test_the_values_of_a_secret_are_not_named():
     def secret(name, **data):
         head = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}}
