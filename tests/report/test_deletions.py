@@ -118,7 +118,7 @@ def test_the_first_screen_says_where_a_moved_object_went(fork, monkeypatch):
     fork.release({"agent.yaml": agent("agent")}, "v1.0.1")
     unfolded = fork.ok("update", "p@v1.0.1", "--format=markdown").partition("<details>")[0]
     assert "DaemonSet `agent` from `kube-system` (it is now in `agent`). Delete it" in unfolded
-    assert "**Check:**" not in unfolded
+    assert "**Structural change:**" not in unfolded
 
 
 def test_an_added_workload_is_explained_if_nothing_else_asks(fork, monkeypatch):
