@@ -19,6 +19,13 @@ from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import UNREAD_NOTES_CAUSE
 
 _LISTED: Final = 4
+_BROKEN: Final = {
+    "build-failed": "kustomization",
+    "broken-file": "file",
+    "invalid-combination": "resource",
+    "schema-violation": "resource",
+}
+"""The warnings with which a branch cannot be deployed, and what they are about."""
 _UNREAD_NOTES_STEP: Final = (
     f"the next run tries again; for github.com's rate limit, give the job `{GITHUB_COM_TOKEN}`; "
     "if the notes stay unreadable, read them yourself and merge, "
@@ -80,8 +87,8 @@ def _entry_for_update(outcome: Outcome) -> Entry:
     cause = "; ".join(filter(None, (cause, *unread, outcome.reason)))
     if unread and len(unread) == len(verdict.reasons):
         return Entry(Need.REVIEW, cause, _UNREAD_NOTES_STEP)
-    is_broken = any(reason.check == "build-failed" for reason in verdict.reasons)
-    merge = "fix the kustomization on the branch, then merge" if is_broken else "merge"
+    broken = next((_BROKEN[r.check] for r in verdict.reasons if r.check in _BROKEN), "")
+    merge = f"fix the {broken} on the branch, then merge" if broken else "merge"
     if outcome.state is UpdateState.IN_REVIEW:
         step = f"{merge} the pull request, or close it to decline"
         package = outcome.report.packages[0]

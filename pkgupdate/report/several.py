@@ -197,11 +197,12 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
     """Render a pull request body: the table first, and packages with collisions expanded."""
     rows = [[inline_code(row[0]), *map(escape, row[1:])] for row in map(_table_row, packages)]
     verdict = _shown_verdict(packages)
+    findings = (f for package in packages if package.report for f in package.report.review_reasons)
     blocks = [
         render_verdict(verdict) if verdict else "",
         f"**{escape(counts_line(packages))}**",
         "\n".join(table_lines([cell.lower() for cell in _HEAD], rows)),
-        render_actions(reason_actions(verdict.reasons)) if verdict else "",
+        render_actions(reason_actions(verdict.reasons, findings)) if verdict else "",
         "\n".join(f"> **Note:** {escape_prose(note)}" for note in _package_notes(packages)),
         revise_collisions_hint(package.report for package in packages if package.report),
     ]

@@ -10,7 +10,10 @@ from tests.report.test_first_screen import deployment, report_of
 
 
 @pytest.mark.parametrize("state", [UpdateState.IN_REVIEW, UpdateState.PUSHED])
-@pytest.mark.parametrize(("check", "verb"), [("build-failed", "fix"), ("removed-api", "merge")])
+@pytest.mark.parametrize(
+    ("check", "verb"),
+    [("build-failed", "fix"), ("invalid-combination", "fix"), ("removed-api", "merge")],
+)
 def test_a_branch_that_does_not_build_is_to_be_fixed_first(state, check, verb):
     old, new = ({"a.yaml": deployment(port=port)} for port in (80, 81))
     report = report_of(old, new, warnings=[MergeWarning(check, "a.yaml", "", (), "it fails")])

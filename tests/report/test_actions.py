@@ -168,3 +168,15 @@ def test_a_port_that_is_gone_has_a_remedy(ports, has_remedy):
     versions = (split_manifests("w.yaml", deployment(port=port)) for port in (80, ports))
     (finding,) = structural_changes(*versions)
     assert ("old port" in finding.hint) == has_remedy
+
+
+def test_a_report_on_several_packages_has_the_remedies_too(tmp_path, run, monkeypatch):  # noqa: F811
+    fork = Fork(tmp_path, run)
+    monkeypatch.chdir(fork.local)
+    monkeypatch.setenv("PKGUPDATE_VERDICT", "strict")
+    fork.release({"a.yaml": deployment()}, "v1.0.0")
+    fork.release({"a.yaml": deployment(port=81)}, "v1.0.1")
+    fork.ok("get", f"{fork.address}@v1.0.0", "q")
+    fork.get("v1.0.0")
+    text = fork.ok("update", "p@v1.0.1", "q@v1.0.1", "--format=markdown")
+    assert "Adapt what uses the old port" in text.partition("<details")[0]

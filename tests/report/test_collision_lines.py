@@ -100,3 +100,8 @@ def test_lines_that_both_sides_add_are_not_offered_as_alternatives():
     line = actions(report_of(hosts(), hosts("theirs"), hosts("mine")))[0]
     assert "**your `mine` is left out** for upstream's `theirs`" in line
     assert "If you need both" in line
+
+
+def test_a_field_called_image_without_a_version_keeps_its_resource():
+    versions = ({"c.yaml": config_map("site", image=f"{name}.png")} for name in "abc")
+    assert actions(report_of(*versions))[0].startswith("- ConfigMap site, `data.image`")

@@ -47,7 +47,10 @@ def image_outcome(item: Item) -> ImageOutcome | None:
     is_undecided = decision.ruling and decision.ruling.is_open
     if is_undecided or is_settled(decision) or not isinstance(decision.local, str):
         return None
-    if changed_image(decision):
+    if images := changed_image(decision):
+        # `logo.png` is a valid image name too, and only its resource says what it is.
+        if not any(part for image in images for part in image.version):
+            return None
         return ImageOutcome.REPLACED if item.winner == "upstream" else ImageOutcome.COMBINED
     if item.winner != "local" or not changed_image(as_upstream_change(decision)):
         return None
