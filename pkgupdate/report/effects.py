@@ -177,6 +177,11 @@ def is_crd(decision: Decision) -> bool:
     return parse_resource_id(decision.resource).is_crd
 
 
+def is_long_text(decision: Decision) -> bool:
+    """Return whether a decision is about a string as long as a dashboard."""
+    return isinstance(decision.result, str) and decision.result.count("\n") > _LONG_TEXT
+
+
 def has_profile_field(table: str, decision: Decision) -> bool:
     """Return whether the decision's path contains a field from a profile table."""
     return any(segment in profiles.names("reports", table) for segment in decision.path)
@@ -252,8 +257,7 @@ def _classify_setting(decision: Decision, kind: str, sign: str) -> Topic:
         return Topic.CONTAINERS
     if has_profile_field("scheduling", decision):  # what is removed is mostly replaced
         return Topic.SCHEDULING
-    is_long = isinstance(decision.result, str) and decision.result.count("\n") > _LONG_TEXT
-    if sign == CHANGED and (is_long or is_prometheus_rule(decision)):
+    if sign == CHANGED and (is_long_text(decision) or is_prometheus_rule(decision)):
         return Topic.OTHER
     if sign == DELETED:
         return Topic.REMOVED_SETTINGS

@@ -55,7 +55,7 @@ _PART_SIZE: Final = 10_000
 """The same for one of several packages."""
 _UNFOLDED_WORDS: Final = 220
 """About one screen. "What changes" gets what the sections above it leave."""
-_MAX_TOP_WORDS: Final = 160
+_MAX_TOP_WORDS: Final = 190
 """With more above "What changes", what upstream only mentions goes below it."""
 _MAX_UNFOLDED_WORDS: Final = 290
 """Upstream's first breaking changes may grow until the report has this many."""

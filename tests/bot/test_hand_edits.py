@@ -339,6 +339,22 @@ def test_a_commit_steps_from_its_image_or_else_from_the_nearest_tag(team, image,
     assert request.title.endswith(f" to {first}") and not request.may_auto_merge
 
 
+def test_at_a_commit_a_sidecar_is_not_taken_for_the_program(team):
+    commit = team.runner.release({"ledger.yaml": ledger("v1.5.0", image="main", proxy="v1.7.0")})
+    team.runner.ok("update", f"p@{commit}")
+    team.runner.push({})
+    for version in ("v1.6.0", "v1.7.0"):
+        team.runner.release({"ledger.yaml": ledger(version, proxy="v1.7.0")}, version)
+    assert "downgrade" not in team.reasons("p@v1.6.0")
+
+
+@pytest.mark.parametrize(("tag", "is_earlier"), [("v1.5.0-alpine", False), ("v1.5.0-rc.1", True)])
+def test_a_variant_of_the_locked_image_is_no_earlier_release(team, tag, is_earlier):
+    team.release("v1.5.1")
+    team.write(ledger("v1.5.0", image=tag))
+    assert ("not-checked" in team.reasons("p@v1.5.1")) == is_earlier
+
+
 def test_catching_up_counts_the_steps_and_passes_over_empty_ones(team):
     team.runner.release({}, "v1.6.0")
     team.release("v1.7.0", "v1.8.0", "v2.0.0")

@@ -14,7 +14,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 from pkgupdate.verdict.rules import VerdictRules
 from tests.package.support import merge
-from tests.report.test_first_screen import deployment, report_of, unfolded
+from tests.report.test_first_screen import PACKAGE, deployment, report_of, unfolded
 from tests.support.command_fixtures import isolated_home, run  # noqa: F401
 from tests.support.forks import Fork
 
@@ -180,3 +180,18 @@ def test_a_report_on_several_packages_has_the_remedies_too(tmp_path, run, monkey
     fork.get("v1.0.0")
     text = fork.ok("update", "p@v1.0.1", "q@v1.0.1", "--format=markdown")
     assert "Adapt what uses the old port" in text.partition("<details")[0]
+
+
+@pytest.mark.parametrize(("version", "is_asked"), [("v2.0.0", True), ("v1.0.1", False)])
+def test_a_review_names_the_changed_crds_that_the_copy_lacks(version, is_asked):
+    head = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\n"
+    old, new = (
+        {
+            "w.yaml": deployment(image=f"example.com/web:{n}"),
+            "c.yaml": f"{head}metadata:\n  name: pools.example.com\nspec:\n  a: {n}\n",
+        }
+        for n in (1, 2)
+    )
+    package = PACKAGE._replace(to_ref=version)
+    text = unfolded(report_of(old, new, {"w.yaml": old["w.yaml"]}, package=package))
+    assert ("1 CRD that this package lacks: `pools`" in text) == is_asked

@@ -105,3 +105,19 @@ def test_lines_that_both_sides_add_are_not_offered_as_alternatives():
 def test_a_field_called_image_without_a_version_keeps_its_resource():
     versions = ({"c.yaml": config_map("site", image=f"{name}.png")} for name in "abc")
     assert actions(report_of(*versions))[0].startswith("- ConfigMap site, `data.image`")
+
+
+@pytest.mark.parametrize(
+    ("tags", "result"),
+    [
+        (("1.0-amd64", "1.1-amd64", "1.0-arm"), "1.1-arm"),
+        (("1.0", "1.1", "1.0-arm64"), "1.1-arm64"),
+        (("1.0-amd64", "1.1-amd64", "1.0"), "1.1"),
+        (("1.0-amd64", "1.1", "1.0-arm"), "1.1"),
+        (("1.0", "1.1", "1.0-patched"), "1.1"),
+        (("1.0-amd64", "1.1-amd64", "0.9-arm"), "1.1-amd64"),
+    ],
+)
+def test_a_local_architecture_stays_in_the_tag_and_collides(tags, result):
+    report = report_of(*({"w.yaml": deployment(image=f"example.com/web:{tag}")} for tag in tags))
+    assert f"`web` {tags[2]} → {result}." in actions(report)[0]

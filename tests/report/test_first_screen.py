@@ -592,3 +592,12 @@ def test_the_upstream_is_named_unless_the_title_has_its_name(directory, is_named
     package = PACKAGE._replace(repo="https://github.com/o/gateway.git")
     text = unfolded(report_of({}, {}, package=package, directory=directory))
     assert ("`gateway` v1.0.0 → v2.0.0" in text) == is_named
+
+
+def test_lesser_changes_use_the_room_that_is_left():
+    old, new = (
+        {f"{n}.yaml": f"{deployment(n)}      hostname: {side}{n}\n" for n in "abcde"}
+        for side in "xy"
+    )
+    text = unfolded(report_of(old, new))
+    assert all(f"`y{n}`" in text for n in "abcde")

@@ -31,6 +31,7 @@ from pkgupdate.references.image_fields import (
 )
 from pkgupdate.references.image_ref import (
     OFFICIAL,
+    ImageRef,
     full_name,
     has_registry,
     parse_image,
@@ -39,6 +40,7 @@ from pkgupdate.references.image_ref import (
 )
 
 _OTHER_REPOSITORY: Final = "check that the local repository has this version"
+_OTHER_ARCHITECTURE: Final = "check that this version exists for your architecture"
 
 
 def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combined | None:
@@ -64,6 +66,9 @@ def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combin
     if is_same_release and local.tag != original.tag and not upstream.digest:
         # A rebuilt image may be tagged `1.2.3` for upstream's `v1.2.3`, and lack the other tag.
         upstream = upstream._replace(tag=local.tag)
+    for_own_nodes = _with_local_architecture(Sides(original, upstream, local))
+    if for_own_nodes and on_conflict is OnConflict.RULES:
+        return Combined(name + for_own_nodes, Rule.IMAGE_PARTS, True, _OTHER_ARCHITECTURE)
     tag = _merge_image_part(original.tag, upstream.tag, local.tag)
     digest = _merge_image_part(original.digest, upstream.digest, local.digest)
     fits = (tag, digest) in (upstream.version, local.version)
@@ -75,6 +80,24 @@ def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combin
     return Combined(
         merged, Rule.IMAGE_PARTS, not fits, "" if fits else "both sides changed the tag"
     )
+
+
+def _with_local_architecture(images: Sides[ImageRef]) -> str:
+    """Return upstream's tag for the architecture that local chose; empty if it changed more.
+
+    A team runs flannel's `v0.7.1-arm` for `v0.7.1-amd64`, and `v0.8.0-amd64` would not start.
+    """
+
+    def split(tag: str) -> tuple[str, str]:
+        version, dash, suffix = tag.rpartition("-")
+        is_architecture = dash and suffix in profiles.names("images", "architecture")
+        return (version, dash + suffix) if is_architecture else (tag, "")
+
+    if any(image.digest or not image.tag for image in images):
+        return ""
+    (old, old_suffix), (new, new_suffix), (own, own_suffix) = (split(image.tag) for image in images)
+    is_one_part_each = old == own and old_suffix == new_suffix
+    return new + own_suffix if is_one_part_each and old != new and old_suffix != own_suffix else ""
 
 
 def combine_qualified_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combined | None:

@@ -25,7 +25,9 @@ from pkgupdate.verdict.reasons import ReasonName, review_finding
 
 _VERSION_IN_NAME: Final = regex(r"[-.]v?\d+(?:[-.]\d+)*(?=-|$)")
 _MAX_VALUES: Final = 3
-_MAJOR_HINT: Final = "A new major version may drop flags: read the image's release notes."
+_MAJOR_HINT: Final = (
+    "A new major version may drop flags or need a migration: read the image's release notes."
+)
 _UNVERSIONED_HINT: Final = "A tag without a version can change at any time: pin a release."
 
 

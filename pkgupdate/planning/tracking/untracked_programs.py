@@ -7,18 +7,21 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from posixpath import basename
+from typing import Final
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.package.model.images import containers_by_name
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import Tree
-from pkgupdate.references.fields import value_at_path
+from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.image_ref import ImageRef, base_name, parse_image
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.versions import compare_versions
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.versions import version_of
+
+_VERSIONS: Final = ("spec.**.version", "spec.**.targetRevision")
 
 
 def untracked_program_notes(
@@ -44,12 +47,23 @@ def untracked_program_notes(
         if f"{project}:" in text or old.number in text:
             images = filter(stays_behind, _container_images(file, text))
             places += (f"`{base_name(image.name)}{image.tag}` in `./{file}`" for image in images)
+        # A HelmRelease or an Application may install the program.
+        if project in text.lower() and old.number in text:
+            names = _resources_at_version(file, text, old.number)
+            places += (f"{name} ({old.number}) in `./{file}`" for name in names)
     if places := list(dict.fromkeys(places)):
         text = (
             f"the update does not raise {abbreviate_names(places, most=3)}, which you do not track;"
             f" raise by hand what belongs to {new_ref}"
         )
         yield NamedNote(Note.UNTRACKED_COPY_STAYS_BEHIND, printable(text))
+
+
+def _resources_at_version(file: str, text: str, number: str) -> Iterator[str]:
+    for manifest in split_manifests(file, text):
+        values = [] if manifest.holds_arbitrary_data else field_values(manifest.data, *_VERSIONS)
+        if manifest.kind and any(str(value).removeprefix("v") == number for value in values):
+            yield f"{manifest.kind} `{manifest.name}`"
 
 
 def _container_images(file: str, text: str) -> Iterator[ImageRef]:

@@ -176,7 +176,9 @@ def earlier_program_notes(
             continue
         running = version_of(local.tag.removeprefix(":"))
         is_same_program = base_name(local.name) == base_name(original.name)
-        if running and is_same_program and compare_versions(running, locked) < 0:
+        # `v1.2.0-arm` sorts before `v1.2.0`, but is the same release.
+        is_variant = running and running.numbers == locked.numbers and not running.is_candidate
+        if running and is_same_program and not is_variant and compare_versions(running, locked) < 0:
             tag = locked.tag.replace(locked.number, running.number)
             merge = update_command(package, step.to_ref, "--original", tag)
             text = (

@@ -181,7 +181,18 @@ class _Examination:
             carriers = {sign.carrier for sign in in_base if sign.number == locked.number}
             if own := {sign for sign in signs if sign.carrier in carriers}:
                 return own
-        return signs & self._signs_of(release) if signs else signs
+        signs = signs & self._signs_of(release) if signs else signs
+        return signs - self._signs_before(release) if signs and not locked else signs
+
+    def _signs_before(self, release: Version) -> set[Sign]:
+        """Find what had a release's number before that release, and so has it by chance.
+
+        kube-prometheus ran prometheus-adapter v0.5.0 in both its v0.4.0 and its v0.5.0.
+        """
+        releases = _releases(self._upstream, self._lock)
+        earlier = [r for r in releases if r.numbers < release.numbers and not r.is_prerelease]
+        tree = self._tree(earlier[-1]) if earlier else None
+        return parse_signs(manifest_texts(tree), {release.number}) if tree else set()
 
     def _signs_of(self, release: Version) -> set[Sign]:
         tree = self._tree(release)

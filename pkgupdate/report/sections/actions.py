@@ -9,11 +9,19 @@ from itertools import accumulate, chain
 from typing import Final
 
 from pkgupdate import profiles
-from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.record import Caution
-from pkgupdate.report.brief import CHANGED, Names, change_sign, kind_and_name, short_name
+from pkgupdate.report.brief import (
+    CHANGED,
+    Names,
+    change_sign,
+    kind_and_name,
+    short_kind_and_name,
+    short_name,
+)
 from pkgupdate.report.display import count
+from pkgupdate.report.effects import is_crd
 from pkgupdate.report.image_inventory import images_behind_release
 from pkgupdate.report.images import abbreviate_digests
 from pkgupdate.report.markup import as_sentence, escape, escape_name, escape_prose, inline_code
@@ -99,6 +107,7 @@ def report_actions(
     if verdict.reasons:  # a clean update needs no reading
         checks += _needed_secret_items(report)
         checks += new_default_items(report)
+        checks += _absent_crd_items(report)
         mentions = notable_items(report) if has_mentions else ()
         from_upstream = [*from_upstream, *mentions, *_lagging_image_items(report)]
     # A mirror needs new images with every update, which is news only when its rule is made.
@@ -147,6 +156,19 @@ def _lagging_image_items(report: Report) -> Iterator[str]:
         yield (
             f"- **Check:** The image {inline_code(name)} is at {escape(tag)}, so it may lack"
             " the changes of this release."
+        )
+
+
+def _absent_crd_items(report: Report) -> Iterator[str]:
+    """The program needs its CRDs, so a copy without them installs them in some other way."""
+    withheld = (item.decision for item in report.items_of_kind(Kind.WITHHELD))
+    absent = (d for d in withheld if d.is_whole and d.rule is Rule.EDIT_DELETE and is_crd(d))
+    names = list(dict.fromkeys(inline_code(short_kind_and_name(d.resource)[1]) for d in absent))
+    is_said = any(note.name is Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND for note in report.notes)
+    if names and not is_said:
+        yield (
+            f"- Upstream changes {count(len(names), 'CRD')} that this package lacks:"
+            f" {abbreviate_names(names)}. **If you install CRDs elsewhere, update them first.**"
         )
 
 

@@ -21,7 +21,7 @@ from pkgupdate.report.brief import (
 )
 from pkgupdate.report.content_summary import CrdAspect
 from pkgupdate.report.display import count
-from pkgupdate.report.effects import Entry, Topic, has_profile_field, is_crd
+from pkgupdate.report.effects import Entry, Topic, has_profile_field, is_crd, is_long_text
 from pkgupdate.report.image_steps import format_image_steps, group_image_steps, image_step
 from pkgupdate.report.markup import count_words, escape, escape_name, inline_code, join_blocks
 from pkgupdate.report.message import COMMENTS, DOCUMENT
@@ -43,11 +43,18 @@ class _Detail(NamedTuple):
     changes: int
 
 
-_DETAILS: Final = (_Detail(4, 6), _Detail(3, 4), _Detail(2, 3), _Detail(1, 3))
-"""The first of these that fits is used."""
+_LESSER_DETAIL: Final = _Detail(2, 3)
+_DETAILS: Final = (
+    (_Detail(4, 6), _Detail(6, 4)),
+    (_Detail(4, 6), _Detail(4, 3)),
+    (_Detail(4, 6), _LESSER_DETAIL),
+    (_Detail(3, 4), _LESSER_DETAIL),
+    (_Detail(2, 3), _LESSER_DETAIL),
+    (_Detail(1, 3), _Detail(1, 3)),
+)
+"""The detail for most effects, and for the lesser ones. The first pair that fits is used."""
 _LESSER: Final = (Topic.MOVED, Topic.RULES, Topic.OTHER)
 _LESSER_ASPECTS: Final = {CrdAspect.NARROWED_FIELDS.value, CrdAspect.BREAKING_SETTING.value}
-_LESSER_DETAIL: Final = _Detail(2, 3)
 _MIN_WORDS: Final = 80
 """The room that the section has even after many actions."""
 _WORD_LENGTH: Final = 9
@@ -75,14 +82,15 @@ def render_changes(
             by_topic[entry.topic].append(entry)
     routine = by_topic.pop(Topic.ROUTINE)
     rows = {topic: _rows(topic, found) for topic, found in by_topic.items() if found}
+    most, _ = _DETAILS[0]
     reasons = [
-        f"- **{topic}, not routine:** {_render_rows(topic, _rows(topic, its_entries), _DETAILS[0])}"
+        f"- **{topic}, not routine:** {_render_rows(topic, _rows(topic, its_entries), most)}"
         for topic, its_entries in marked.items()
         if its_entries
     ]
     room = max(words, _MIN_WORDS)
-    for detail in _DETAILS:
-        items = [_render_topic(topic, found, detail) for topic, found in rows.items()]
+    for details in _DETAILS:
+        items = [_render_topic(topic, found, *details) for topic, found in rows.items()]
         text = "\n".join([*reasons, *items, *_withheld_item(report)])
         if count_words(text) <= room and len(text) <= room * _WORD_LENGTH:
             break
@@ -130,12 +138,18 @@ def _name_phrase(entry: Entry) -> Phrase:
 
 
 def _rank(entry: Entry) -> tuple[bool, ...]:
-    """Put what a CRD loses, ports and what a process reads first, and additions last."""
+    """Put what a CRD loses, ports and what a process reads first, and dashboards last."""
     aspects = {change.aspect for change in entry.change.crd_changes if change.is_notable}
     only_narrows = entry.topic is Topic.SCHEMAS and aspects <= _LESSER_ASPECTS
     is_runtime = has_profile_field("runtime", entry.decision)
     is_port = "ports" in entry.decision.path
-    return only_narrows, not is_port, not is_runtime, not entry.change.old
+    return (
+        is_long_text(entry.decision),
+        only_narrows,
+        not is_port,
+        not is_runtime,
+        not entry.change.old,
+    )
 
 
 def _name(entry: Entry) -> Name:
@@ -152,14 +166,19 @@ def _name_resources(names: Sequence[Name]) -> str:
     return abbreviate_names(texts, most=_MAX_NAMED if len(names) <= _MAX_NAMED else 1)
 
 
-def _render_topic(topic: Topic, rows: dict[str, list[Phrase]], detail: _Detail) -> str:
-    if topic in _LESSER:
-        detail = min(detail, _LESSER_DETAIL)
+def _render_topic(
+    topic: Topic, rows: dict[str, list[Phrase]], usual: _Detail, lesser: _Detail
+) -> str:
+    detail = lesser if topic in _LESSER else usual
+    if topic is Topic.REMOVED_SETTINGS:  # nothing else on the screen would hint at a loss
+        detail = max(detail, _LESSER_DETAIL)
     return f"- **{topic}:** {_render_rows(topic, rows, detail)}"
 
 
 def _render_rows(topic: Topic, rows: dict[str, list[Phrase]], detail: _Detail) -> str:
     texts = []
+    if [len(phrases) for phrases in rows.values()][detail.rows :] == [1]:
+        detail = detail._replace(rows=len(rows))  # "And 1 more" would save little
     for names, phrases in list(rows.items())[: detail.rows]:
         if names:
             texts.append(f"*{names}:* {join_phrases(phrases, detail.changes)}.")

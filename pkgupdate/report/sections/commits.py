@@ -45,7 +45,7 @@ def new_default_items(report: Report) -> Iterator[str]:
         ]
         if links:
             listed = abbreviate_names(links, most=_MAX_DEFAULTS)
-            yield f"- **Check upstream's new defaults** in these files: {listed}."
+            yield f"- **New defaults,** by upstream's commits to these files: {listed}."
 
 
 def _link(text: str, page: str) -> str:

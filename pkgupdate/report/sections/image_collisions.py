@@ -77,8 +77,9 @@ def _describe(outcome: ImageOutcome, decisions: Sequence[Decision]) -> str:
     values = abbreviate_digests(list(dict.fromkeys(redact(str(d.local)) for d in decisions)))
     is_one = len(values) == 1
     if outcome in _CHANGES:
+        check = " **Check that the new tag exists.**" if outcome is ImageOutcome.COMBINED else ""
         lead = "Your image is" if is_one else "Your images are"
-        return f"**{lead} {_CHANGES[outcome]}:** {_list_steps(decisions)}."
+        return f"**{lead} {_CHANGES[outcome]}:** {_list_steps(decisions)}.{check}"
     steps = _list_steps(map(as_upstream_change, decisions))
     is_template = outcome is ImageOutcome.TEMPLATE_STAYS
     shown = [inline_code(shorten_middle(value, _VALUE_WIDTH)) for value in values]

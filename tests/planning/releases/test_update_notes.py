@@ -115,5 +115,5 @@ def test_a_guide_that_is_moved_or_renamed_says_only_what_is_new(fork, path):
 def test_a_review_names_a_commit_that_changes_a_default(fork, subject, is_shown):
     fork.release({"a.yaml": config_map(a=2)}, "v3.0.0", message=subject)
     text = fork.ok("update", "p@v3.0.0", "--dry-run", "--format=markdown").partition("<details")[0]
-    assert ("new defaults" in text) == is_shown
+    assert ("New defaults" in text) == is_shown
     assert "[metrics](x)" not in text

@@ -44,3 +44,12 @@ def test_a_review_of_the_rbac_says_that_the_program_stays(tmp_path, run, monkeyp
     fork.edit({})
     text = fork.ok("update", "p@v2.0.0", "--format=markdown").partition("<details>")[0]
     assert "does not raise `web:1.2.0` in `./own.yaml`" in text
+
+
+@pytest.mark.parametrize(("chart", "is_named"), [("gateway", True), ("redis", False)])
+def test_a_helm_release_of_the_upstream_is_named(chart, is_named):
+    head = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata:\n  name: own\n"
+    text = f"{head}spec:\n  chart:\n    spec: {{chart: {chart}, version: 2.2.0}}\n"
+    folder = MemoryTree({"own.yaml": text.encode()})
+    notes = untracked_program_notes("gateway", "v2.2.0", "v2.3.7", folder, ["own.yaml"])
+    assert any("HelmRelease `own` (2.2.0)" in note for note in notes) == is_named
