@@ -161,12 +161,14 @@ def _unmarked_items(sections: Sequence[Section]) -> Iterator[Item]:
             summary = f"{heading.text.rstrip('.:')}: {_prose(entries[0])}"
             yield Item(Cause.REMOVAL, summary, entries[0].markdown, heading.version, titles)
             continue
+        of_heading = Cause.NEW_DEFAULT if says("behavior_heading", heading.text) else None
+        of_heading = Cause.REMOVAL if is_removal else of_heading
         for entry in entries:
             for number, paragraph in enumerate(entry.paragraphs):
-                cause = _unmarked_cause(paragraph, is_removal=is_removal and not number)
+                cause = _unmarked_cause(paragraph, None if number else of_heading)
                 # Only the start of a breaking item is quoted, and a requirement may follow it.
                 if cause is not None and (is_plain or cause in REQUIREMENTS):
-                    needs_heading = is_removal and not _unmarked_cause(paragraph, is_removal=False)
+                    needs_heading = is_removal and not _unmarked_cause(paragraph, None)
                     summary = f"{heading.text}: {paragraph}" if needs_heading else paragraph
                     if cause in REQUIREMENTS:
                         summary = _from_requirement(summary)
@@ -186,12 +188,12 @@ def _from_requirement(paragraph: str) -> str:
     return " ".join(rest) or paragraph
 
 
-def _unmarked_cause(paragraph: str, *, is_removal: bool) -> Cause | None:
+def _unmarked_cause(paragraph: str, of_heading: Cause | None) -> Cause | None:
     start = without_links(paragraph)[:_MAX_START]
     if says("for_developers", start) or says("bug_fix", start):
         return None
     causes = (cause for cause in _UNMARKED if says(cause.name.lower(), start))
-    return next(causes, Cause.REMOVAL if is_removal else None)
+    return next(causes, of_heading)
 
 
 def _guide_topics(sections: Sequence[Section]) -> Iterator[Item]:

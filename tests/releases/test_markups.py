@@ -217,3 +217,8 @@ def test_an_entry_that_only_its_heading_makes_a_removal_is_quoted_with_it():
 
 def test_a_no_break_space_does_not_hide_a_warning():
     assert items(changelog("##\xa0Breaking changes\n\n-\xa0Drain first.")) == ["Drain first."]
+
+
+@pytest.mark.parametrize(("heading", "count"), [("Changes in behavior", 1), ("Changes", 0)])
+def test_a_change_in_behavior_is_an_item(heading, count):
+    assert len(items(changelog(f"### {heading}\n\n- A service may move to another node."))) == count

@@ -54,7 +54,7 @@ def untracked_program_notes(
     if places := list(dict.fromkeys(places)):
         text = (
             f"the update does not raise {abbreviate_names(places, most=3)}, which you do not track;"
-            f" raise by hand what belongs to {new_ref}"
+            f" raise by hand what comes from {project}"
         )
         yield NamedNote(Note.UNTRACKED_COPY_STAYS_BEHIND, printable(text))
 

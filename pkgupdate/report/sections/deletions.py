@@ -79,7 +79,7 @@ def _sentence(caution: Caution, objects: Sequence[ClusterObject], names: str) ->
 def _name_objects(objects: Sequence[ClusterObject], added: Sequence[ClusterObject]) -> str:
     """Name a few objects. Of many, name the workloads and count the kinds."""
     ordered = sorted(objects, key=lambda old: not is_workload(old.kind))
-    if len(ordered) <= _MAX_NAMED + 1:  # counting one more would save nothing
+    if len(ordered) <= 2 * _MAX_NAMED:
         return ", ".join(_name_object(old, added) for old in ordered)
     workloads = [old for old in ordered[:_MAX_NAMED] if is_workload(old.kind)]
     kinds = Counter(_short_kind(old) for old in ordered[len(workloads) :])
