@@ -222,3 +222,7 @@ def test_a_no_break_space_does_not_hide_a_warning():
 @pytest.mark.parametrize(("heading", "count"), [("Changes in behavior", 1), ("Changes", 0)])
 def test_a_change_in_behavior_is_an_item(heading, count):
     assert len(items(changelog(f"### {heading}\n\n- A service may move to another node."))) == count
+
+
+def test_a_list_of_removals_that_says_that_there_are_none_is_no_item():
+    assert not items(changelog("### Removed\n\n_Nothing has changed._"))

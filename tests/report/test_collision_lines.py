@@ -24,7 +24,11 @@ def workloads(image, names=NAMES):
         ("a.io/NAME-x:2.0", "a.io/NAME-x:1.5", "`api-x`, `cni-x`, `node-x` 1.5 → 2.0."),
         ("b.io/NAME-x:2.0", "corp.io/NAME-x:1.5", "combined with upstream's:** `api-x`, "),
         ("b.io/NAME-x:2.0", "corp.io/NAME-y:1.5", "replaced by upstream's:** `corp.io/api-y` 1.5"),
-        ("b.io/NAME-x:2.0", "'{{ .NAME }}'", "**Raise the version where the template is filled.**"),
+        (
+            "b.io/NAME-x:2.0",
+            "'{{ .NAME }}'",
+            "**Raise the version where the template gets its values.**",
+        ),
     ],
 )
 def test_the_images_of_one_release_collide_in_one_item(upstream, mine, expected):
@@ -51,7 +55,7 @@ def test_only_a_templated_version_is_raised_where_the_template_is_filled(mine, i
     versions = (workloads(image, ["web"]) for image in ("a.io/web:1.0", "a.io/web:2.0", mine))
     result = merge(*versions, Policy(on_conflict="local"))
     report = make_report("update", result.decisions, result.changes, packages=[PACKAGE])
-    assert ("where the template is filled" in unfolded(report)) == is_templated
+    assert ("where the template gets its values" in unfolded(report)) == is_templated
 
 
 def test_the_images_line_counts_the_images_that_a_collision_names():

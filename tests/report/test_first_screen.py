@@ -497,6 +497,7 @@ def test_a_newly_needed_secret_is_an_action_unless_the_update_brings_it(old, new
     [
         (8, "The port now defaults to 81.", True),
         (1, "The port now defaults to 81.", False),
+        (8, "Remove support for the ConfigMap.", False),
         (8, "This release requires Kubernetes 1.30.", False),
     ],
 )

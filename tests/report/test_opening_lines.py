@@ -88,3 +88,12 @@ def test_warnings_of_several_versions_share_one_list_item():
         "  > - 1.9: B. (This package does not set `--b`.)",
     ]
     assert "\n".join(lines) in text
+
+
+@pytest.mark.parametrize(("tag", "is_behind"), [("v1.0.0", True), ("v1.0.1", False)])
+def test_an_own_build_that_keeps_the_old_version_is_named(tag, is_behind):
+    old, new = ({"w.yaml": deployment(image="example.com/web", port=port)} for port in (80, 81))
+    local = {"w.yaml": deployment(image=f"corp.io/web-arm:{tag}")}
+    text = unfolded(report_of(old, new, local, package=PACKAGE._replace(has_images=True)))
+    assert ("The image `web-arm` is at v1.0.0" in text) == is_behind
+    assert ("unchanged" in text) != is_behind

@@ -10,6 +10,7 @@ from posixpath import basename
 from typing import Final
 
 from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.images import containers_by_name
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import Tree
@@ -25,9 +26,15 @@ _VERSIONS: Final = ("spec.**.version", "spec.**.targetRevision")
 
 
 def untracked_program_notes(
-    repo: str, old_ref: str, new_ref: str, folder: Tree, untracked: Iterable[str]
+    repo: str,
+    old_ref: str,
+    new_ref: str,
+    folder: Tree,
+    untracked: Iterable[str],
+    *,
+    has_images: bool = True,
 ) -> Iterator[NamedNote]:
-    """Heuristic: name the older images that have the repository's name or the locked version."""
+    """Heuristic: name the images and charts with the repository's name or the locked version."""
     old, new = version_of(old_ref), version_of(new_ref)
     if not (old and new and old.has_patch_number):
         return
@@ -44,11 +51,11 @@ def untracked_program_notes(
     places: list[str] = []
     for file in untracked:
         text = decode_lenient(folder.read(file))
-        if f"{project}:" in text or old.number in text:
+        if has_images and (f"{project}:" in text or old.number in text):
             images = filter(stays_behind, _container_images(file, text))
             places += (f"`{base_name(image.name)}{image.tag}` in `./{file}`" for image in images)
         # A HelmRelease or an Application may install the program.
-        if project in text.lower() and old.number in text:
+        if old.number in text and (project in text.lower() or is_kustomization(file)):
             names = _resources_at_version(file, text, old.number)
             places += (f"{name} ({old.number}) in `./{file}`" for name in names)
     if places := list(dict.fromkeys(places)):
@@ -61,6 +68,9 @@ def untracked_program_notes(
 
 def _resources_at_version(file: str, text: str, number: str) -> Iterator[str]:
     for manifest in split_manifests(file, text):
+        for chart in field_values(manifest.data, "helmCharts.*"):
+            if str(value_at_path(chart, "version")).removeprefix("v") == number:
+                yield f"the chart `{value_at_path(chart, 'name')}`"
         values = [] if manifest.holds_arbitrary_data else field_values(manifest.data, *_VERSIONS)
         if manifest.kind and any(str(value).removeprefix("v") == number for value in values):
             yield f"{manifest.kind} `{manifest.name}`"

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile.kptfile import GIT_FILE, GIT_FILES, Kptfile, LockSection
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.tracking.selected_files import (
     SelectedFile,
@@ -84,10 +85,16 @@ def next_version(
         old = SelectedFile("", paths[0], lock.commit)
         new = SelectedFile("", paths[1], target.commit)
         notes = list(untracked_copy_notes(upstream, old, new, local, sides.local))
-        if not notes and (untracked := untracked_manifests(local, sides.local.entries)):
+        beside = [name for name in local.entries if is_kustomization(name) and "/" not in name]
+        untracked = untracked_manifests(local, sides.local.entries)
+        untracked += (name for name in beside if name not in sides.local.entries)
+        if untracked:
             from pkgupdate.planning.tracking.untracked_programs import untracked_program_notes
 
-            notes += untracked_program_notes(upstream.repo, lock.ref, target.ref, local, untracked)
+            # The first note has the copies, and with them their images.
+            notes += untracked_program_notes(
+                upstream.repo, lock.ref, target.ref, local, untracked, has_images=not notes
+            )
         version.notes += notes
     return version
 

@@ -105,11 +105,12 @@ def report_actions(
     warned = breaking_items(report, spare_words)
     from_upstream = warned or guides or list(_major_release_items(report, verdict.reasons))
     if verdict.reasons:  # a clean update needs no reading
+        checks += _lagging_image_items(report)
         checks += _needed_secret_items(report)
         checks += new_default_items(report)
         checks += _absent_crd_items(report)
         mentions = notable_items(report) if has_mentions else ()
-        from_upstream = [*from_upstream, *mentions, *_lagging_image_items(report)]
+        from_upstream = [*from_upstream, *mentions]
     # A mirror needs new images with every update, which is news only when its rule is made.
     has_new_rules = any(note.name is Note.RULES_CHANGED for note in report.notes)
     to_act_on = set[Note](_NOTES_TO_ACT_ON)
@@ -152,11 +153,13 @@ def reason_actions(reasons: Iterable[Reason], findings: Iterable[MergeWarning] =
 
 
 def _lagging_image_items(report: Report) -> Iterator[str]:
+    names_by_tag = defaultdict(list)
     for name, tag in images_behind_release(report):
-        yield (
-            f"- **Check:** The image {inline_code(name)} is at {escape(tag)}, so it may lack"
-            " the changes of this release."
-        )
+        names_by_tag[tag].append(inline_code(name))
+    for tag, names in names_by_tag.items():
+        listed = abbreviate_names(names, most=_MAX_PLACES)
+        subject = f"image {listed} is" if len(names) == 1 else f"images {listed} are"
+        yield f"- **Check:** The {subject} at {escape(tag)}, and may lack this release's changes."
 
 
 def _absent_crd_items(report: Report) -> Iterator[str]:

@@ -49,12 +49,14 @@ def render_delete_commands(report: Report) -> str:
     if not report.deletions:
         return ""
     lines = []
-    for step in deletion_steps(report.deletions[:_MAX_COMMANDED]):
+    steps = list(deletion_steps(report.deletions[:_MAX_COMMANDED]))
+    for step in steps:
         advice = step.advice[0].upper() + step.advice[1:]
         lines.append(f"- {escape(advice)}: {inline_code(step.command or step.names)}")
     lines += omitted_count_line(len(report.deletions) - _MAX_COMMANDED)
     summary = f"Commands for the {count(len(report.deletions), 'object')} left in the cluster"
-    return fold(summary, [f"{EXPLANATION.capitalize()}.", "\n".join(lines)])
+    has_commands = any(step.command for step in steps)
+    return fold(summary, [f"{EXPLANATION.capitalize()}." if has_commands else "", "\n".join(lines)])
 
 
 def _sentence(caution: Caution, objects: Sequence[ClusterObject], names: str) -> str:

@@ -11,7 +11,7 @@ from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.references.image_ref import ImageRef, has_registry, image_name, parse_image
 from pkgupdate.report.brief import resource_location
 from pkgupdate.report.effects import Entry, Topic, changed_image
-from pkgupdate.report.image_inventory import compare_images
+from pkgupdate.report.image_inventory import compare_images, images_behind_release
 from pkgupdate.report.image_steps import (
     format_image_steps,
     group_image_steps,
@@ -118,6 +118,7 @@ def _without_steps(
     is_due = report.counts[Kind.COLLISION] or any(
         w.check == "possible-rename" for w in report.warnings
     )
+    is_due = is_due or any(images_behind_release(report))
     return "unchanged" if has_images and is_known and is_unchanged and not is_due else ""
 
 

@@ -35,12 +35,15 @@ def notable_items(report: Report) -> Iterator[str]:
 
 
 def mentions_can_wait(report: Report) -> bool:
-    """Return whether the `notable_items` are neither a reason nor known to concern the copy."""
+    """Return whether the `notable_items` are no reason, no removal, and not known to apply."""
     names = decide_verdict(report).names if shows_verdict(report) else ()
     if not names or ReasonName.RELEASE_NOTES in names:
         return False
     items = (item for package in report.packages for item in package.notable_items)
-    return not any(item.used_name or says("kubernetes_version", item.text) for item in items)
+    return not any(
+        item.used_name or says("removal", item.text) or says("kubernetes_version", item.text)
+        for item in items
+    )
 
 
 def guide_items(report: Report) -> list[str]:

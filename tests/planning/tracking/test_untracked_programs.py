@@ -53,3 +53,11 @@ def test_a_helm_release_of_the_upstream_is_named(chart, is_named):
     folder = MemoryTree({"own.yaml": text.encode()})
     notes = untracked_program_notes("gateway", "v2.2.0", "v2.3.7", folder, ["own.yaml"])
     assert any("HelmRelease `own` (2.2.0)" in note for note in notes) == is_named
+
+
+@pytest.mark.parametrize(("version", "is_named"), [("2.2.0", True), ("2.2.1", False)])
+def test_a_chart_in_a_kustomization_is_named_by_its_version(version, is_named):
+    text = f"helmCharts:\n- {{name: edge, version: {version}}}\n"
+    folder = MemoryTree({"Kustomization": text.encode()})
+    notes = untracked_program_notes("gateway", "v2.2.0", "v2.3.7", folder, ["Kustomization"])
+    assert any("the chart `edge`" in note for note in notes) == is_named
