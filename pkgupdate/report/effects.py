@@ -106,28 +106,29 @@ def classify_changes(report: Report) -> list[Entry]:
 
 def _with_moved_variables(entries: list[Entry]) -> list[Entry]:
     """Describe a variable that leaves a container for a ConfigMap as a move, with any new value."""
-    removed = {variable_name(e.decision): e for e in entries if e.change.sign == DELETED}
-    removed.pop("", None)
+    removed = {variable_name(e.decision): e for e in entries if _removes_plain_variable(e)}
     replacements: dict[DecisionKey, Entry] = {}
-    for entry in entries if removed else ():
-        path, change = entry.decision.path, entry.change
-        is_new_key = change.sign == ADDED and len(path) == 2 and path[0] == "data"
-        source = (
-            removed.get(str(path[-1])) if is_new_key and entry.name.kind == "ConfigMap" else None
-        )
-        old = value_text(source.decision, source.decision.local) if source else ""
-        if source is None or not isinstance(
-            shown_value(source.decision, source.decision.local), str
-        ):
-            continue
-        replacements[source.decision.key] = source._replace(topic=Topic.MOVED)
-        if old == change.new:
-            replacements[entry.decision.key] = entry._replace(topic=Topic.MOVED)
-        else:
-            replacements[entry.decision.key] = entry._replace(
-                change=change._replace(sign=CHANGED, old=old)
-            )
+    for entry in filter(_adds_config_map_key, entries):
+        if source := removed.get(str(entry.decision.path[-1])):
+            old = value_text(source.decision, source.decision.local)
+            moved = entry._replace(topic=Topic.MOVED)
+            edited = entry._replace(change=entry.change._replace(sign=CHANGED, old=old))
+            replacements[entry.decision.key] = moved if old == entry.change.new else edited
+            replacements[source.decision.key] = source._replace(topic=Topic.MOVED)
+    if not replacements:
+        return entries
     return [replacements.get(entry.decision.key, entry) for entry in entries]
+
+
+def _removes_plain_variable(entry: Entry) -> bool:
+    decision = entry.decision
+    is_variable = entry.change.sign == DELETED and bool(variable_name(decision))
+    return is_variable and isinstance(shown_value(decision, decision.local), str)
+
+
+def _adds_config_map_key(entry: Entry) -> bool:
+    is_key = entry.name.kind == "ConfigMap" and entry.decision.path[:-1] == ("data",)
+    return is_key and entry.change.sign == ADDED
 
 
 def _as_routine_if_empty(entry: Entry, report: Report) -> Entry:
