@@ -9,16 +9,15 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.images import containers_by_name
+from pkgupdate.package.model.images import images_by_container
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import FileState
-from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.image_fields import (
     parsed_image_fields,
     parsed_tagged_images,
     tagged_images,
 )
-from pkgupdate.references.image_ref import ImageRef, parse_image
+from pkgupdate.references.image_ref import ImageRef
 from pkgupdate.references.index import Manifest
 from pkgupdate.releases.notes_step import Numbers, version_numbers_in
 from pkgupdate.report.image_steps import image_step, short_image_name
@@ -75,11 +74,9 @@ def _images_at_version(report: Report, version: Numbers) -> dict[str, str]:
     """Find the images of the changed files that keep a version, unless a collision shows them."""
     number = ".".join(map(str, version))
     collided = {str(item.decision.result) for item in report.items_of_kind(Kind.COLLISION)}
-    manifests = (
-        m for c in report.changes for m in manifests_of(c.path, c.after) if number in m.text
-    )
-    containers = (c for manifest in manifests for c in containers_by_name(manifest).values())
-    images = filter(None, (parse_image(value_at_path(c, "image")) for c in containers))
+    manifests = (m for change in report.changes for m in manifests_of(change.path, change.after))
+    with_number = (manifest for manifest in manifests if number in manifest.text)
+    images = (image for m in with_number for image in images_by_container(m).values())
     return {
         short_image_name(image.name): image.tag[1:]
         for image in images

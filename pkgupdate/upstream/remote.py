@@ -154,6 +154,11 @@ def scp_match(text: str) -> re.Match[str] | None:
     return _SCP.match(text)
 
 
+def repository_name(repo: str) -> str:
+    """Return the last part of a repository's address, without `.git`."""
+    return repo.rstrip("/").rpartition("/")[2].removesuffix(".git")
+
+
 def same_repo(one: str, other: str) -> bool:
     """Return whether two addresses are equal, ignoring `.git`, a final `/` and credentials."""
     return parse_remote(one).key == parse_remote(other).key

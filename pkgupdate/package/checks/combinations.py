@@ -42,7 +42,8 @@ def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
     previous = {new: old for old, new in ctx.changed_resources.edited}
     for (result, sides), violations in zip(combined, _validate_all(results, rows), strict=True):
         if violations and not is_patch(result, ctx.result):
-            introduced = _introduced_violations(violations, sides, rows)
+            earlier = (_find_violations(side, rows) for side in sides)
+            introduced = _introduced_violations(violations, earlier)
             yield from _as_findings(introduced, previous.get(result), result)
 
 
@@ -53,15 +54,15 @@ def new_violations(old: Manifest, new: Manifest) -> list[Finding]:
     # A message names values, so an old violation may only read differently.
     if len(set(after)) <= len(set(before)):
         return []
-    return list(_as_findings(_introduced_violations(after, [old], rows), old, new))
+    return list(_as_findings(_introduced_violations(after, [before]), old, new))
 
 
 def _introduced_violations(
-    violations: Sequence[_Violation], earlier: Iterable[Manifest], rows: Sequence[Row]
+    violations: Sequence[_Violation], earlier: Iterable[Iterable[_Violation]]
 ) -> list[_Violation]:
     known: Counter[str] = Counter()
-    for version in earlier:
-        known |= _count_by_rule(_find_violations(version, rows))
+    for of_version in earlier:
+        known |= _count_by_rule(of_version)
     introduced = _count_by_rule(violations) - known
     return [v for v in violations if _without_quantities(v.message) in introduced]
 

@@ -11,12 +11,12 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.namespace_moves import namespace_moves, with_moves_matched
 from pkgupdate.package.checks.network_policies import widened_traffic
 from pkgupdate.package.checks.privileges.fields import privileged_containers
-from pkgupdate.package.model.images import containers_by_name
+from pkgupdate.package.model.images import images_by_container
 from pkgupdate.package.model.resource_changes import ResourceChanges, resource_changes
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.image_fields import parsed_tagged_images
-from pkgupdate.references.image_ref import ImageRef, base_name, parse_image, release_line
+from pkgupdate.references.image_ref import ImageRef, base_name, release_line
 from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import redact
 from pkgupdate.util.listing import abbreviate_names
@@ -168,8 +168,8 @@ def _major_image_steps(old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
             start, end = max(before[name]), max(gained)
             finding = _finding(new, f"the image {name} goes from major version {start} to {end}")
             yield finding._replace(hint=_MAJOR_HINT, brief=f"`{name}` v{start} → v{end}")
-    replaced = _container_images(old)
-    for container, image in _container_images(new).items():
+    replaced = images_by_container(old)
+    for container, image in images_by_container(new).items():
         previous = replaced.get(container)
         if previous is None or _major(previous) is None:
             continue
@@ -179,12 +179,6 @@ def _major_image_steps(old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
             finding = _finding(new, f"the container {container} goes from {source} to {target}")
             hint = _UNVERSIONED_HINT if _major(image) is None else _MAJOR_HINT
             yield finding._replace(hint=hint, brief=f"`{source}` → `{target}`")
-
-
-def _container_images(resource: Manifest) -> dict[str, ImageRef]:
-    containers = containers_by_name(resource)
-    images = {name: parse_image(value_at_path(c, "image")) for name, c in containers.items()}
-    return {name: image for name, image in images.items() if image}
 
 
 def _major(image: ImageRef) -> int | None:

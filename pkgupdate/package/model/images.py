@@ -51,6 +51,13 @@ def containers_by_name(resource: Manifest) -> dict[str, Any]:
     return {str(value_at_path(container, "name")): container for container in containers}
 
 
+def images_by_container(resource: Manifest) -> dict[str, ImageRef]:
+    """Return the image of each container that has a valid reference, and so no template."""
+    containers = containers_by_name(resource)
+    images = {name: parse_image(value_at_path(c, "image")) for name, c in containers.items()}
+    return {name: image for name, image in images.items() if image}
+
+
 def pulled_images(manifest: Manifest) -> set[ImageRef]:
     """Return the images with a version, under the names by which they are pulled."""
     images = set(split_images(manifest.data))

@@ -54,11 +54,17 @@ class _Definition(NamedTuple):
 
 
 def untracked_copy_notes(
-    upstream: Upstream, old: SelectedFile, new: SelectedFile, folder: Tree, tracked: Tree
+    upstream: Upstream,
+    old: SelectedFile,
+    new: SelectedFile,
+    folder: Tree,
+    tracked: Tree,
+    candidates: Iterable[str],
 ) -> Iterator[NamedNote]:
     """Name the files of the local folder that no package tracks, and that the release changes.
 
     old, new: upstream's folder that holds the tracked files, before and after.
+    candidates: the `untracked_manifests`.
     """
 
     def is_unchanged_sibling(name: str) -> bool:
@@ -66,7 +72,6 @@ def untracked_copy_notes(
         return len(ids) == 1 and "" not in ids
 
     with suppress(UpstreamError):  # such as offline: the update does not need these files
-        candidates = untracked_manifests(folder, tracked.entries)
         untracked = [name for name in candidates if not is_unchanged_sibling(name)]
         if not untracked or old.commit == new.commit:
             return

@@ -6,17 +6,17 @@ A team tracks Traefik's CRDs and RBAC, and has written the Deployment itself.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from posixpath import basename
 from typing import Final
 
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.images import containers_by_name
+from pkgupdate.package.model.images import images_by_container
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import Tree
 from pkgupdate.references.fields import field_values, value_at_path
-from pkgupdate.references.image_ref import ImageRef, base_name, parse_image
+from pkgupdate.references.image_ref import ImageRef, base_name
 from pkgupdate.secrets.printable import printable
+from pkgupdate.upstream.remote import repository_name
 from pkgupdate.upstream.versions import compare_versions
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -38,7 +38,7 @@ def untracked_program_notes(
     old, new = version_of(old_ref), version_of(new_ref)
     if not (old and new and old.has_patch_number):
         return
-    project = basename(repo.rstrip("/")).removesuffix(".git").lower()
+    project = repository_name(repo).lower()
 
     def stays_behind(image: ImageRef) -> bool:
         version = version_of(image.tag.removeprefix(":"))
@@ -78,6 +78,4 @@ def _resources_at_version(file: str, text: str, number: str) -> Iterator[str]:
 
 def _container_images(file: str, text: str) -> Iterator[ImageRef]:
     for manifest in split_manifests(file, text):
-        for container in containers_by_name(manifest).values():
-            if image := parse_image(value_at_path(container, "image")):
-                yield image
+        yield from images_by_container(manifest).values()

@@ -84,9 +84,9 @@ def next_version(
 
         old = SelectedFile("", paths[0], lock.commit)
         new = SelectedFile("", paths[1], target.commit)
-        notes = list(untracked_copy_notes(upstream, old, new, local, sides.local))
-        beside = [name for name in local.entries if is_kustomization(name) and "/" not in name]
         untracked = untracked_manifests(local, sides.local.entries)
+        notes = list(untracked_copy_notes(upstream, old, new, local, sides.local, untracked))
+        beside = [name for name in local.entries if is_kustomization(name) and "/" not in name]
         untracked += (name for name in beside if name not in sides.local.entries)
         if untracked:
             from pkgupdate.planning.tracking.untracked_programs import untracked_program_notes

@@ -140,16 +140,15 @@ def _outcome(item: Item) -> str:
             edit = _describe_edit(decision, original, local)
             return f"**yours {effect} upstream removes it. Your version {edit}."
         return f"**your {yours} {effect} upstream removes it."
-    if isinstance(original, Missing) and decision.is_about_lines:
-        used, lost = (f"your {yours}", f"upstream's {theirs}")[:: 1 if is_kept else -1]
+    is_new = isinstance(original, Missing)
+    if is_new and decision.is_about_lines:
+        own, upstreams = f"your {yours}", f"upstream's {theirs}"
+        used, lost = (own, upstreams) if is_kept else (upstreams, own)
         return f"both sides add lines here, and **{lost} is left out** for {used}. {_KEEP_BOTH}"
-    if isinstance(original, Missing):
-        edit, before = f"adds {theirs}", ""
-    else:
-        edit = _describe_edit(decision, original, upstream)
-        before = f" (upstream had {_contrast(decision, original, upstream)[0]})"
     if is_kept:
+        edit = f"adds {theirs}" if is_new else _describe_edit(decision, original, upstream)
         return f"**your {yours} stays,** while upstream {edit}."
+    before = "" if is_new else f" (upstream had {_contrast(decision, original, upstream)[0]})"
     return f"**your {yours} becomes upstream's {theirs}**{before}."
 
 

@@ -45,20 +45,20 @@ def render_images(report: Report, entries: Sequence[Entry]) -> tuple[str, list[E
 
     unused = [entry.decision for entry in entries if not is_deployed(entry.decision)]
     entries = [entry for entry in entries if is_deployed(entry.decision)]
-    collisions = report.items_of_kind(Kind.COLLISION)
-    collided = [item.decision for item in collisions if not image_outcome(item)]
-    replaced = [item.decision for item in collisions if image_outcome(item)]
+    collided, with_own_line = list[Decision](), list[Decision]()
+    for item in report.items_of_kind(Kind.COLLISION):
+        (with_own_line if image_outcome(item) else collided).append(item.decision)
     decisions = [*(entry.decision for entry in entries), *filter(is_deployed, collided)]
     release = report.packages[0].to_ref if report.packages else ""
     steps = group_image_steps(decisions, release)
     is_update = any(package.from_commit for package in report.packages)
     inventory = compare_images(report.changes if is_update else ())
-    stepped = {name for _, name in filter(None, map(image_step, [*decisions, *replaced]))}
+    stepped = {name for _, name in filter(None, map(image_step, [*decisions, *with_own_line]))}
     added = [image for image in inventory.added if short_image_name(image.name) not in stepped]
     added = [image for image in added if image.name + image.tag not in undeployed]
     left_out = len({image_name(image) for image in undeployed})
     if not (steps or added):
-        if len(collided) < len(collisions):
+        if with_own_line:
             return "", entries
         text = _only_undeployed(unused, report.undeployed_images) or _without_steps(
             report, entries, collided, is_unchanged=inventory.is_unchanged
@@ -81,7 +81,7 @@ def render_images(report: Report, entries: Sequence[Entry]) -> tuple[str, list[E
     if registries := _own_registries(decisions):
         hosts = abbreviate_names(registries, most=_MAX_IMAGE_NAMES)
         texts.append(f"to be pulled from your {hosts}")
-    below = [*list(steps.values())[fitting:], *group_image_steps(replaced, release).values()]
+    below = [*list(steps.values())[fitting:], *group_image_steps(with_own_line, release).values()]
     if below:
         texts.append(f"{sum(map(len, below))} more below")
     if added:
@@ -114,12 +114,12 @@ def _without_steps(
     has_new_version = any(entry.topic is Topic.VERSIONS for entry in entries)
     # A report without files, such as a stored one, cannot know.
     is_known = bool(report.changes) and not has_new_version
+    if not (has_images and is_known and is_unchanged):
+        return ""
     # The word would reassure a reader who has to raise an image by hand.
-    is_due = report.counts[Kind.COLLISION] or any(
-        w.check == "possible-rename" for w in report.warnings
-    )
-    is_due = is_due or any(images_behind_release(report))
-    return "unchanged" if has_images and is_known and is_unchanged and not is_due else ""
+    has_successor = any(warning.check == "possible-rename" for warning in report.warnings)
+    is_due = report.counts[Kind.COLLISION] or has_successor or any(images_behind_release(report))
+    return "" if is_due else "unchanged"
 
 
 def _own_registries(decisions: Iterable[Decision]) -> list[str]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from posixpath import basename
 
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.versions.copy_notes import update_command
@@ -12,6 +11,7 @@ from pkgupdate.report.reason_words import plain_words
 from pkgupdate.report.report import Report, package_line
 from pkgupdate.report.title import abbreviate_hashes, update_title
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
+from pkgupdate.upstream.remote import repository_name
 from pkgupdate.verdict.decide import UpdateVerdict
 from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.versions import version_of
@@ -57,9 +57,8 @@ def _package_lines(report: Report) -> Iterator[str]:
     for package in filter(_moves, report.packages):
         if package.from_commit:
             name = f"{package.directory}: " if package.directory else ""
-            step = (
-                escape(name) + _project(package, report.directory) + escape(_version_step(package))
-            )
+            project = _project(package, report.directory)
+            step = escape(name) + project + escape(_version_step(package))
             yield " · ".join([step, *_links(package)])
         elif package.directory:
             yield escape(package_line(package))
@@ -84,7 +83,7 @@ def _version_step(package: PackageRecord) -> str:
 
 def _project(package: PackageRecord, directory: str) -> str:
     """Name the upstream, unless the title does. A folder may be called `kube-system`."""
-    project = basename(package.repo.rstrip("/")).removesuffix(".git")
+    project = repository_name(package.repo)
     is_named = project.casefold() in f"{directory}/{package.directory}".casefold()
     return f"{inline_code(project)} " if package.comparison_url and not is_named else ""
 
