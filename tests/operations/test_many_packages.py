@@ -9,7 +9,8 @@ from typing import Any
 import pytest
 
 from pkgupdate.cli import console
-from pkgupdate.inspect.status import package_statuses, render_status
+from pkgupdate.inspect.status import package_statuses
+from pkgupdate.inspect.status_report import render_status
 from pkgupdate.package import workers
 from pkgupdate.package.workers import map_in_workers
 from pkgupdate.planning.update_options import RunOptions

@@ -59,7 +59,7 @@ def status(
     Exits 3 if a package could not be checked; the others are still shown. With -v,
     each local change is listed.
     """
-    from pkgupdate.inspect.status import render_status, status_line
+    from pkgupdate.inspect.status_report import render_status, status_line
 
     found = _collect_statuses(context, paths, everywhere=everywhere)
     text = _render_json_or_markdown(found, form)
@@ -89,7 +89,7 @@ def outdated(
     Versions outside a package's `range`, or younger than its `minimumReleaseAge`, do not
     count; such a package is listed as held back.
     """
-    from pkgupdate.inspect.status import render_outdated
+    from pkgupdate.inspect.status_report import render_outdated
 
     statuses = _collect_statuses(context, paths, everywhere=everywhere, local=False)
     for status in statuses:
@@ -139,7 +139,7 @@ def _render_json_or_markdown(
     found: list[PackageStatus], form: StatusFormat, held_back: Sequence[PackageStatus] = ()
 ) -> str | None:
     """Format JSON or Markdown; return None for text, which differs between the commands."""
-    from pkgupdate.inspect.status import render_status_json, render_status_markdown
+    from pkgupdate.inspect.status_report import render_status_json, render_status_markdown
 
     if form is StatusFormat.JSON:
         return render_status_json(found, held_back=held_back)
