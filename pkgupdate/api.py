@@ -144,9 +144,11 @@ def _run_update(
     from pkgupdate.operations.keyword_frontend import KeywordFrontend
     from pkgupdate.operations.target import PackageTarget, Targets
     from pkgupdate.operations.update import PackageUpdates
+    from pkgupdate.package.model.ownership import package_address
     from pkgupdate.planning.refusals import check_package
 
     ui = KeywordFrontend(options | {"allow_dirty": allow_dirty or None}, policy, **overrides)
+    root = package_address(root)
     check_package(root)
     targets = Targets((PackageTarget(root, ref),), are_many=False)
     updates = PackageUpdates(ui, targets, dry_run, commit)

@@ -21,6 +21,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import parse_head
+from pkgupdate.util.locks import locked_file
 from pkgupdate.util.package_site import site_of_kptfile, site_on_disk
 from pkgupdate.util.regex import regex
 from pkgupdate.util.subjects import prefix_of
@@ -34,6 +35,7 @@ _MAX_COMMITS: Final = 100
 _FETCH_FLAGS: Final = ("--quiet", "--no-tags", "--no-recurse-submodules")
 _ALL_COMMITS: Final = "--unshallow"
 _HISTORY_STEPS: Final = ("--deepen=50", "--deepen=500", _ALL_COMMITS)
+_HISTORY_SECONDS: Final = 1800
 _SIMILARITY: Final = "--find-renames=80%"
 """The Kptfiles of different packages have much in common, so Git's default is too low."""
 _AUTHOR: Final = {"user.name": "pkgupdate", "user.email": "pkgupdate@users.noreply.github.com"}
@@ -139,14 +141,23 @@ class JobCheckout:
         head = parse_head(_ask_origin("ls-remote", "--symref", "origin", "HEAD").encode())
         return head[0] if head else ""
 
+    @property
+    def _base_ref(self) -> str:
+        return f"refs/heads/{self.base}" if self.base else "HEAD"
+
+    def fetch_history(self) -> None:
+        """Complete a shallow checkout. Packages are planned concurrently, hence the lock."""
+        lock = Path(_git("rev-parse", "--git-path", "pkgupdate-history.lock"))
+        with locked_file(lock, _HISTORY_SECONDS):
+            _fetch_history(self._base_ref)
+
     def former_addresses(self, folder: str) -> list[str]:
         """Return the addresses from which a package was moved, the latest first."""
         kptfile = posixpath.normpath(site_on_disk(Path(folder)).path(KPTFILE))
-        ref = f"refs/heads/{self.base}" if self.base else "HEAD"
         addresses, is_complete = self._trace_moves(kptfile)
         # A shallow checkout needs the commits since the package was created, and no earlier ones.
         for extent in _HISTORY_STEPS:
-            if is_complete or not _fetch_history(ref, extent):
+            if is_complete or not _fetch_history(self._base_ref, extent):
                 break
             addresses, is_complete = self._trace_moves(kptfile)
         return addresses

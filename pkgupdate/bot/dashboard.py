@@ -20,7 +20,10 @@ from pkgupdate.bot.hosts.host import Host, Issue
 from pkgupdate.bot.records import key_of
 from pkgupdate.bot.summary import Outcome, version_text
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.operations.adopt.scan import DISMISSED, Suggestion
+from pkgupdate.operations.adopt.scan import Suggestion
+from pkgupdate.package.model.ownership import (
+    IGNORE_ATTRIBUTE,
+)
 from pkgupdate.report.markdown import escape, escape_prose, inline_code, table_lines
 from pkgupdate.secrets.printable import printable
 
@@ -195,7 +198,7 @@ def _untracked_lines(copies: Sequence[Suggestion]) -> Iterator[str]:
         command = inline_code(printable(shlex.join(copy.command)))
         yield f"- {' · '.join(filter(None, (command, notes)))}"
     yield ""
-    yield f"To dismiss a copy, add the line `FILE {DISMISSED}` to `.gitattributes`."
+    yield f"To dismiss a copy, add the line `FILE {IGNORE_ATTRIBUTE}` to `.gitattributes`."
 
 
 def _fold(summary: str, lines: Sequence[str]) -> list[str]:

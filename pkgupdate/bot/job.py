@@ -108,7 +108,9 @@ class Job:
     def _open_repositories(self) -> Repositories:
         with self._pausing_on_error():
             run = RunOptions.load().for_pull_requests()
-        return Repositories(run._replace(spares_history=True))
+        return Repositories(
+            run._replace(spares_history=True, fetch_history=self._checkout.fetch_history)
+        )
 
     def _update_packages(self, repositories: Repositories) -> list[Outcome]:
         outcomes, versions = self._choose_targets(repositories)
@@ -141,7 +143,12 @@ class Job:
         may_step = options.requests == "each"
         flags = {"range": options.versions or None, "minimum_release_age": options.minimum_age}
         with self._pausing_on_error():
-            selection = Selection(options.packages, flags, may_step=may_step)
+            selection = Selection(
+                options.packages,
+                flags,
+                may_step=may_step,
+                fetch_history=self._checkout.fetch_history,
+            )
             return selection.choose_targets(repositories), selection.version_keys()
 
     @contextmanager

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple, Protocol
 
 from pkgupdate.errors import PkgUpdateError
@@ -124,18 +124,18 @@ def _only_merges_target(commits: Commits, merge: str, own: str, merged: str, tar
 
 
 def makes_same_changes(
-    commits: Commits, pushed: str, wanted: str, target: str, folder: str | None = None
+    commits: Commits, pushed: str, wanted: str, target: str, paths: Sequence[str] = ()
 ) -> bool:
     """Return whether a branch does to an older base what `wanted` does to the target branch.
 
     Such a branch need not be pushed again, which would reset its approvals and checks.
-    folder: must also be unchanged since that base.
+    paths: must also be unchanged since that base.
     """
     base = commits.merge_base(target, pushed)
     if not base:
         return False
     commits.fetch_trees([base, pushed, wanted, target])
-    if folder is not None and _changes(commits, base, target, folder):
+    if paths and _changes(commits, base, target, paths):
         return False
     return _changes(commits, base, pushed) == _changes(commits, target, wanted)
 
@@ -145,6 +145,6 @@ def changes_id(commits: Commits, old: str, new: str) -> str:
     return _hash(_changes(commits, old, new))
 
 
-def _changes(commits: Commits, old: str, new: str, folder: str = "") -> str:
-    paths = ("--", folder) if folder else ()
+def _changes(commits: Commits, old: str, new: str, paths: Sequence[str] = ()) -> str:
+    paths = ("--", *paths) if paths and all(paths) else ()  # the root has an empty path
     return commits.run_query("diff-tree", "-r", "-z", "--no-renames", old, new, *paths)

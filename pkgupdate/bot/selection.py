@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -16,10 +16,10 @@ from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.inspect.status import PackageStatus, complete_statuses, read_statuses
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.target import search_folders, split_at_ref_separator
+from pkgupdate.package.model.ownership import package_address
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.planning.packages import find_packages
 from pkgupdate.planning.repositories import Repositories, for_each_upstream
-from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import VersionRequest, choose_version, has_edited_ref
 from pkgupdate.planning.versions.locks import abandoned_family_note
@@ -41,18 +41,26 @@ class Selection:
     wanted: `FOLDER`, or `FOLDER@REF` to set the ref of every package in it; empty for all.
     flags: the settings that the job's options give, as for `load_config`.
     may_step: each package has its own pull request, so a strict one can take small steps.
+    fetch_history: see `RunOptions`.
     """
 
     def __init__(
-        self, wanted: Sequence[str], flags: Mapping[str, object], *, may_step: bool = False
+        self,
+        wanted: Sequence[str],
+        flags: Mapping[str, object],
+        *,
+        may_step: bool = False,
+        fetch_history: Callable[[], object] | None = None,
     ) -> None:
         self._may_step = may_step
         self._refs: dict[str, str] = {}
-        for folder, ref in map(split_at_ref_separator, wanted):
-            self._refs[str(PurePosixPath(folder))] = ref or ""
-        roots = find_packages(search_folders([Path(f) for f in self._refs], everywhere=False))
+        paths = []
+        for path, ref in map(split_at_ref_separator, wanted):
+            paths.append(Path(path))
+            self._refs[package_address(Path(path)).as_posix()] = ref or ""
+        roots = find_packages(search_folders(paths, everywhere=False))
         self._statuses: dict[str, PackageStatus] = {}
-        for status in read_statuses(roots, flags):
+        for status in read_statuses(roots, flags, fetch_history):
             folder = str(status.root)
             if status.upstream_section or status.error or folder in self._refs:
                 self._statuses[folder] = status
@@ -89,7 +97,7 @@ class Selection:
         outer, own = self._statuses[parent.folder], self._statuses[inner.folder]
         if site_on_disk(own.root).file:
             return False
-        if outer.package and tracked_files(outer.package.kptfile):
+        if outer.package and not outer.package.ownership.has_whole_folder:
             return False
         lock, follows = outer.lock, own.upstream_section
         if not (lock and follows and inner.choice) or outer.stores_base:

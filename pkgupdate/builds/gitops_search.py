@@ -8,7 +8,9 @@ from functools import cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.usage import Reader
-from pkgupdate.package.model.sources import is_below
+from pkgupdate.package.model.ownership import (
+    Ownership,
+)
 from pkgupdate.references.files import join_path
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
@@ -72,7 +74,7 @@ def files_depending_on_deployer(
 
 def with_gitops_users(
     users: Users,
-    package: str,
+    owner: Ownership,
     paths: Iterable[str],
     run_git: Callable[..., bytes],
 ) -> Users:
@@ -81,7 +83,7 @@ def with_gitops_users(
     paths: all files of both versions. run_git: returns the output of a command, even if it fails.
     """
     paths = list(paths)
-    if not any(path.endswith(YAML_SUFFIXES) and not is_below(path, package) for path in paths):
+    if not any(path.endswith(YAML_SUFFIXES) and not owner.owns_path(path) for path in paths):
         return users
     matches = os.fsdecode(run_git(*_SEARCH)).split("\0")
 
@@ -89,7 +91,7 @@ def with_gitops_users(
         settings = os.fsdecode(run_git("config", "--get-regexp", r"^remote\..*\.url$"))
         return [line.partition(" ")[2] for line in plain_lines(settings)]
 
-    return with_gitops_files(users, package, paths, matches, remote_urls)
+    return with_gitops_files(users, owner, paths, matches, remote_urls)
 
 
 def may_have_gitops_resources(content: bytes) -> bool:
@@ -99,7 +101,7 @@ def may_have_gitops_resources(content: bytes) -> bool:
 
 def with_gitops_files(
     users: Users,
-    package: str,
+    owner: Ownership,
     paths: list[str],
     matches: Iterable[str],
     remote_urls: Callable[[], list[str]],
@@ -113,14 +115,14 @@ def with_gitops_files(
     def overlays_in(files: tuple[str, ...]) -> GitOpsOverlays:
         from pkgupdate.builds.gitops import GitOpsOverlays
 
-        return GitOpsOverlays(package, files, paths, remote_urls)
+        return GitOpsOverlays(owner.site.folder, files, paths, remote_urls)
 
     @cache
     def deployers() -> list[tuple[Deployer, BuildInputs]]:
         """An Application often lies in the folder that it deploys, so all files count here."""
         return overlays_in(all_files).deployers_using(users.folders, users.after)
 
-    outside = tuple(path for path in all_files if not is_below(path, package))
+    outside = tuple(path for path in all_files if not owner.owns_path(path))
     if not outside:
         return users._replace(deployers=deployers)
     overlays = overlays_in(outside)

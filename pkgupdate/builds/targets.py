@@ -14,7 +14,11 @@ from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.merge.decisions import Subject
 from pkgupdate.package.comparison import diff_trees
-from pkgupdate.package.model.sources import is_below
+from pkgupdate.package.model.file_types import KUSTOMIZATIONS
+from pkgupdate.package.model.ownership import (
+    Ownership,
+)
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import MemoryTree, Tree
 
 _COMMENTS: Final = (Subject.COMMENT_HEAD, Subject.COMMENT_LINE, Subject.COMMENT_FOOT)
@@ -22,22 +26,31 @@ _COMMENTS: Final = (Subject.COMMENT_HEAD, Subject.COMMENT_LINE, Subject.COMMENT_
 
 
 class RepositoryUpdate(NamedTuple):
-    """A repository around the package in the folder `package`.
+    """A repository around a package.
 
+    owner: includes the files to which some of its resources were moved.
     original: with upstream's previous version in place of the package.
     files: the package before the update. changed: the paths in it that the update changes.
     """
 
-    package: str
+    owner: Ownership
     original: Reader
     before: Reader
     after: Reader
     files: Tree
     changed: Sequence[str]
 
+    @property
+    def package(self) -> str:
+        """The package's folder."""
+        return self.owner.site.folder
+
     def is_in_package(self, path: str) -> bool:
-        """Return whether a path from the top of the repository is the package or in it."""
-        return is_below(f"{path}/", self.package)
+        """Return whether the package owns a file, or the kustomization of a folder."""
+        if self.owner.has_whole_folder:
+            return path == self.package or self.owner.owns_path(path)
+        kustomizations = (path_in(path, name) for name in KUSTOMIZATIONS)
+        return any(map(self.owner.owns_path, (path, *kustomizations)))
 
 
 @dataclass(eq=False)

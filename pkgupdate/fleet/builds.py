@@ -35,11 +35,11 @@ def check_builds_at_commit(
     planned: PlannedFiles,
 ) -> BuildReport | None:
     """Build the kustomizations that use a package. Any YAML file may belong to Flux or Argo CD."""
-    tip, package = batch.tip, site.folder
+    tip, package, owner = batch.tip, site.folder, planned.ownership(site)
     entries = repository.tree(tip, "/")
     links = {path for path, entry in entries.items() if entry.kind == FileKind.LINK.value}
     paths = [path for path in entries if is_kustomization(path) or path in links]
-    outside = [p for p in entries if p.endswith(YAML_SUFFIXES) and not is_below(p, package)]
+    outside = [p for p in entries if p.endswith(YAML_SUFFIXES) and not owner.owns_path(p)]
     needed = [path for path in (*paths, *outside) if not is_below(path, package)]
     repository.ensure_all((tip, _place_to_fetch(path)) for path in needed)
 
@@ -58,10 +58,10 @@ def check_builds_at_commit(
             if file and may_have_gitops_resources(file.content):
                 matches.append(path)
         all_paths = [*entries, *in_package]
-        return with_gitops_files(users, package, all_paths, matches, lambda: [batch.member.name])
+        return with_gitops_files(users, owner, all_paths, matches, lambda: [batch.member.name])
 
     files = RepositoryFiles(read_from_commit, paths, add_gitops_users)
-    return check_in_repository(site, files, planned, settings)
+    return check_in_repository(owner, files, planned, settings)
 
 
 def _place_to_fetch(path: str) -> str:

@@ -245,9 +245,7 @@ def _is_request_unchanged(batch: Batch, repository: Downstream, order: Order, ti
         return False
     if not order.replaces_open_request:  # it was built from the same inputs
         return True
-    return makes_same_changes(
-        repository, order.present.commit, tip, batch.tip, order.fork.site.folder
-    )
+    return makes_same_changes(repository, order.present.commit, tip, batch.tip, order.fork.inputs)
 
 
 def _group_by_push_options(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import posixpath
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -14,6 +15,7 @@ from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.fleet.engine import report_task
 from pkgupdate.fleet.inventory import Member, labels_as_strings
+from pkgupdate.fleet.member_repository import MemberRepository
 from pkgupdate.fleet.requests import (
     BRANCHES,
     LANDED,
@@ -26,8 +28,12 @@ from pkgupdate.fleet.requests import (
 )
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, LockSection, UpstreamSection, read_kptfile
+from pkgupdate.package.model.ownership import (
+    Ownership,
+)
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import Tree, translated_tree
+from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.pending_files import pending_files
 from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_files
 from pkgupdate.planning.trees import CommitTree
@@ -53,7 +59,8 @@ class Fork:
     directory: printable; empty for the repository root.
     follows: its upstream, if any.
     inner: the upstream repositories of its subpackages.
-    content: a hash of its files and of the policies that apply to it.
+    inputs: the paths that it owns, and the values of its chart.
+    content: a hash of those files and of the policies that apply to it.
     error, text: the Kptfile's error, and its text if it is unreadable.
     selected: its upstream files, if it tracks only some files of a repository.
     policies: the contents of the policy files that apply to it, nearest first.
@@ -76,15 +83,17 @@ class Fork:
     followed: Followed | None = None
     scanned: ScannedCopy = NO_SIGNS
     shares_folder: bool = False
+    inputs: tuple[str, ...] = ()
 
     @property
     def site(self) -> PackageSite:
         """Gives the paths of its files in the repository."""
         return PackageSite.at(self.directory, shares_folder=self.shares_folder)
 
-    def tree(self, repository: Downstream, commit: str) -> Tree:
-        """Return its files in a cached commit."""
-        return _package_tree(repository, commit, self.site)
+    def package(self, repository: Downstream, commit: str) -> Package:
+        """Resolve it in a cached commit."""
+        folder = partial(_package_tree, repository, commit, self.site)
+        return Package(self.site, folder, partial(MemberRepository, repository, commit))
 
     @property
     def trailer_directory(self) -> str:
@@ -163,6 +172,7 @@ def _survey_repository(member: Member, repository: Downstream, reviews: bool) ->
     starts = {branch_prefix(fork.directory, fork.name): fork.trailer_directory for fork in forks}
     branches = {ref.removeprefix("refs/heads/") for ref in refs if ref.startswith("refs/heads/")}
     found = read_requests(repository, ours, tip)
+    found = [_with_stale_plan_cleared(repository, request, forks, tip) for request in found]
     requests = group_by_package(found, branch, starts, branches, is_default=is_default)
     names = [request.ref for request in found if request.is_branch]
     gone = requests.keys() - {fork.trailer_directory for fork in forks}
@@ -227,7 +237,10 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
     for site, kptfile in kptfiles.items():
         place, shares_folder = site.address, bool(site.file)
         inherited = [policies[folder] for folder in parent_directories(place) if folder in policies]
-        state = "\n".join((repository.tree_id(tip, f"/{site.folder}"), *inherited))
+        inputs = _input_paths(site, None if isinstance(kptfile, PkgUpdateError) else kptfile)
+        ids = (files[path].oid if path in files else "" for path in inputs)
+        folder_id = [repository.tree_id(tip, f"/{site.folder}")] if site.folder in inputs else []
+        state = "\n".join((*folder_id, *ids, *inherited))
         content_id = hashlib.sha256(state.encode()).hexdigest()
         if isinstance(kptfile, PkgUpdateError):
             text = repository.read_one(places[site]).decode("utf-8", "replace")
@@ -251,7 +264,31 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
             followed=None if error else _followed(kptfile, partial(read_file, site)),
             scanned=_scan_fork(kptfile, _package_tree(repository, tip, site)),
             shares_folder=shares_folder,
+            inputs=inputs,
         )
+
+
+def _input_paths(site: PackageSite, kptfile: Kptfile | None) -> tuple[str, ...]:
+    paths = Ownership.of(kptfile, site).paths
+    if kptfile and kptfile.source_type == "helm":
+        from pkgupdate.sources.helm import parse_options
+
+        with suppress(PkgUpdateError):  # the update reports it
+            names = parse_options(kptfile.tracking.get("helm", "")).get("valuesFiles", ())
+            paths += (posixpath.normpath(site.path(str(name))) for name in names)
+    return tuple(path for path in paths if not f"{path}/".startswith(("../", "/")) or not path)
+
+
+def _with_stale_plan_cleared(
+    repository: Downstream, request: Request, forks: Iterable[Fork], tip: str
+) -> Request:
+    """An update also edits the files that resources were moved to, which no fork's hash covers."""
+    own = (fork for fork in forks if fork.trailer_directory == request.purpose.package)
+    has_listed_files = any(fork.site.folder not in fork.inputs for fork in own)
+    is_open = request.is_managed and not request.has_landed
+    if is_open and has_listed_files and repository.change_same_files(tip, request.commit):
+        return request._replace(plan="stale")
+    return request
 
 
 def _package_tree(repository: Downstream, commit: str, site: PackageSite) -> Tree:

@@ -10,16 +10,16 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches_directory
+from pkgupdate.fleet.member_repository import source_at_commit
 from pkgupdate.fleet.survey import Fork, Survey, open_member_repository, parent_directories
-from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import normalized_source, read_kptfile
+from pkgupdate.kptfile.kptfile import normalized_source
 from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.tracking.selected_files import is_earlier_commit
 from pkgupdate.planning.trees import CommitTree
+from pkgupdate.planning.update_options import UpdateRequest
 from pkgupdate.planning.versions.answers import AS_LOCKED, VersionChoice
 from pkgupdate.planning.versions.choice import VersionRequest, choose_version
 from pkgupdate.planning.versions.copy_state import disagrees_with_lock, examine_copy
-from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import SettingsFile, parse_policy
 from pkgupdate.upstream.address import normalize_directory
@@ -150,9 +150,8 @@ def _with_copy_state(package: Package, repositories: Repositories) -> Package:
             return package
         with open_member_repository(survey.member, repositories.run) as repository:
             repository.cache_commits([survey.tip], f"/{fork.site.folder}")
-            tree = fork.tree(repository, survey.tip)
-            copy = LocalCopy(read_kptfile(tree.read(KPTFILE)), tree)
-            state = examine_copy(copy, lock, repositories)
+            request = UpdateRequest(source=source_at_commit(repository, survey.tip, fork.site))
+            state = examine_copy(fork.package(repository, survey.tip), lock, repositories, request)
     except PkgUpdateError as error:
         return package._replace(error=error)
     return package._replace(fork=replace(fork, followed=followed._replace(copy=state)))

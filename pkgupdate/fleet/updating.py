@@ -5,7 +5,6 @@ The repository is the unit of work: it is opened once and its branches are pushe
 
 from __future__ import annotations
 
-import os
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -21,6 +20,7 @@ from pkgupdate.bot.updating import flags_for_review
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.builds import check_builds_at_commit
 from pkgupdate.fleet.engine import report_task, reportable_error
+from pkgupdate.fleet.member_repository import source_at_commit
 from pkgupdate.fleet.orders import Batch, Detail, Order, Prepared
 from pkgupdate.fleet.outcome import PackageOutcome, new_outcome
 from pkgupdate.fleet.overview import text_details
@@ -44,7 +44,6 @@ from pkgupdate.planning.update import UpdateResult, refusal_error
 from pkgupdate.planning.update_options import (
     PackageSettings,
     RunOptions,
-    SourceInput,
     UpdateRequest,
 )
 from pkgupdate.planning.versions.answers import AS_LOCKED
@@ -155,10 +154,11 @@ def _prepare_update(
 ) -> Prepared:
     config = _load_package_config(batch, order, repository, policies)
     site = order.fork.site
-    values = SourceInput(partial(_read_helm_values, repository, batch.tip, site.folder))
+    values = source_at_commit(repository, batch.tip, site)
     settings = PackageSettings.from_config(config)
-    request = UpdateRequest(order.choice.ref, choice=order.choice, source=values)
-    tree = order.fork.tree(repository, batch.tip)
+    package = order.fork.package(repository, batch.tip)
+    request = UpdateRequest(order.choice.ref, choice=order.choice, source=values, package=package)
+    tree = package.folder
     build = partial(check_builds_at_commit, batch, repository, site, settings)
     # Each commit up to a release that already runs would be a step back.
     may_walk = order.choice.copy == AS_LOCKED and not batch.dry_run
@@ -192,17 +192,6 @@ def _prepare_update(
 
 def _report_of_order(report: Report, order: Order) -> Report:
     return replace(report, directory=order.fork.directory, shares_folder=order.fork.shares_folder)
-
-
-def _read_helm_values(repository: Downstream, tip: str, package: str, name: str) -> bytes:
-    """Read a package's Helm values from the fork's repository."""
-    from pkgupdate.planning.source_adapters import unreadable_values_error
-
-    path = os.path.normpath(f"./{package}/{name}")
-    if not repository.is_file(tip, path):
-        raise unreadable_values_error(name, "it is not a file in the repository")
-    repository.cache_commits([tip], path)
-    return repository.read_one(repository.tree_id(tip, path))
 
 
 def _render_package_page(
@@ -312,9 +301,8 @@ def _load_package_config(
         if path := find_policy_file(policies, folder):
             below = place[len(folder) :].strip("/")
             policy = parse_policy(repository.read_one(policies[path]), path)
-            if site.file and not below and path_in(folder, KPTFILE) in policies:
-                policy = policy.without_customization()
-            found.append(policy.relative_to_directory(below) if below else policy)
+            is_own, has_owner = folder == site.address, path_in(folder, KPTFILE) in policies
+            found.append(policy if is_own else policy.inherited(below, has_owner=has_owner))
     if order.policy:
         found.append(parse_policy(order.policy, "the group's policy"))
     config = load_config(None, batch.flags, policies=found)

@@ -32,13 +32,16 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.krmignore import Ignore
-from pkgupdate.package.model.shared_folders import sharing_package_of, without_neighbours
+from pkgupdate.package.model.ownership import (
+    Ownership,
+    sharing_package_of,
+    without_neighbours,
+)
 from pkgupdate.package.model.sources import FilteredTree, is_below
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import convert_read_errors
-from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.settings.config import Config, load_config
 from pkgupdate.settings.policy_file import package_roots
 from pkgupdate.util.package_site import PackageSite, site_on_disk
@@ -57,7 +60,7 @@ def check_package(tree: Tree, *, is_merge: bool = False) -> list[PackageProblem]
     kptfile = find_kptfile(tree)
     # The neighbours of an adopted file are not the package's, and must not block its updates.
     # A merge reports only what it introduces, so it may look at them.
-    tracked = tracked_files(kptfile) if kptfile and not is_merge else set()
+    owner = Ownership.of(None if is_merge else kptfile)
     for path in sorted(tree.entries):
         text = _read_text(tree, path)
         if text is None:
@@ -67,7 +70,7 @@ def check_package(tree: Tree, *, is_merge: bool = False) -> list[PackageProblem]
         is_yaml = file_type(path) in (Route.KPTFILE, Route.RESOURCES) and not ignore.is_ignored(
             path
         )
-        if marked or not is_yaml or (tracked and path not in tracked):
+        if marked or not is_yaml or not owner.owns(path):
             continue
         errors = list(_syntax_errors(path, text))
         findings += errors

@@ -26,7 +26,7 @@ from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import read_policy_file
 from pkgupdate.util.limits import LIMITS
 from pkgupdate.util.locks import atomic_replacement
-from pkgupdate.util.package_site import packages_sharing
+from pkgupdate.util.package_site import is_package, packages_sharing
 
 if TYPE_CHECKING:
     from pkgupdate.git.branch_merge import TwoWays
@@ -146,12 +146,15 @@ def _read_policy(path: Path, settings: Settings) -> Policy:
     """
     owners = [(f, f) for f in path.parents if f.parts[-2:] != (".github", "workflows")]
     if packages_sharing(path.parent):
-        from pkgupdate.package.model.shared_folders import sharing_package_of
+        from pkgupdate.package.model.ownership import sharing_package_of
 
         if package := sharing_package_of(path):
             owners.insert(0, (package, path.parent))
+    nearest = next((owner for owner, _ in owners if is_package(owner)), None)
     files = [
-        ("/".join(at.parts), file) for owner, at in owners if (file := read_policy_file(owner))
+        ("/".join(at.parts), file if owner == nearest else file.inherited("", has_owner=False))
+        for owner, at in owners
+        if (file := read_policy_file(owner))
     ]
     policies = [file for _, file in files]
     config = load_config(flags={"prefer_newer": settings.prefer_newer}, policies=policies)

@@ -18,6 +18,10 @@ from pkgupdate.git.merge_state import GitTree, MergeState
 from pkgupdate.git.process import Git
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.ownership import (
+    Ownership,
+)
+from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileKind, blob_id
 from pkgupdate.settings.config import Config
 from pkgupdate.util.package_site import site_among
@@ -32,7 +36,9 @@ def check_merged_builds(
     """Compare the builds of HEAD and of the index. Return None if nothing uses the package."""
     disk = disk_reader(root)
     entries = {**state.ours.entries, **state.index.entries}
-    package = site_among(package, entries).folder
+    site = site_among(package, entries)
+    owner = Ownership.of(find_kptfile(state.index.subtree(package)), site)
+    package = site.folder
 
     def make_reader(tree: GitTree) -> Reader:
         """Prefer the work tree, since every blob costs a process. Only it has ignored files."""
@@ -55,7 +61,7 @@ def check_merged_builds(
     )
     users = Users(kustomizations_using_package(package, paths, (before, after)), before, after)
     users = with_gitops_users(
-        users, package, entries, lambda *arguments: Git(root).run(*arguments).stdout
+        users, owner, entries, lambda *arguments: Git(root).run(*arguments).stdout
     )
     files = state.ours.subtree(package)
     merged = state.index.subtree(package).entries
@@ -65,7 +71,9 @@ def check_merged_builds(
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
 
     original = reader_with_tree(users.before, package, state.base.subtree(package))
-    update = RepositoryUpdate(package, original, users.before, users.after, files, changed)
+    # The merge may also have changed the files beside an adopted one, and so their builds.
+    owner = owner.including(map(site.stored_name, changed))
+    update = RepositoryUpdate(owner, original, users.before, users.after, files, changed)
     return check_builds(
         update,
         users,

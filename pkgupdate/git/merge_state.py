@@ -12,7 +12,7 @@ from pkgupdate.git.markers import GIT_SIDES
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.shared_folders import sharing_packages, without_neighbours
+from pkgupdate.package.model.ownership import sharing_packages, without_neighbours
 from pkgupdate.package.tree import FileEntry, FileKind, Tree
 from pkgupdate.util.package_site import PackageSite, site_among, site_of_kptfile
 from pkgupdate.util.regex import regex

@@ -22,13 +22,12 @@ from pkgupdate.git.merge_state import commits_being_merged
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.merge.policy import OnConflict, Policy
-from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
-from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.policy.policy_guard import keep_local_policy
-from pkgupdate.planning.tracking.views import local_view
+from pkgupdate.planning.tracking.package import LocalPackage
+from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.config import load_config
 from pkgupdate.util.package_site import package_path
@@ -79,12 +78,13 @@ def repair_package(root: Path) -> list[str]:
 
 
 def _leftover_file_changes(root: Path, staged: Tree | None = None) -> list[FileChange]:
-    checkout = Checkout(root)
+    package = LocalPackage(root)
+    checkout = package.checkout
     local = staged or DiskTree(root)
     kptfile = find_kptfile(local)
     if not (kptfile and (lock := locked_commit(kptfile)) and (found := find_repository(root))):
         return []
-    search = MergeSearch(Git(found[0]), site_in_repository(root), lock)
+    search = MergeSearch(Git(found[0]), package.site, lock)
     if not (packages := search.merged_updates(in_history=staged is None)):
         return []
     if not (versions := locked_upstream_trees(packages, [local, *packages], offline=bool(staged))):
@@ -94,13 +94,16 @@ def _leftover_file_changes(root: Path, staged: Tree | None = None) -> list[FileC
     if not (mixed := mixed_upstream_tree(*versions, OnConflict.UPSTREAM)):
         return []
     locked = versions.local
-    sides = Sides(mixed, locked, local_view(staged or checkout.files, kptfile, mixed, locked))
+    tracked = TrackedResources(package.with_files(staged or checkout.files), mixed, locked)
+    sides = tracked.sides()
     policy = Policy()
     with suppress(PkgUpdateError):  # a half-merged policy file has a finding of its own
         policy = load_config(root).policy()
     sides = sides if staged else checkout.sides_in_stored_form("", sides)
     merge = merge_versions(sides, policy, OnConflict.LOCAL)
-    changes = keep_local_policy(merge, local, has_policy=True).changes
+    changes = tracked.view.changes_in_folder(
+        keep_local_policy(merge, local, has_policy=True).changes
+    )
     if kptfile.stores_base:
         from pkgupdate.sources.masking import find_placeholders
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.adoption.features import is_manifest, resource_keys
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import PackageError
@@ -28,13 +29,15 @@ from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.model.ownership import Ownership, without_neighbours
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.model.subpackages import find_kptfile, kptfile_dirs
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.refusals import check_package, require_clean_work_tree
-from pkgupdate.planning.trees import Workspace
+from pkgupdate.planning.trees import Workspace, changed_paths
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.repository import path_in_repository
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -81,9 +84,13 @@ def replay_commits(
     git = Git(work_tree_root())
     target = read_package_kptfile(onto)
     directory = path_in_repository(onto) if work_tree_root(onto) == work_tree_root() else None
-    replayer = _Replayer(checkout, Workspace(checkout.files), settings)
+    view = own_view(onto, checkout.files)
+    replayer = _Replayer(checkout, Workspace(view.tree), settings)
     for name in commits:
-        picks = list(_changes_to_pick(git, name, target))
+        picks = [
+            _without_other_files(pick, view.tree) for pick in _changes_to_pick(git, name, target)
+        ]
+        picks = [pick for pick in picks if changed_paths(pick.before, pick.after)]
         others = [pick for pick in picks if pick.directory != directory and not self_merge]
         own = [pick for pick in picks if pick.directory == directory]
         if others:
@@ -99,7 +106,9 @@ def replay_commits(
                 else f"{onto} follows {printable(format_upstream(target.require_upstream()))}",
                 hint="name a commit that edited this package, or another fork of its upstream",
             )
-    replayer.result.changes = checkout.to_work_tree_form(replayer.workspace.changes())
+    replayer.result.changes = checkout.to_work_tree_form(
+        view.changes_in_folder(replayer.workspace.changes())
+    )
     return replayer.result
 
 
@@ -188,6 +197,19 @@ def _changes_to_pick(git: Git, name: str, target: Kptfile) -> Iterator[_Pick]:
                 yield _Pick(
                     f"{commit[:7]} {subject}", fork, before.subtree(fork), after.subtree(fork)
                 )
+
+
+def _without_other_files(pick: _Pick, target: Tree) -> _Pick:
+    """Keep a fork's own files, and those beside them with a resource that it has nowhere else."""
+
+    def keys(tree: Tree) -> set[tuple[str, str]]:
+        return resource_keys(tree, filter(is_manifest, tree.entries))
+
+    owner = Ownership.of(find_kptfile(pick.after), folder=pick.after)
+    if owner.listed and (moved := keys(target) - keys(owner.select(pick.after))):
+        beside = filter(is_manifest, without_neighbours(pick.after).entries)
+        owner = owner.including(n for n in beside if moved & resource_keys(pick.after, [n]))
+    return pick._replace(before=owner.select(pick.before), after=owner.select(pick.after))
 
 
 def _is_update_commit(pick: _Pick) -> bool:

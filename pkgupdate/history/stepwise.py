@@ -36,7 +36,9 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.shared_folders import owned_paths
+from pkgupdate.package.model.ownership import (
+    ownership_on_disk,
+)
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
@@ -360,13 +362,16 @@ def abort_walk(root: Path) -> AbortResult:
             hint="switch to that branch first; git reflog shows its name",
         )
     place = path_in_repository(root)
-    elsewhere = [f":(top,exclude,literal){path_in_repository(p)}" for p in owned_paths(root)]
-    stays = place != "" and bool(
+    written = [change.path for change in _reverting_changes(root)]
+    owner = ownership_on_disk(root).including(written)._replace(site=site_in_repository(root))
+    paths = [path or "." for path in owner.paths]
+    elsewhere = [f":(top,exclude,literal){path}" for path in paths]
+    stays = paths != ["."] and bool(
         git.run_checked(
             "log", "--full-history", "--format=%h", f"{start}..{head}", "--", *elsewhere
         ).text
     )
-    walked = {site_in_repository(root).path(change.path) for change in _reverting_changes(root)}
+    walked = set(map(owner.site.path, written))
     reverted = walked | _paths_changed_since(git, start, root) - set(walk.edited)
     last = head
     if edits := reverted & _paths_changed_since(git, head, root):
@@ -381,7 +386,7 @@ def abort_walk(root: Path) -> AbortResult:
     end = head if stays else start
     gone = plain_lines(git.run_checked("log", "--reverse", "--format=%H %s", f"{end}..{last}").text)
     git.run_checked("update-ref", "-m", "pkgupdate: back to before the walk", "HEAD", end, last)
-    git.run_checked("--literal-pathspecs", "reset", "-q", walk.staged, "--", *_pathspecs(root))
+    git.run_checked("--literal-pathspecs", "reset", "-q", walk.staged, "--", *paths)
     save_walk_progress(root, None)
     commits = [(commit, subject) for commit, _, subject in (line.partition(" ") for line in gone)]
     foreign = [commit for commit in commits if commit[0] not in walk.made]
@@ -389,7 +394,8 @@ def abort_walk(root: Path) -> AbortResult:
 
 
 def _pathspecs(root: Path) -> list[str]:
-    return [str(path.resolve()) for path in owned_paths(root)]
+    written = (change.path for change in _reverting_changes(root))
+    return [str(Path(path).resolve()) for path in ownership_on_disk(root).including(written).paths]
 
 
 def _reverting_changes(root: Path) -> list[FileChange]:

@@ -21,7 +21,9 @@ from pkgupdate.inspect.blame_files import (
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import Target
 from pkgupdate.planning.origins import PackageOrigins, open_origins
-from pkgupdate.planning.packages import LocalPackage, convert_read_errors, open_package
+from pkgupdate.planning.packages import convert_read_errors, open_package
+from pkgupdate.planning.tracking.own_view import view_without_upstream
+from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.provenance.lookup import Line
 from pkgupdate.report.as_json import API_VERSION
@@ -84,11 +86,13 @@ def blame_package(
         if target and target.path:  # the colon may be part of a name: ClusterRole/system:auth
             resource = Target(f"{target.resource}:{format_path(target.path)}")
             target = resource if any(origins.local.blame_lines(resource.names)) else target
+        owner = package.ownership.including(view_without_upstream(package).shared)
         found = [
             _blame_value(line, origins, deep=deep)
             for line in (
                 origins.local.blame_lines(target.names) if target else origins.local.blame_lines()
             )
+            if owner.owns(line.file)
             if target is None or covers_path(target.path, line.path)
         ]
         if target and not found:

@@ -8,11 +8,11 @@ from functools import partial
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.origins import locked_trees
-from pkgupdate.planning.packages import LocalPackage, convert_read_errors, open_package
+from pkgupdate.planning.packages import convert_read_errors, open_package
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.tracking.views import tracked_files
+from pkgupdate.planning.tracking.own_view import view_without_upstream
+from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.provenance.changed_files import ChangedFiles, find_changed_files
 from pkgupdate.report.display import Style, count, unstyled
@@ -40,10 +40,11 @@ def blame_files(root: Path, run: RunOptions) -> FileBlame:
     """
     package = open_package(root)
     with convert_read_errors(root), Repositories(run) as repositories:
-        uncommitted = Checkout(root).uncommitted_files
+        uncommitted = package.checkout.uncommitted_files
         changed = find_changed_files(root, partial(locked_trees, root, repositories), uncommitted)
-    if tracked := tracked_files(package.kptfile):
-        files = [file for file in changed.files if file.path in tracked]
+    if not package.ownership.has_whole_folder:
+        owner = package.ownership.including(view_without_upstream(package).shared)
+        files = [file for file in changed.files if owner.owns(file.path)]
         used = {commit for file in files for commit in file.commits}
         commits = {name: commit for name, commit in changed.commits.items() if name in used}
         changed = changed._replace(files=files, commits=commits)

@@ -12,10 +12,8 @@ from typing import Literal, TypeAlias
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import EMPTY_TREE, Tree
-from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.customizing.package_rules import has_rule_steps
 from pkgupdate.planning.packages import (
-    LocalPackage,
     convert_read_errors,
     fetched_files,
     open_package,
@@ -23,14 +21,14 @@ from pkgupdate.planning.packages import (
 )
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.linked_files import with_linked_files
+from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.selected_files import locked_tree
-from pkgupdate.planning.tracking.views import local_view
+from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
 from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.planning.versions.next_version import next_version
-from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.settings.config import VersionSettings
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.refs import ResolvedRef
@@ -96,9 +94,9 @@ def open_versions(
     package = open_package(root)
     lock = package.require_lock()
     with convert_read_errors(root):
-        checkout = Checkout(root)
+        checkout = package.checkout
         local, left_out = own_files(checkout)
-        request = request._replace(root=root)
+        request = request._replace(root=root, package=package)
         if request.source:
             request.source.require_applicable_options(package.kptfile.source_type)
         if package.kptfile.stores_base:
@@ -114,7 +112,7 @@ def open_versions(
             side: fetched_files(tree, left_out, package.kptfile) for side, tree in trees.items()
         }
         upstream_tree = trees.get("upstream", EMPTY_TREE)
-        local = local_view(local, package.kptfile, trees["original"], upstream_tree)
+        local = TrackedResources(package, trees["original"], upstream_tree, left_out).local
         local = checkout.tree_in_stored_form(local, trees["original"], upstream_tree)
         steps: list[str] = []
         if not settings.policy.kpt_compat and has_rule_steps(local):
@@ -159,9 +157,9 @@ def _choose_target(
 ) -> ResolvedRef:
     """Choose what `update` would take. A version that was named is shown even if it must wait."""
     package = Followed.from_kptfile(kptfile, kptfile.require_lock(), local.read)
-    if request.ref is None:
-        copy = LocalCopy(kptfile, local, request.root, request.source)
-        package = package._replace(copy=examine_copy(copy, package.lock, repositories))
+    if request.ref is None and request.package:
+        state = examine_copy(request.package, package.lock, repositories, request)
+        package = package._replace(copy=state)
     upstream, wanted = repositories.open(package.follows.repo), VersionRequest(request.ref)
     choice = choose_version(upstream, package, settings.versions, wanted)
     if choice.is_named and choice.is_waiting:

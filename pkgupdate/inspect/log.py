@@ -9,8 +9,9 @@ from pathlib import Path
 from typing import Final
 
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile
-from pkgupdate.planning.packages import LocalPackage, open_package
+from pkgupdate.planning.packages import open_package
 from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.selected_files import (
     SelectedFile,
     has_per_file_merge_bases,

@@ -10,13 +10,13 @@ from typing import Any, Final
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
-from pkgupdate.errors import DocumentError, PackageError
+from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import Identity, document_identity, parse_identity
 from pkgupdate.package.model.krmignore import Ignore
-from pkgupdate.package.tree import DiskTree, FileKind
-from pkgupdate.planning.packages import convert_read_errors
+from pkgupdate.package.tree import FileKind, Tree
+from pkgupdate.planning.packages import convert_read_errors, own_view
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.display import Style, unstyled
 from pkgupdate.secrets.printable import printable
@@ -44,15 +44,13 @@ class Branch:
 
 
 def resource_tree(root: Path) -> Branch:
-    """Build the tree of any folder.
+    """Build the tree of a package, or of any folder.
 
     Omits files in `.krmignore`, files and directories without resources, and symlinks (which kpt
     follows). Raises PackageError `package-missing` or `unreadable`.
     """
-    if not root.is_dir():
-        raise PackageError("package-missing", f"there is no folder {root}")
     with convert_read_errors(root):
-        return _build_tree(root.resolve().name, DiskTree(root))
+        return _build_tree(root.resolve().name, own_view(root).tree)
 
 
 def leaf_locations(branch: Branch, above: str = "") -> Iterator[tuple[str, str]]:
@@ -63,7 +61,7 @@ def leaf_locations(branch: Branch, above: str = "") -> Iterator[tuple[str, str]]
         yield from leaf_locations(below, f"{above}{below.path}/")
 
 
-def _build_tree(name: str, tree: DiskTree) -> Branch:
+def _build_tree(name: str, tree: Tree) -> Branch:
     by_directory = _leaves_by_directory(tree)
     top = Branch(name, KPTFILE in tree.entries, by_directory.pop("", []))
     known = {"": top}
@@ -78,7 +76,7 @@ def _build_tree(name: str, tree: DiskTree) -> Branch:
     return top
 
 
-def _leaves_by_directory(tree: DiskTree) -> dict[str, list[Leaf]]:
+def _leaves_by_directory(tree: Tree) -> dict[str, list[Leaf]]:
     ignore = Ignore(tree)
     found: dict[str, list[Leaf]] = {}
     for path in sorted(tree.entries):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from enum import StrEnum
@@ -19,9 +19,7 @@ from pkgupdate.journal.stopped_walk import StoppedWalk, load_stopped_walk
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, LockSection, UpstreamSection
 from pkgupdate.package.comparison import Difference, diff_trees
 from pkgupdate.package.tree import EMPTY_TREE
-from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import (
-    LocalPackage,
     convert_read_errors,
     fetched_files,
     open_package,
@@ -30,14 +28,15 @@ from pkgupdate.planning.packages import (
 from pkgupdate.planning.refusals import require_clean_work_tree
 from pkgupdate.planning.repositories import Repositories, for_each_upstream
 from pkgupdate.planning.tracking.linked_files import with_linked_files
+from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.pending_files import pending_files
 from pkgupdate.planning.tracking.selected_files import (
     has_per_file_merge_bases,
     locked_tree,
     pending_commits,
 )
-from pkgupdate.planning.tracking.views import local_view
-from pkgupdate.planning.update_options import RunOptions
+from pkgupdate.planning.tracking.tracked_resources import TrackedResources
+from pkgupdate.planning.update_options import RunOptions, UpdateRequest
 from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState, VersionChoice
 from pkgupdate.planning.versions.choice import (
     Followed,
@@ -49,7 +48,6 @@ from pkgupdate.planning.versions.copy_notes import Mismatch, describe_copy
 from pkgupdate.planning.versions.copy_state import examine_copy
 from pkgupdate.planning.versions.locks import abandoned_family_note, is_target_already_locked
 from pkgupdate.planning.versions.next_version import follows_path_of_other_release
-from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.report.display import count
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.upstream.address import check_ref, normalize_directory
@@ -136,8 +134,8 @@ class PackageStatus:
         """Set `copy`. The package must have an upstream."""
         assert self.package
         with convert_read_errors(self.root):
-            copy = LocalCopy(self.package.kptfile, Checkout(self.root).files, self.root)
-            self.copy = examine_copy(copy, self.followed.lock, repositories)
+            request = UpdateRequest(root=self.root)
+            self.copy = examine_copy(self.package, self.followed.lock, repositories, request)
 
     @property
     def stores_base(self) -> bool:
@@ -212,9 +210,13 @@ def complete_statuses(
         survey.find_local_changes()
 
 
-def read_statuses(roots: Iterable[Path], flags: Mapping[str, object] | None) -> list[PackageStatus]:
+def read_statuses(
+    roots: Iterable[Path],
+    flags: Mapping[str, object] | None,
+    fetch_history: Callable[[], object] | None = None,
+) -> list[PackageStatus]:
     """Return what is known without upstream, omitting subpackages that have none."""
-    statuses = [_read_package_status(root, flags) for root in roots]
+    statuses = [_read_package_status(root, flags, fetch_history) for root in roots]
     return [status for status in statuses if not _is_dependent_subpackage(status, statuses)]
 
 
@@ -398,9 +400,9 @@ def _commits_to_release_path(upstream: Upstream, lock: LockSection, newest: Reso
 def _local_differences(status: PackageStatus, repositories: Repositories) -> list[Difference]:
     _, lock = _upstream_and_lock(status)
     upstream = repositories.open(lock.repo)
-    checkout = Checkout(status.root)
-    local, left_out = own_files(checkout)
     assert status.package
+    checkout = status.package.checkout
+    local, left_out = own_files(checkout)
     commit = locked_tree(upstream, lock, status.package.kptfile)
     if status.stores_base:
         from pkgupdate.sources.base_file import read_base_tree
@@ -408,7 +410,7 @@ def _local_differences(status: PackageStatus, repositories: Repositories) -> lis
         commit = read_base_tree(local, status.package.kptfile)
     commit, _ = with_linked_files(commit, EMPTY_TREE, local)
     original = fetched_files(commit, left_out, status.package.kptfile)
-    local = local_view(local, status.package.kptfile, original)
+    local = TrackedResources(status.package, original, left_out=left_out).local
     return diff_trees(original, checkout.tree_in_stored_form(local, original, EMPTY_TREE))
 
 
@@ -422,11 +424,13 @@ def _upstream_and_lock(status: PackageStatus) -> tuple[UpstreamSection, LockSect
     return status.upstream_section, status.lock
 
 
-def _read_package_status(root: Path, flags: Mapping[str, object] | None) -> PackageStatus:
+def _read_package_status(
+    root: Path, flags: Mapping[str, object] | None, fetch_history: Callable[[], object] | None
+) -> PackageStatus:
     status = PackageStatus(root)
     try:
-        status.package = open_package(root)
-        status.state = _operation_state(root)
+        status.package = open_package(root, fetch_history)
+        status.state = _operation_state(status.package)
         status.walk = load_stopped_walk(root)
         status.pending_files = pending_files(status.package.kptfile)
         if status.upstream_section:
@@ -437,11 +441,11 @@ def _read_package_status(root: Path, flags: Mapping[str, object] | None) -> Pack
     return status
 
 
-def _operation_state(root: Path) -> OperationState:
-    if has_unfinished_change(root):
+def _operation_state(package: LocalPackage) -> OperationState:
+    if has_unfinished_change(package.root):
         return OperationState.INTERRUPTED
     try:
-        require_clean_work_tree(Checkout(root), allow_dirty=True)
+        require_clean_work_tree(package.checkout, allow_dirty=True)
     except PackageError as e:
         if e.code == "package-unmerged":
             return OperationState.UNMERGED

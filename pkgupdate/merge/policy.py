@@ -95,18 +95,25 @@ def short_name(resource: str) -> str:
 
 
 class WarningRule(NamedTuple):
-    """Whether to `ignore`, `warn` or `fail` on a check (`*`: any) for some resources."""
+    """Whether to `ignore`, `warn` or `fail` on a check (`*`: any) for some resources.
+
+    is_inherited: it also applies to the other packages in and below its policy's folder.
+    """
 
     check: str
     then: str
     target: Target = Target("*")
+    is_inherited: bool = True
 
 
 def rules_for_subdirectory(
     rules: tuple[WarningRule, ...], directory: str
 ) -> tuple[WarningRule, ...]:
     """Return the warning rules with file patterns relative to a subdirectory."""
-    return tuple(r._replace(target=inner) for r in rules if (inner := r.target.inside(directory)))
+    inherited = (rule for rule in rules if rule.is_inherited)
+    return tuple(
+        r._replace(target=inner) for r in inherited if (inner := r.target.inside(directory))
+    )
 
 
 class Refinements(NamedTuple):

@@ -12,19 +12,18 @@ from typing import Any, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.inspect.status import require_path_or_successor
-from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.repositories import Repositories, for_each_upstream, public_repo
+from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.selected_files import files_for_next_version, selected_files
-from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.planning.trees import changed_tree
-from pkgupdate.planning.update_options import RunOptions
+from pkgupdate.planning.update_options import RunOptions, UpdateRequest
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
 from pkgupdate.planning.versions.copy_state import examine_copy
-from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.settings.config import VersionSettings, load_config
 from pkgupdate.settings.policy_file import package_roots
 from pkgupdate.sources.addresses import release_repository
@@ -62,7 +61,7 @@ class TrackedPackage:
     @property
     def files(self) -> list[str]:
         """The manifests that it is limited to; empty if it owns its folder."""
-        return sorted(tracked_files(self.kptfile) - {KPTFILE, BASE_FILE})
+        return sorted(set(self.kptfile.listed_files))
 
 
 def tracked_packages(adopted: Mapping[Path, Sequence[FileChange]]) -> list[TrackedPackage]:
@@ -122,8 +121,11 @@ def _choose(
     request = VersionRequest(None, LATEST, is_unattended=True, may_step=True)
     for package, settings in group:
         try:
-            copy = LocalCopy(package.kptfile, package.tree, Path(package.folder))
-            state = examine_copy(copy, package.followed.lock, repositories)
+            root = Path(package.folder)
+            copy = LocalPackage(root).with_files(package.tree)
+            state = examine_copy(
+                copy, package.followed.lock, repositories, UpdateRequest(root=root)
+            )
             followed = package.followed._replace(copy=state)
             package.choice = choose_version(upstream, followed, settings, request)
             package.obstacle = _obstacle(upstream, package.kptfile, package.choice.target)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from pkgupdate.errors import PackageError, UsageError
+from pkgupdate.errors import UsageError
 from pkgupdate.functions.invocation import EVAL_TRAILER, Invocation, parse_invocation
 from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.git.commit import check_commit, commit_updates
@@ -14,6 +14,7 @@ from pkgupdate.journal.state import lock_package, require_no_unfinished_change
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.refusals import require_clean_work_tree
 from pkgupdate.report.report import Report, make_report
 from pkgupdate.secrets.printable import printable, redact
@@ -24,19 +25,17 @@ def evaluate_function(
     root: Path, invocation: Invocation, settings: RenderSettings, *, commit: bool, dry_run: bool
 ) -> Report:
     """Run the function on the files that Git does not ignore, and write the result atomically."""
-    if not root.is_dir():
-        raise PackageError("package-missing", f"there is no folder {root}")
+    checkout, message = Checkout(root), ""
+    view = own_view(root, checkout.files if root.is_dir() else None)
     with lock_package(root):  # many upstreams have no Kptfile, so none is required
         require_no_unfinished_change(root)
-        checkout, message = Checkout(root), ""
         if commit:
             check_commit(root)
-            require_clean_work_tree(
-                checkout, allow_dirty=False
-            )  # the commit must hold only the function's work
+            # The commit must hold only the function's work.
+            require_clean_work_tree(checkout, allow_dirty=False, written=view.shared)
             message = _commit_message(invocation._replace(directory=path_in_repository(root)))
-        files = FilteredTree(checkout.files, lambda path: path not in checkout.ignored_files)
-        changes = invocation.run(files, settings)
+        files = FilteredTree(view.tree, lambda path: path not in checkout.ignored_files)
+        changes = view.changes_in_folder(invocation.run(files, settings))
         steps: list[str] = []
         if changes and not dry_run:
             apply_changes(root, changes)

@@ -13,6 +13,9 @@ from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.ownership import (
+    ownership_on_disk,
+)
 from pkgupdate.package.tree import DiskTree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan
@@ -20,7 +23,7 @@ from pkgupdate.planning.policy.policies import creates_policy_file
 from pkgupdate.report.report import PackageReport, short_ref
 from pkgupdate.settings.policy_file import policy_schema_path
 from pkgupdate.upstream.remote import is_non_git_source
-from pkgupdate.util.package_site import package_folder, package_path, site_on_disk
+from pkgupdate.util.package_site import package_folder, package_path
 from pkgupdate.util.repository import find_repository
 
 FEW = 4
@@ -99,7 +102,7 @@ def next_steps(
 def _changed_paths(root: Path, changes: Iterable[FileChange]) -> list[Path]:
     """Name a package's folder, or its changed files if others share the folder."""
     files = [package_path(root, change.path) for change in changes]
-    return files if files and site_on_disk(root).file else [root]
+    return files if files and ownership_on_disk(root).listed else [root]
 
 
 def _deploy_steps(root: Path, changes: Sequence[FileChange]) -> list[str]:

@@ -25,7 +25,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.operations.old_plans import with_recovered_facts
 from pkgupdate.operations.target import default_plan_path, enclosing_package
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.shared_folders import without_neighbours
+from pkgupdate.package.model.ownership import without_neighbours
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, blob_id, read_file_state
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.write_file import write_file

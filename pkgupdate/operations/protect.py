@@ -18,6 +18,9 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.operations.named_places import NamedPlaces
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.ownership import (
+    ownership_on_disk,
+)
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.planning.packages import find_updatable_packages
@@ -86,9 +89,9 @@ def add_protection(
         )
     if policy is None:
         store_schema(package)
-    _write_policy_file(
-        package, with_protection(_read_policy_text(package) if policy else "", package, target)
-    )
+    text = _read_policy_text(package) if policy else ""
+    is_shared = ownership_on_disk(package).shares_policy_file
+    _write_policy_file(package, with_protection(text, package, target, is_shared=is_shared))
     note(f"protected: {target} (in {policy_path(package)})")
     if policy is None and _policy_file_breaks_kubectl(package):
         command = join(["pkgupdate", "protect", "--package", str(package), "--undeployed"])

@@ -71,14 +71,12 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
 
 
 def search_folders(paths: Sequence[Path], *, everywhere: bool) -> Sequence[Path]:
-    """Return the folders to search for packages."""
+    """Return the folders and files to search for packages."""
     if everywhere:
         if paths:
             raise _all_with_packages_error()
         return [_repository_root()]
-    return [enclosing_package(p) if p.is_file() else p for p in paths] or [
-        enclosing_package(Path())
-    ]
+    return paths or [enclosing_package(Path())]
 
 
 def _all_with_packages_error() -> UsageError:
@@ -99,25 +97,16 @@ def split_target(text: str) -> tuple[Path, str | None]:
 
 
 def enclosing_package(folder: Path) -> Path:
-    """Resolve ``.`` to the enclosing package in this repository, and an adopted file to its own."""
-    if not folder.is_dir():
-        from pkgupdate.package.model.shared_folders import sharing_package_of
+    """Like `package_address`, and resolve ``.`` to the enclosing package in this repository."""
+    from pkgupdate.package.model.ownership import package_address
 
-        if package := sharing_package_of(folder):
-            return package
-    if folder.is_file() and (folder.parent / KPTFILE).is_file():
-        from pkgupdate.kptfile.kptfile import read_package_kptfile
-
-        tracking = read_package_kptfile(folder.parent).tracking
-        if folder.name in tracking.get("files", tracking.get("file", "")).split("\n"):
-            return folder.parent
     here = Path.cwd()
     for around in (here, *here.parents) if folder == Path() else ():
         if (around / KPTFILE).is_file():
             return Path(os.path.relpath(around))
         if (around / ".git").exists():
             break
-    return folder
+    return package_address(folder)
 
 
 def split_at_ref_separator(text: str) -> tuple[str, str | None]:

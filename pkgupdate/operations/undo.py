@@ -13,16 +13,19 @@ from pkgupdate.journal.journal import protections_from_last_update, undo_changes
 from pkgupdate.journal.stopped_walk import load_stopped_walk, save_walk_progress
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.protect import Note, suggest_policy_commit
-from pkgupdate.package.model.shared_folders import owned_paths
+from pkgupdate.package.model.ownership import (
+    ownership_on_disk,
+    package_address,
+)
 from pkgupdate.planning.packages import find_updatable_packages
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.settings.policy_file import POLICY_FILES
-from pkgupdate.util.package_site import is_package, site_on_disk
+from pkgupdate.util.package_site import is_package
 
 
 def updated_packages(folder: Path) -> list[Path]:
     """Return the package at `folder`, or else those below it with an update to revert."""
-    found = []
+    folder, found = package_address(folder), []
     for package in [] if is_package(folder) else find_updatable_packages(folder):
         try:
             undo_changes(package)
@@ -46,7 +49,8 @@ def undo_package(
         raise
     if walk := load_stopped_walk(package):
         save_walk_progress(package, None if whole_walk else walk._replace(base=""))
-    site = site_on_disk(package)
+    owner = ownership_on_disk(package).including(paths)
+    site = owner.site
     show([site.stored_name(path) for path in paths])
     for target in protected:
         words = join(
@@ -56,11 +60,11 @@ def undo_package(
     if protected:
         suggest_policy_commit(package, "Add a protection", note)
     git = Git(package)
-    owned = [path for path in owned_paths(package) if path.exists()]
+    owned = [path for path in map(Path, owner.paths) if path.exists()]
     command, places = git_prefix_and_paths(owned or [package])
     if not (paths and command):
         return
-    paths = [f":(literal){path.resolve()}" for path in owned] if site.file else ["."]
+    paths = [f":(literal){path.resolve()}" for path in owned] if owner.listed else ["."]
     paths += (f":(exclude){site.stored_name(name)}" for name in POLICY_FILES if protected)
     differs = ("diff", "--quiet", "--no-ext-diff")
     is_changed, is_staged = (

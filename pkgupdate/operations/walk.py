@@ -35,12 +35,12 @@ from pkgupdate.planning.plan import Plan, lock_and_recover
 from pkgupdate.planning.planner import choose_for_root, examined_root
 from pkgupdate.planning.refusals import check_package, collisions_error, require_clean_work_tree
 from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.update import UpdateResult, plan_and_ask
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import Followed, VersionRequest
 from pkgupdate.planning.versions.copy_notes import describe_copy
-from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.report.display import count
 from pkgupdate.report.report import PackageReport
 from pkgupdate.secrets.printable import printable
@@ -216,7 +216,7 @@ def _choose_target(
     package = Followed.from_kptfile(
         kptfile, kptfile.require_lock(), lambda name: package_path(root, name).read_bytes()
     )
-    copy = LocalCopy(kptfile, Checkout(root).files, root)
+    copy = LocalPackage(root, fetch_history=opened.run.fetch_history)
     strategy = settings.strategy or package.follows.strategy
     package = examined_root(package, copy, strategy, request, opened)
     if mismatch := describe_copy(package.copy, kptfile.require_lock(), str(root)):

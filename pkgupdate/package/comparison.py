@@ -11,11 +11,12 @@ from typing import Literal
 
 from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.document.values import MISSING, NULL, MaybeValue
-from pkgupdate.merge.decisions import Decision, DecisionKey, Place, Rule, Subject
+from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, pick_winner
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide_three_way
+from pkgupdate.merge.warnings import rules_enabling_only
 from pkgupdate.package.load.links import without_uncreated_links
 from pkgupdate.package.load.normalize import (
     IDENTIFIER,
@@ -71,6 +72,26 @@ def diff_trees(before: Tree, after: Tree) -> list[Difference]:
     ]
     found += _mode_differences(before, after)
     return sorted(found, key=lambda d: (d.place.file, d.place.resource))
+
+
+def has_all_changes(sides: Sides[Tree], policy: Policy) -> bool:
+    """Return whether a merge would bring local nothing but comments, and would not collide."""
+    unchecked = Policy(
+        protected=policy.protected,
+        scope=policy.scope,
+        prefer_newer=policy.prefer_newer,
+        in_detail=True,
+        warning_rules=rules_enabling_only(),
+    )
+    decisions = merge_trees(sides, policy=unchecked, writes=False).decisions
+    of_content = (d for d in decisions if not d.subject.value.startswith("comment"))
+    return not any(map(_brings_change, of_content))
+
+
+def _brings_change(decision: Decision) -> bool:
+    if decision.kind is Kind.COLLISION:
+        return decision.is_unsettled or decision.result != decision.local
+    return decision.kind is Kind.APPLIED
 
 
 class _AsFetched:

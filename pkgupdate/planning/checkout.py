@@ -36,7 +36,7 @@ from pkgupdate.package.tree import (
     read_file_state,
 )
 from pkgupdate.package.write_check import check_write
-from pkgupdate.util.package_site import package_folder, site_on_disk
+from pkgupdate.util.package_site import site_on_disk
 from pkgupdate.util.regex import regex
 from pkgupdate.util.repository import find_repository
 
@@ -56,14 +56,17 @@ class Checkout:
     """The package at `root` in its repository. Outside a repository, nothing is converted.
 
     lists_all: `ls_files_output` covers the entire repository with its untracked files.
+    site: the package's, from `top`, which is the repository or else the package's folder.
     """
 
     def __init__(self, root: Path, *, lists_all: bool = False) -> None:
         self._lists_all = lists_all
-        self._root = package_folder(root).resolve()
         site = site_on_disk(root)
+        self._root = Path(site.folder).resolve()
         self._address, self._stored_name = self._root / site.file, site.stored_name
-        self._repository = find_repository(root)
+        self.repository = find_repository(self._root)
+        self.top = self.repository[0] if self.repository else self._root
+        self.site = site._replace(folder="/".join(self._root.relative_to(self.top).parts))
         self._as_stored: dict[str, FileState] = {}
         self._with_crlf: set[str] = set()
 
@@ -83,7 +86,7 @@ class Checkout:
 
         Raises PackageError `git-failed`, UpstreamError `git-missing`.
         """
-        if self._repository is None:
+        if self.repository is None:
             return {}
         options = ("--porcelain", "-z", "--no-renames", "--ignore-submodules=all")
         others = ("--untracked-files=all", "--ignored")
@@ -119,7 +122,7 @@ class Checkout:
 
         Raises as `git_status_codes`.
         """
-        if self._repository is None:
+        if self.repository is None:
             return ""
         scope = (
             ("--others", "--exclude-standard")
@@ -145,7 +148,7 @@ class Checkout:
 
     def commits_changing(self, names: Iterable[str]) -> list[str]:
         """List the commits on the current branch that changed these files, newest first."""
-        if self._repository is None:
+        if self.repository is None:
             return []
         places = (self._prefix_and_pathspec()[1] + self._stored_name(name) for name in names)
         # A branch without commits has no HEAD.
@@ -189,7 +192,7 @@ class Checkout:
     def is_hidden_by_sparse_checkout(self) -> bool:
         """Whether a sparse checkout hides a package in or below this folder."""
         with suppress(PkgUpdateError):
-            return self._repository is not None and any(
+            return self.repository is not None and any(
                 not self._root.exists()
                 or (Path(path).name == KPTFILE and not (self._root / path).exists())
                 for path in self._assume_unchanged_files
@@ -202,9 +205,9 @@ class Checkout:
 
         Raises as `git_status_codes`.
         """
-        if self._repository is None or not (self._repository[0] / ".gitmodules").is_file():
+        if self.repository is None or not (self.repository[0] / ".gitmodules").is_file():
             return ""
-        below = self._root.relative_to(self._repository[0]).as_posix()
+        below = self._root.relative_to(self.repository[0]).as_posix()
         around = {below, *ancestors(below)}
         listing = self._run_git("ls-files", "-z", "--full-name", "--stage", "--", ":(top)")
         links = (line.partition(b"\t")[2] for line in listing.split(b"\0") if line[:6] == b"160000")
@@ -213,7 +216,7 @@ class Checkout:
 
     def sides_in_stored_form(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
         """Return the three trees of a package, with local files in Git's stored form."""
-        if self._repository is None:
+        if self.repository is None:
             return sides
         original, upstream = sides.original.entries, sides.upstream.entries
         paths = original.keys() | upstream.keys()
@@ -223,7 +226,7 @@ class Checkout:
 
     def tree_in_stored_form(self, local: Tree, original: Tree, upstream: Tree) -> Tree:
         """Return all local files in Git's stored form, for comparison."""
-        if self._repository is None:
+        if self.repository is None:
             return local
         return self._stored_tree("", Sides(original, upstream, local), local.entries.keys())
 
@@ -234,7 +237,7 @@ class Checkout:
         change would not be committed, and `git-failed` if a filter fails.
         """
         changes = list(changes)
-        if self._repository is None:
+        if self.repository is None:
             return changes
         for path in sorted(change.path for change in changes):
             if path in self._assume_unchanged_files:
@@ -374,7 +377,7 @@ class Checkout:
     @cached_property
     def _sparse_checkout_files(self) -> Mapping[str, FileEntry]:
         """The tracked files that are absent from disk without counting as deleted."""
-        if self._repository is None:
+        if self.repository is None:
             return {}
         return {
             path: entry
@@ -407,8 +410,8 @@ class Checkout:
 
     def _prefix_and_pathspec(self) -> tuple[str, str]:
         """Return the package's path prefix in the repository, and its pathspec."""
-        assert self._repository
-        below = self._root.relative_to(self._repository[0]).as_posix()
+        assert self.repository
+        below = self._root.relative_to(self.repository[0]).as_posix()
         prefix = "" if below == "." else f"{below}/"
         return prefix, f":(top,literal){prefix}"
 
@@ -416,8 +419,8 @@ class Checkout:
     def _git_gateway(self) -> Gateway:
         from pkgupdate.upstream.gateway import Gateway
 
-        assert self._repository
-        top, git_directory = self._repository
+        assert self.repository
+        top, git_directory = self.repository
         return Gateway(git_directory, work_tree=top)
 
     @contextmanager
@@ -427,8 +430,8 @@ class Checkout:
 
         from pkgupdate.upstream.gateway import Gateway
 
-        assert self._repository
-        top, git_directory = self._repository
+        assert self.repository
+        top, git_directory = self.repository
         where = ("rev-parse", "--path-format=absolute", "--git-path", "objects")
         with TemporaryDirectory(prefix="pkgupdate-") as folder:
             (Path(folder) / "info").mkdir()
@@ -442,8 +445,8 @@ class Checkout:
         try:
             return (git or self._git_gateway).run(*arguments, stdin=stdin).stdout
         except GitFailure as e:
-            assert self._repository
-            trust = f"git config --global --add safe.directory {self._repository[0]}"
+            assert self.repository
+            trust = f"git config --global --add safe.directory {self.repository[0]}"
             raise PackageError(
                 "git-failed",
                 f"cannot read the Git status of {self._root}",

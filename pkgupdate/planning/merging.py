@@ -12,7 +12,6 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import apply_warning_rules
 from pkgupdate.package.load.links import keep_links_inside
 from pkgupdate.package.model.sources import ancestors, path_in
-from pkgupdate.package.model.subpackages import without_directories
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.customizing.package_rules import (
     has_rule_steps,
@@ -23,7 +22,7 @@ from pkgupdate.planning.package_plan import PackagePlan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
 from pkgupdate.planning.policy.upstream_settings import settings_from_upstream
 from pkgupdate.planning.resource_merge import MergeSettings, parent_setter_values
-from pkgupdate.planning.strategies import DEFAULT_STRATEGY, find_strategy
+from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, find_strategy
 from pkgupdate.planning.tracking.version_labels import stale_label_notes
 from pkgupdate.planning.trees import Workspace, changed_paths
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
@@ -40,6 +39,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.changes import PackageMerge
     from pkgupdate.planning.customizing.customized import CustomizedSides
     from pkgupdate.planning.rendering.final_render import FinalRender
+    from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 
 
 Narrow: TypeAlias = Callable[[str, Sides[Tree]], Sides[Tree]]
@@ -79,23 +79,27 @@ class PackageMerger:
         return FinalRender(self._workspace, self._settings.render, self._request.root)
 
     def merge_into_workspace(
-        self, plan: PackagePlan, sides: Sides[Tree], left_out: Callable[[Sides[Tree]], list[str]]
+        self, plan: PackagePlan, sides: Sides[Tree], resources: TrackedResources
     ) -> None:
         """Merge the trees of one package into the workspace, and add the decisions to its plan.
 
-        sides: the fetched original and upstream, and the local files.
+        sides: the fetched original and upstream, and the entire local folder.
         """
         settings = self._merge_settings(plan.directory)
-        excluded = left_out(sides)
-        tracked = self._tracked_files(plan, sides, excluded)
+        replaces_files = plan.strategy in RESETTING
+        tracked = resources.sides(replaces_files=replaces_files)
 
         # Customise: afterwards all three trees follow the same rules, so no rule is a local edit.
         rules = self.customizer.rules_for_update(plan, tracked)
         if rules.applied != rules.wanted:
             narrow = partial(self._narrow, plan.directory)
-            self.customizer.apply_changed_rules(plan, tracked, rules, settings.policy, narrow)
+            changes = self.customizer.apply_changed_rules(
+                plan, tracked, rules, settings.policy, narrow
+            )
+            self._workspace.add_changes(plan.directory, resources.view.changes_in_folder(changes))
             sides = sides._replace(local=self._workspace.tree(plan.directory))
-            tracked = self._tracked_files(plan, sides, excluded)
+            resources = resources.in_files(sides.local)
+            tracked = resources.sides(replaces_files=replaces_files)
         if rules.wanted:
             self.customizer.check_rules(plan, tracked, rules, settings.policy)
         trees, customized = self._customize(plan, tracked, rules.wanted)
@@ -103,6 +107,8 @@ class PackageMerger:
         # Merge: load, match, combine, assemble and check.
         trees = self._without_outside_links(plan, trees)
         trees = self._narrow(plan.directory, trees)
+        if self._settings.render:
+            trees = trees.map(resources.view.with_function_configs)
         merged = self._merge(plan, trees, settings)
 
         # Record the result, and what the user should know about it.
@@ -116,10 +122,16 @@ class PackageMerger:
             from pkgupdate.planning.findings.rebuilt_images import unknown_tag_notes
 
             notes += unknown_tag_notes(trees, merged)
+        if resources.missing:
+            from pkgupdate.planning.tracking.unreached_resources import unreached_resource_notes
+
+            notes += unreached_resource_notes(resources, settings.policy)
         self._notes.extend(note.in_package(printable(plan.directory)) for note in notes)
         # `sides.local` is a view of the workspace, so it must be read before the changes arrive.
         plan.upstream_settings = settings_from_upstream(sides, merged.decisions)
-        self._workspace.add_changes(plan.directory, merged.changes)
+        self._workspace.add_changes(
+            plan.directory, resources.view.changes_in_folder(merged.changes)
+        )
         if rules.applied or rules.wanted:
             record_rules(self._workspace, plan.directory, rules.wanted)
         self._note_filtered_changes(plan)
@@ -131,16 +143,6 @@ class PackageMerger:
             self._settings.merge_comments,
             self._parent_setters(directory),
         )
-
-    def _tracked_files(
-        self, plan: PackagePlan, sides: Sides[Tree], excluded: list[str]
-    ) -> Sides[Tree]:
-        """Return the files that belong to this package, and not to a subpackage or a neighbour."""
-        from pkgupdate.planning.tracking.views import tracked_sides, with_renamed_file
-
-        own: Sides[Tree] = sides.map(lambda tree: without_directories(tree, excluded))
-        kptfile = self._workspace.kptfile(plan.directory)
-        return with_renamed_file(tracked_sides(own, kptfile), kptfile)
 
     def _customize(
         self, plan: PackagePlan, sides: Sides[Tree], rules: Customization

@@ -109,7 +109,7 @@ class NestedPackages:
         plan = self._planner.plan_package(directory, ref=ref, strategy=strategy, left_out=left_out)
         self.plans.append(plan)
         # An adopted file does not own the folders beside it.
-        if self._recurse and "files" not in self._planner.kptfile(directory).tracking:
+        if self._recurse and not self._planner.kptfile(directory).listed_files:
             new_ref = self._planner.kptfile(directory).require_upstream().ref
             self._plan_subpackages(directory, (*around, _ParentPackage(follows, new_ref)))
 

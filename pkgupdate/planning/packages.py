@@ -2,59 +2,65 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
-from typing import NamedTuple
+from typing import TYPE_CHECKING
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
     Kptfile,
-    LockSection,
     initial_kptfile_content,
     read_kptfile,
-    read_package_kptfile,
 )
 from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.package.model.ownership import (
+    Ownership,
+    ownership_on_disk,
+    package_address,
+)
 from pkgupdate.package.model.subpackages import package_dirs, without_directories
-from pkgupdate.package.tree import MemoryTree, Overlay, Tree
+from pkgupdate.package.tree import EMPTY_TREE, DiskTree, MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.refusals import check_package, refuse_part_of_parent
-from pkgupdate.planning.tracking.views import customized_view, tracked_files, upstream_view
+from pkgupdate.planning.refusals import check_package
+from pkgupdate.planning.tracking.package import LocalPackage
+from pkgupdate.planning.tracking.views import customized_view, upstream_view
 from pkgupdate.settings.policy_file import package_roots
-from pkgupdate.util.package_site import site_on_disk
+from pkgupdate.util.package_site import is_package, site_on_disk
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.tracking.own_view import OwnView
 
 
-class LocalPackage(NamedTuple):
-    """A package on disk."""
-
-    root: Path
-    kptfile: Kptfile
-
-    @property
-    def name(self) -> str:
-        """`metadata.name`, else the name of the folder."""
-        return self.kptfile.name or self.root.resolve().name
-
-    def require_lock(self) -> LockSection:
-        """Return the lock. Raises PackageError `upstream-missing`, `lock-missing`."""
-        if self.kptfile.upstream is None:
-            refuse_part_of_parent(self.root)
-        self.kptfile.require_upstream()
-        return self.kptfile.require_lock()
-
-
-def open_package(root: Path) -> LocalPackage:
-    """Read the Kptfile of the package at `root`.
+def open_package(root: Path, fetch_history: Callable[[], object] | None = None) -> LocalPackage:
+    """Resolve the package at `root`. fetch_history: see `RunOptions`.
 
     Raises PackageError `package-missing`, `kptfile-missing`, `kptfile-broken`, `unreadable`.
     """
     check_package(root)
+    package = LocalPackage(root, fetch_history=fetch_history)
     with convert_read_errors(root):
-        read = read_package_kptfile(root)
-    read.validate()
-    return LocalPackage(root, read)
+        package.kptfile.validate()
+    return package
+
+
+def own_view(root: Path, folder: Tree | None = None) -> OwnView:
+    """Return what the package at `root` owns, or all files of any other folder.
+
+    folder: replaces the files on disk.
+    Raises PackageError `package-missing`.
+    """
+    from pkgupdate.planning.tracking.own_view import OwnView, view_without_upstream
+
+    if not (root.is_dir() or is_package(root)):
+        raise PackageError("package-missing", f"there is no folder {root}")
+    folder = folder or DiskTree(root)
+    if not (is_package(root) and ownership_on_disk(root).listed):
+        return OwnView(
+            folder, Ownership.of(None, folder=folder if is_package(root) else EMPTY_TREE)
+        )
+    return view_without_upstream(LocalPackage(root).with_files(folder))
 
 
 def find_packages(paths: Sequence[Path]) -> list[Path]:
@@ -65,7 +71,9 @@ def find_packages(paths: Sequence[Path]) -> list[Path]:
     """
     found: dict[Path, Path] = {}
     for path in paths:
-        inside = list(package_roots(path))
+        # A file names one package, even if that has the address of a folder with others in it.
+        address = package_address(path)
+        inside = [address] if address != path else list(package_roots(path))
         if not inside and len(paths) == 1:
             check_package(path)
         for root in inside or [path]:
@@ -90,7 +98,7 @@ def find_updatable_packages(folder: Path) -> list[Path]:
             if kptfile.upstream is None:
                 continue
             is_covered = is_covered and not kptfile.stores_base
-            recurses[root] = not tracked_files(kptfile)
+            recurses[root] = Ownership.of(kptfile).has_whole_folder
         except PackageError:
             recurses[root] = True
         if not is_covered:

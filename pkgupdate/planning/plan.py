@@ -20,10 +20,12 @@ from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
 from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.subpackages import package_dirs
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.record import PolicyLocation, UpdateRecord
 from pkgupdate.planning.refusals import check_package, require_clean_work_tree
+from pkgupdate.planning.tracking.package import LocalPackage, Package
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.secrets.printable import printable
@@ -156,11 +158,12 @@ def plan_update(
     UpstreamError (ref-unknown, commit-gone, directory-missing, repo-unreachable, …), and ApplyError
     `update-pending` if an earlier update has to be recovered first.
     """
-    request = request._replace(root=root)
     check_package(root)
     require_no_unfinished_change(root)
     preload("ask upstream")
-    checkout = Checkout(root, lists_all=settings.build is not None)
+    lists_all, fetch_history = settings.build is not None, repositories.run.fetch_history
+    package = LocalPackage(root, lists_all=lists_all, fetch_history=fetch_history)
+    request, checkout = request._replace(root=root, package=package), package.checkout
     require_clean_work_tree(checkout, allow_dirty=settings.allow_dirty)
 
     try:
@@ -172,6 +175,8 @@ def plan_update(
         plan = plan_in_checkout(
             checkout, checkout.files, settings, request, repositories, stored_sides
         )
+        written = (change.path for change in plan.changes)
+        require_clean_work_tree(checkout, allow_dirty=settings.allow_dirty, written=written)
         _attach_origins(root, plan, settings.policy.origin_of, request, repositories)
         plan.root, plan.changes = root, checkout.to_work_tree_form(plan.changes)
         return plan
@@ -275,30 +280,35 @@ def plan_tree(
     plan = Plan(Path(), walk.plans, [], planner.notes, verdict_rules=settings.verdict_rules)
     plan.subject_prefix = settings.subject_prefix
     if settings.render:
-        _run_pipelines(plan, workspace, settings.render)
+        _run_pipelines(plan, workspace, planner.package(""), settings.render)
     plan.changes = workspace.changes()
     collect_after(sum(len(change.after.content) for change in plan.changes if change.after))
     _withhold_policy_changes(plan, tree, has_policy=bool(settings.policy_files))
     _remove_dropped_waivers(plan, tree)
     _store_remembered_rules(plan, tree)
-    plan.found = replace(plan.found, policy_file=_policy_location(tree, workspace))
+    plan.found = replace(plan.found, policy_file=_policy_location(tree, planner.package("")))
     if plan.changes:
         _check_changes(plan, workspace, tree, settings, request)
     return plan
 
 
-def _policy_location(local: Tree, workspace: Workspace) -> PolicyLocation:
+def _policy_location(local: Tree, package: Package) -> PolicyLocation:
+    has_others = any(package_dirs(local).values()) or bool(package.ownership.excluded)
+    is_shared = package.ownership.shares_policy_file or (has_others and not package.site.file)
     if name := next((name for name in POLICY_FILES if name in local.entries), None):
-        return PolicyLocation(name, exists=True)
-    is_declared = declares_policy(workspace.read(KPTFILE))
-    return PolicyLocation(UNDEPLOYED_POLICY if is_declared else POLICY_FILE)
+        return PolicyLocation(name, exists=True, is_shared=is_shared)
+    is_declared = declares_policy(package.folder.read(KPTFILE))
+    return PolicyLocation(UNDEPLOYED_POLICY if is_declared else POLICY_FILE, is_shared=is_shared)
 
 
-def _run_pipelines(plan: Plan, workspace: Workspace, settings: RenderSettings) -> None:
-    from pkgupdate.functions.kpt_render import run_pipelines
+def _run_pipelines(
+    plan: Plan, workspace: Workspace, root: Package, settings: RenderSettings
+) -> None:
     from pkgupdate.package.checks.namespaces import is_fixed_by_render
+    from pkgupdate.planning.rendering.own_render import render_own_files
+    from pkgupdate.planning.tracking.own_view import view_without_upstream
 
-    rendering = run_pipelines(workspace.tree(""), settings)
+    rendering = render_own_files(view_without_upstream(root), settings)
     workspace.add_changes("", rendering.changes)
     plan.notes += rendering.notes
     plan.is_rendered = bool(rendering.ran)
@@ -402,7 +412,7 @@ def plan_in_checkout(
 
         if request.root is None:
             return None
-        return check_deployment(request.root, checkout, planned, settings, request.planned)
+        return check_deployment(checkout, planned, settings, request.planned)
 
     return plan_and_build(tree, settings, request, check_builds, repositories, narrow)
 

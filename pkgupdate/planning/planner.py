@@ -33,8 +33,8 @@ from pkgupdate.planning.record import PackageRecord
 from pkgupdate.planning.releases.update_notes import UpdateNotes
 from pkgupdate.planning.repositories import Repositories, public_repo
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, find_strategy
+from pkgupdate.planning.tracking.package import LocalPackage, Package
 from pkgupdate.planning.tracking.selected_files import has_per_file_merge_bases, locked_tree
-from pkgupdate.planning.tracking.views import upstream_view
 from pkgupdate.planning.trees import CommitTree, Workspace, prefetch_changed_files
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.planning.versions.answers import VersionChoice
@@ -61,13 +61,11 @@ from pkgupdate.planning.versions.locks import (
     version_of_locked_commit,
     version_of_target_commit,
 )
-from pkgupdate.planning.versions.missing_files import find_missing_files
 from pkgupdate.planning.versions.next_version import (
     NextVersion,
     follows_path_of_other_release,
     next_version,
 )
-from pkgupdate.planning.versions.signs import LocalCopy
 from pkgupdate.references.image_fields import container_images
 from pkgupdate.releases.finder import notes_finder, places_of_notes
 from pkgupdate.releases.project import ProjectStep
@@ -81,6 +79,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.versions import version_of
 
 if TYPE_CHECKING:
+    from pkgupdate.planning.tracking.tracked_resources import TrackedResources
     from pkgupdate.sources.source import Download
     from pkgupdate.upstream.refs import ResolvedRef
     from pkgupdate.upstream.repository import Upstream
@@ -127,7 +126,7 @@ def choose_for_root(
 
 def examined_root(
     package: Followed,
-    copy: LocalCopy,
+    copy: Package,
     strategy: str,
     request: UpdateRequest,
     repositories: Repositories,
@@ -135,7 +134,7 @@ def examined_root(
     """Compare the root package with its lock, unless the front end has."""
     if request.choice or not _relies_on_lock(strategy, request):
         return package
-    return package._replace(copy=examine_copy(copy, package.lock, repositories))
+    return package._replace(copy=examine_copy(copy, package.lock, repositories, request))
 
 
 def _relies_on_lock(strategy: str, request: UpdateRequest) -> bool:
@@ -161,6 +160,13 @@ class Planner:
         self._repositories = repositories
         self._settings, self._request = settings, request
         self._merger = PackageMerger(workspace, settings, request, narrow, self.notes)
+        self._root = request.package or (
+            LocalPackage(request.root) if request.root else Package.in_memory(workspace.on_disk)
+        )
+
+    def package(self, directory: str) -> Package:
+        """Return the package in a directory, as it is planned so far."""
+        return self._root.with_files(self.workspace.tree(directory), directory)
 
     def kptfile(self, directory: str) -> Kptfile:
         """Read the Kptfile in a directory. Raises PackageError `kptfile-broken`."""
@@ -269,29 +275,32 @@ class Planner:
             return
         is_locked_root = not plan.directory and plan.from_commit
         checks_copy = is_locked_root and _relies_on_lock(plan.strategy, self._request)
+        from pkgupdate.planning.tracking.tracked_resources import TrackedResources
+
+        package = self.package(plan.directory)
+        tracked = TrackedResources.for_merge(package, *sides[:2], left_out(sides))
+        if checks_copy and tracked.missing:
+            self._require_copy(tracked)
+        self._merger.merge_into_workspace(plan, sides, tracked)
+        upstream = self._repositories.open(package.kptfile.require_upstream().repo)
         if checks_copy:
-            self._require_copy(sides.original)
-        self._merger.merge_into_workspace(plan, sides, left_out)
-        if checks_copy:
-            for note in earlier_program_notes(plan.decisions, plan.record, self._root_name):
+            for note in earlier_program_notes(
+                plan.decisions, plan.record, upstream, self._root_name
+            ):
                 self._add_note(note, plan.directory)
         if not any(note.name is Note.PROGRAM_IS_AHEAD for note in self.notes):
-            for note in kept_program_notes(plan.decisions, plan.record):
+            for note in kept_program_notes(plan.decisions, plan.record, upstream):
                 self._add_note(note, plan.directory)
 
-    def _require_copy(self, original: Tree) -> None:
+    def _require_copy(self, tracked: TrackedResources) -> None:
         """Raise `copy-moved`, since the lock would advance without the manifests."""
-        copy = self._local_copy()
-        missing = find_missing_files(upstream_view(original, copy.kptfile.tracking), copy)
-        if missing:
+        from pkgupdate.planning.versions.missing_files import find_missing_files
+
+        if missing := find_missing_files(tracked):
             mismatch = describe_missing(missing, self._root_name)
             if missing.moves:
                 raise mismatch.as_error()
             self.note(Note.COPY_IS_GONE, str(mismatch))
-
-    def _local_copy(self) -> LocalCopy:
-        request = self._request
-        return LocalCopy(self.kptfile(""), self.workspace.tree(""), request.root, request.source)
 
     @property
     def _root_name(self) -> str:
@@ -384,7 +393,7 @@ class Planner:
             settings, request = self._settings, self._request
             strategy = settings.strategy or package.follows.strategy
             package = examined_root(
-                package, self._local_copy(), strategy, request, self._repositories
+                package, self.package(""), strategy, request, self._repositories
             )
             choice = choose_for_root(upstream, package, wanted, settings, request)
             if package.lock:
@@ -477,7 +486,13 @@ class Planner:
         self.notes += snapshot.notes
         plan.warnings += snapshot.warnings
         self.workspace.rewrite_file(KPTFILE, set_tracking(kptfile, snapshot.tracking))
-        if new != old or strategy in RESETTING or self._merger.has_local_work(plan, kptfile):
+        has_other_base = request.original not in (None, old.version)
+        if (
+            new != old
+            or has_other_base
+            or strategy in RESETTING
+            or self._merger.has_local_work(plan, kptfile)
+        ):
             sides = Sides(snapshot.original, snapshot.upstream, local)
             self._merge_or_record(plan, choice, sides, left_out)
         if snapshot.download and old.files and old.version != new.version:
@@ -525,7 +540,7 @@ class Planner:
 
                 original = apply_pending_bases(original, holder, lock, kptfile)
         chosen = self._request.moved
-        merging = None if target.choice.is_only_recorded else (original, local)
+        merging = None if target.choice.is_only_recorded else (original, self.package(directory))
         version = next_version(upstream, kptfile, lock, resolved, chosen, merging)
         sides = Sides(original, version.tree, local)
         commits = [tree for tree in (original, version.tree) if isinstance(tree, CommitTree)]

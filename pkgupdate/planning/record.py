@@ -243,10 +243,14 @@ def _except(
 
 
 class PolicyLocation(NamedTuple):
-    """The policy file of a package, or the name that a new one must have."""
+    """The policy file of a package, or the name that a new one must have.
+
+    is_shared: other packages inherit it, or will once they are adopted.
+    """
 
     name: str = POLICY_FILE
     exists: bool = False
+    is_shared: bool = False
 
 
 _NO_POLICY = PolicyLocation()

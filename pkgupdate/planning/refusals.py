@@ -80,14 +80,13 @@ def refuse_part_of_parent(root: Path) -> None:
     if not parents:
         return
     from pkgupdate.kptfile.kptfile import read_package_kptfile
-    from pkgupdate.planning.tracking.views import tracked_files
 
     try:
         if read_package_kptfile(root).upstream:
             return
         kptfiles = ((folder, read_package_kptfile(folder)) for folder in parents)
         # An adopted file does not own the folders beside it.
-        owners = (path for path, file in kptfiles if file.upstream and not tracked_files(file))
+        owners = (path for path, file in kptfiles if file.upstream and not file.listed_files)
         owner = next(owners, None)
     except (PkgUpdateError, OSError):  # whoever opens that package reports it
         return
@@ -124,10 +123,13 @@ def _submodule_hint(root: Path) -> str:
     return f"check the submodule out: {command}" if command else ""
 
 
-def require_clean_work_tree(checkout: Checkout, *, allow_dirty: bool) -> None:
+def require_clean_work_tree(
+    checkout: Checkout, *, allow_dirty: bool, written: Iterable[str] = ()
+) -> None:
     """Refuse a package with uncommitted work in its Git repository, if it is in one.
 
     Ignored files, files outside the package and its policy file are exempt.
+    written: further files that count, since they have some of the package's resources.
     Raises PackageError `package-unmerged` (always), `package-dirty` (unless `allow_dirty`);
     UpstreamError `git-missing`.
     """
@@ -143,11 +145,11 @@ def require_clean_work_tree(checkout: Checkout, *, allow_dirty: bool) -> None:
         )
     dirty = sorted(states.keys() - {*POLICY_FILES, SCHEMA})
     if dirty and not allow_dirty:
+        from pkgupdate.package.model.ownership import Ownership
         from pkgupdate.package.model.subpackages import find_kptfile
-        from pkgupdate.planning.tracking.views import tracked_files
 
-        if (kptfile := find_kptfile(checkout.files)) and (tracked := tracked_files(kptfile)):
-            dirty = [path for path in dirty if path in tracked]
+        owner = Ownership.of(find_kptfile(checkout.files), checkout.site, checkout.files)
+        dirty = list(filter(owner.including(written).owns, dirty))
     if dirty and not allow_dirty:
         raise PackageError(
             "package-dirty",

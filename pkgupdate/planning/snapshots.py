@@ -14,7 +14,7 @@ from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, blob_id, read_file_state
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.source_adapters import fetch_source
+from pkgupdate.planning.source_adapters import fetch_source, has_other_versions
 from pkgupdate.planning.tracking.views import upstream_view
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import (
@@ -28,6 +28,7 @@ from pkgupdate.sources.base_file import Base, read_base
 from pkgupdate.sources.masking import Masker, find_placeholders
 from pkgupdate.sources.source import Download, Files, bad_content_error
 from pkgupdate.upstream.address import check_ref
+from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import LATEST, higher_version
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -68,9 +69,8 @@ def fetch_non_git_versions(
             "requireSigned is set, but only a Git upstream has signatures to verify",
             hint="add --no-require-signed, or set requireSigned only for Git packages",
         )
-    if request.original not in (None, tracking.get("version")):  # only that version is stored
-        upstream.require_history()
     old = _read_previous_base(local, kptfile, request)
+    other_base = _other_base_version(kptfile, old, request, upstream)
     masker = Masker(old.salt)
     if request.recorded:
         after = read_kptfile(request.recorded.read(KPTFILE))
@@ -111,6 +111,10 @@ def fetch_non_git_versions(
     new = Base(follows.repo, version, old.salt, masker.mask_secrets(files, download.secrets))
     # A base may have been stored before the copy was recognized as an export.
     original = as_exported(masker.restore_secrets(old.files, local), old.version)
+    if other_base:
+        earlier = download_version(other_base)
+        original, _ = _upstream_files(earlier, dict(tracking), old, masker, local, rotate=False)
+        original = as_exported(original, other_base)
     notes = [*findings.notes, *_version_warnings(old, new, given)] if new != old else []
     is_rewritten = old.version == version and tracking.get("digest") not in (
         None,
@@ -145,6 +149,17 @@ def fetch_non_git_versions(
         warnings,
         download,
     )
+
+
+def _other_base_version(
+    kptfile: Kptfile, stored: Base, request: UpdateRequest, upstream: Upstream
+) -> str:
+    """Return the version that `--original` names; empty if the stored base serves."""
+    if request.original is None or request.original == stored.version:
+        return ""
+    if not has_other_versions(kptfile):
+        upstream.require_history()
+    return check_ref(request.original)
 
 
 def _export_converter(upstream: Files, local: Tree) -> Callable[[Files, str], Files]:

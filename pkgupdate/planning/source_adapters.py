@@ -7,16 +7,17 @@ from collections.abc import Mapping
 from contextlib import suppress
 from functools import cache, partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Protocol, cast
 
 from pkgupdate.errors import Location, PackageError, UpstreamError, UsageError
+from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.planning.update_options import (
     RunOptions,
     SourceInput,
     UpdateRequest,
 )
 from pkgupdate.releases.project import Release
-from pkgupdate.sources.addresses import SourceAddress
+from pkgupdate.sources.addresses import VERSION, SourceAddress
 from pkgupdate.sources.source import Download, Source
 from pkgupdate.sources.versions import VersionList
 from pkgupdate.upstream.remote import redacted
@@ -75,7 +76,13 @@ def open_version_list(repo: str, repositories: _Repositories) -> Upstream:
             for release in adapter().releases(version)
         )
 
-    versions = VersionList(repo, lambda: adapter().versions(), date_of)
+    def program_of(version: str) -> str:
+        if address.type == "helm":
+            with suppress(UpstreamError):  # the update reports a source that it needs
+                return cast("HelmSource", adapter()).app_version(version)
+        return version
+
+    versions = VersionList(repo, lambda: adapter().versions(), date_of, program_of)
     versions.is_marked_prerelease = is_marked_prerelease
     return versions
 
@@ -86,6 +93,13 @@ def releases_of_version(
     """Name the releases in a version of ``TYPE::SOURCE``. Raises UpstreamError."""
     address = SourceAddress(*repo.split("::", 1))
     return _make_adapter(address, repositories).releases(version)
+
+
+def has_other_versions(kptfile: Kptfile) -> bool:
+    """Return whether a source other than Git can supply any version by its name."""
+    if kptfile.source_type == "url":
+        return VERSION in kptfile.tracking.get("source", "")
+    return kptfile.source_type in ("helm", "oci")
 
 
 def fetch_source(

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Choices
     from pkgupdate.package.changes import FileChange, PackageMerge
     from pkgupdate.package.tree import Tree
+    from pkgupdate.planning.tracking.package import Package
     from pkgupdate.planning.versions.answers import VersionChoice
     from pkgupdate.schema.entries import SchemaEntry
     from pkgupdate.settings.customization import Customization
@@ -52,6 +53,7 @@ class RunOptions(NamedTuple):
 
     look_up_releases: None looks for release notes only under the strict verdict.
     spares_history: list upstream's commits only if nothing else says what a step changed.
+    fetch_history: completes the team's shallow clone, if finding a moved resource needs that.
     """
 
     offline: bool = False
@@ -62,6 +64,7 @@ class RunOptions(NamedTuple):
     note: Callable[[str], None] | None = None
     look_up_releases: bool | None = None
     spares_history: bool = False
+    fetch_history: Callable[[], object] | None = None
 
     def for_pull_requests(self) -> RunOptions:
         """Return the options of the bot or a fleet, whose readers always need release notes."""
@@ -163,7 +166,8 @@ class UpdateRequest(NamedTuple):
     accept_upstream: if the merge base is unknown, let upstream win wherever files differ.
     moved: the successors of upstream paths, where renames are ambiguous; empty means deleted.
     remember: infer further rules from the copy, and store them in its policy file.
-    root: the package's folder. Enclosing packages may supply setter values.
+    root: the package's address. Enclosing packages may supply setter values.
+    package: the resolved package; None if only `root` or its files are known.
     recorded: the package after this update, whose stored base replaces a download.
     after_merge: when rendering, amends the root package's merge. See `StepReplay`.
     planned: the unwritten changes to other packages in this run, by folder, which builds include.
@@ -190,6 +194,7 @@ class UpdateRequest(NamedTuple):
     trace_kept: bool = False
     trace_all: bool = False
     trace_sources: bool = False
+    package: Package | None = None
 
 
 def _render_settings(config: Config) -> RenderSettings | None:

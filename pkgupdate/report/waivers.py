@@ -6,7 +6,6 @@ import glob
 import json
 import re
 from collections.abc import Iterable
-from posixpath import join
 from typing import Final, NamedTuple
 
 from pkgupdate.field_paths import format_path
@@ -55,6 +54,10 @@ class PolicyEntry(NamedTuple):
     key: str
     item: str
 
+    def for_one_package(self) -> PolicyEntry:
+        """Return the entry that no other package inherits."""
+        return self._replace(item=f"{self.item.removesuffix('}')}, inherit: false}}")
+
 
 class Waivers(NamedTuple):
     """What accepts the reasons of a report: distinct entries, and their cost by reason."""
@@ -77,6 +80,8 @@ def find_waivers(report: Report) -> Waivers:
             answered.add(about)
         # A path can contain a secret, and with that hidden the entry would match nothing.
         accepting = [e for e in _policy_entries(reason, report) if redact(e.item) == e.item]
+        if report.policy_file.is_shared and not reason.package:
+            accepting = [entry.for_one_package() for entry in accepting]
         if accepting:
             entries |= dict.fromkeys(accepting)
             costs[reason.name] = _COSTS[reason.name]
@@ -111,9 +116,8 @@ def _policy_entries(reason: Reason, report: Report) -> list[PolicyEntry]:
         ]
     if reason.name not in WAIVABLE:
         return []
-    kptfile = join(reason.package, "Kptfile") if reason.package else ""
     check = f"{reason.name}/{reason.cause}" if reason.cause else reason.name
-    return [_ignoring(check, reason.build or reason.resource or reason.file or kptfile)]
+    return [_ignoring(check, reason.build or reason.resource or reason.waived_path)]
 
 
 def _ignoring(check: str, place: str) -> PolicyEntry:

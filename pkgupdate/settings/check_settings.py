@@ -38,7 +38,7 @@ _EXAMPLES: Final[dict[str, dict[str, str]]] = {
 def read_warning_rule(reader: FieldReader, node: Node) -> WarningRule:
     """Read an entry of `warnings`. Raises PolicyError."""
     fields = {"check": "*", "resource": "*"} | reader.plain_fields(
-        node, ("check", "resource", "then")
+        node, ("check", "resource", "then", "inherit")
     )
     if remedy := NOT_WAIVABLE.get(str(fields["check"])):
         message = f"the reason `{fields['check']}` cannot be waived"
@@ -59,7 +59,9 @@ def read_warning_rule(reader: FieldReader, node: Node) -> WarningRule:
         raise reader.error(
             "policy-shape", "`resource` must be one pattern", node, hint="resource: Job/*"
         )
-    return WarningRule(fields["check"], fields["then"], Target(fields["resource"]))
+    return WarningRule(
+        fields["check"], fields["then"], Target(fields["resource"]), reader.is_inherited(node)
+    )
 
 
 def read_profile_row(reader: FieldReader, table: str, node: Node) -> Row:

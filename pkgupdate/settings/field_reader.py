@@ -116,6 +116,16 @@ class FieldReader:
         assert isinstance(data, dict)
         return data
 
+    def is_inherited(self, entry: nodes.Node) -> bool:
+        """Read the field `inherit` of an entry, which must be a map."""
+        fields = self.plain_value(entry)
+        assert isinstance(fields, dict)
+        value = fields.get("inherit", True)
+        if not isinstance(value, bool):
+            what = "`inherit` must be true or false"
+            raise self.error("policy-shape", what, entry, hint="inherit: false")
+        return value
+
     def field_nodes(self, node: nodes.Node, known: tuple[str, ...]) -> dict[str, nodes.Node]:
         """Return a map's value nodes by key, rejecting unknown keys."""
         from pkgupdate.document.nodes import Mapping as MappingNode

@@ -8,7 +8,7 @@ from typing import Final
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Mapping, Sequence
-from pkgupdate.document.values import NULL, Value
+from pkgupdate.document.values import NULL, Value, parse_plain_scalar
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, InsertEntry, SetValue
 from pkgupdate.errors import PackageError, PkgUpdateError
@@ -45,10 +45,11 @@ def _new_policy(folder: Path) -> str:
     return f"# yaml-language-server: $schema={place}\n{_NEW}"
 
 
-def with_protection(text: str, folder: Path, target: Target) -> str:
+def with_protection(text: str, folder: Path, target: Target, *, is_shared: bool = False) -> str:
     """Return a policy file's text with a protection added.
 
     `text` must be a valid policy. If it is empty or has only comments, a new policy is created.
+    is_shared: other packages inherit the file, and must not get this entry.
     Raises DocumentError `edit-failed`.
     """
     if Document(text, name=POLICY_FILE).data == NULL:
@@ -57,6 +58,8 @@ def with_protection(text: str, folder: Path, target: Target) -> str:
     item: dict[Value, Value] = {"resource": target.resource}
     if target.path:
         item["path"] = format_path(target.path)
+    if is_shared:
+        item["inherit"] = parse_plain_scalar("false")
     index = root.index("protect")
     edit: Edit
     if index < 0:
@@ -95,9 +98,12 @@ def added_protections(before: str, after: str, folder: Path) -> tuple[Target, ..
     """
     try:
         known = parse_policy(before).protected
-        added = tuple(t for t in parse_policy(after).protected if t not in known)
+        policy = parse_policy(after)
+        added = tuple(t for t in policy.protected if t not in known)
         for target in added:
-            before = with_protection(before, folder, target)
+            before = with_protection(
+                before, folder, target, is_shared=target in policy.not_inherited
+            )
     except PkgUpdateError:
         return ()
     return added if before == after else ()

@@ -67,6 +67,7 @@ class SettingsFile(NamedTuple):
     values: by the setting's name. protected, scope: fields and resources. schema: how lists merge.
     branches: globs of the branches into which a merge updates the package.
     rules: conditions, each with an action for the matching values.
+    not_inherited: the protections with `inherit: false`.
     """
 
     path: Path
@@ -79,10 +80,25 @@ class SettingsFile(NamedTuple):
     warning_rules: tuple[WarningRule, ...] = ()
     check_rows: tuple[Mapping[str, Any], ...] = ()
     customize: Customization = NO_CUSTOMIZATION
+    not_inherited: frozenset[Target] = frozenset()
 
-    def without_customization(self) -> SettingsFile:
-        """Return what a package inherits from the folder's own package: all but its rules."""
-        return self._replace(customize=NO_CUSTOMIZATION)
+    @property
+    def inherited_protections(self) -> tuple[Target, ...]:
+        """The protections that also apply to the other packages in and below the folder."""
+        return tuple(target for target in self.protected if target not in self.not_inherited)
+
+    def inherited(self, below: str, *, has_owner: bool) -> SettingsFile:
+        """Return what applies to a package that is not the folder's own.
+
+        below: its directory; empty if it shares the folder. has_owner: the folder has a `Kptfile`.
+        """
+        file = self._replace(
+            protected=self.inherited_protections,
+            warning_rules=tuple(rule for rule in self.warning_rules if rule.is_inherited),
+        )
+        if below:
+            return file.relative_to_directory(below)
+        return file._replace(customize=NO_CUSTOMIZATION) if has_owner else file
 
     def relative_to_directory(self, directory: str) -> SettingsFile:
         """Return these settings with paths made relative to a subdirectory."""
@@ -193,9 +209,8 @@ def read_policy_files(package: Path) -> list[SettingsFile]:
     found = []
     for folder, below in folder_and_parents(package):
         if file := read_policy_file(folder):
-            if folder != package and not below and is_package(folder):
-                file = file.without_customization()
-            found.append(file.relative_to_directory(below) if below else file)
+            is_own = folder == package
+            found.append(file if is_own else file.inherited(below, has_owner=is_package(folder)))
     return found
 
 
@@ -363,7 +378,12 @@ class _PolicyReader(FieldReader):
 
     def _read_list(self, file: SettingsFile, key: str, items: Iterator[nodes.Node]) -> SettingsFile:
         if key == "protect":
-            return file._replace(protected=tuple(self._read_target(item, key) for item in items))
+            entries = [(self._read_target(item, key, "inherit"), item) for item in items]
+            protected = tuple(target for target, _ in entries)
+            inherited = {target for target, item in entries if self.is_inherited(item)}
+            return file._replace(
+                protected=protected, not_inherited=frozenset(protected) - inherited
+            )
         if key == "scope":
             return file._replace(scope=tuple(self._read_target(item, key) for item in items))
         if key == "schema":
@@ -397,8 +417,8 @@ class _PolicyReader(FieldReader):
         keys = (key for key, setting in BY_KEY.items() if setting.where == "policy")
         return (*_HEADER, *keys, *_LISTS, "customize")
 
-    def _read_target(self, node: nodes.Node, key: str) -> Target:
-        fields = self.plain_fields(node, ("resource", "path"))
+    def _read_target(self, node: nodes.Node, key: str, *other_fields: str) -> Target:
+        fields = self.plain_fields(node, ("resource", "path", *other_fields))
         resource = fields.get("resource")
         if not isinstance(resource, str) or not resource:
             raise self.error(

@@ -150,6 +150,13 @@ class HelmSource:
         entry = self._listed_versions().get(version)
         return f"sha256:{entry.digest.removeprefix('sha256:')}" if entry and entry.digest else ""
 
+    def app_version(self, version: str) -> str:
+        """Return a chart's `appVersion`. A registry has no index, so there it is a download."""
+        if self._is_in_registry:
+            return str(self._download_chart(version).metadata.get("appVersion", ""))
+        entry = self._listed_versions().get(version)
+        return entry.app_version if entry else ""
+
     @property
     def _is_in_registry(self) -> bool:
         return self.source.startswith("oci://")
@@ -242,9 +249,11 @@ class HelmSource:
 
     def releases(self, version: str) -> tuple[Release, ...]:
         """Download a chart for its `Chart.yaml`, without rendering it."""
+        return chart_releases(self.source, self._download_chart(version).metadata)
+
+    def _download_chart(self, version: str) -> Chart:
         with scratch_folder() as folder:
-            chart = Chart(self._pull_chart(folder, version).read_bytes(), self.source)
-        return chart_releases(self.source, chart.metadata)
+            return Chart(self._pull_chart(folder, version).read_bytes(), self.source)
 
     def _pull_chart(self, folder: str, version: str) -> Path:
         chart, *flags = self._chart_reference()

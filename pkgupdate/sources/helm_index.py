@@ -26,6 +26,7 @@ class IndexEntry(NamedTuple):
     created: int
     digest: str
     is_deprecated: bool
+    app_version: str = ""
 
 
 ChartVersions = Mapping[str, IndexEntry]
@@ -40,7 +41,7 @@ def read_index(index: bytes) -> Mapping[str, ChartVersions]:
                 created = _unix_time(fields.get("created", ""))
                 is_deprecated = fields.get("deprecated") == "true"
                 charts[chart][version] = IndexEntry(
-                    created, fields.get("digest", ""), is_deprecated
+                    created, fields.get("digest", ""), is_deprecated, fields.get("appVersion", "")
                 )
     except yaml.YAMLError as error:
         raise UpstreamError(

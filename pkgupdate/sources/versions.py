@@ -15,6 +15,7 @@ from pkgupdate.upstream.refs import Fetched, Refs, ResolvedRef, package_versions
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import (
     LATEST,
+    Version,
     compare_versions,
     is_constraint,
     parse_constraint,
@@ -33,7 +34,9 @@ class VersionList(Upstream):
         repo: str,
         versions: Callable[[], list[str]],
         date_of: Callable[[str], int] = lambda version: 0,
+        program_of: Callable[[str], str] = lambda version: version,
     ) -> None:
+        self._program_of = cache(program_of)
         self.repo, self._versions, self._date_of = repo, versions, cache(date_of)
         self.in_use = threading.RLock()
 
@@ -41,6 +44,10 @@ class VersionList(Upstream):
         """Return the Unix time of a version; 0 if it is unknown."""
         self.refs()
         return self._date_of(version.ref)
+
+    def program_number(self, release: Version) -> str:
+        """Return a chart's `appVersion`, if that is a version."""
+        return (parse_version(self._program_of(release.tag)) or release).number
 
     def close(self) -> None:
         """Do nothing: no process is running."""

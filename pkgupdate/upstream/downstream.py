@@ -156,6 +156,28 @@ class Downstream(Upstream):
         )
         return any(changed.isdisjoint(self._differing_paths(taking, commit)) for taking in since)
 
+    def change_same_files(self, tip: str, commit: str) -> bool:
+        """Return whether two branches have both changed a file since their merge base."""
+        if f"\nparent {tip}\n" in self.read_commit_message(commit)[0]:
+            return False
+        base = self.merge_base(tip, commit)
+        return bool(base and self._differing_paths(base, tip) & self._differing_paths(base, commit))
+
+    def check_attribute(self, commit: str, attribute: str, paths: Iterable[str]) -> str:
+        """Run `git check-attr -z` in a commit whose `.gitattributes` files are cached."""
+        listed = b"".join(os.fsencode(f"{path}\0") for path in paths)
+
+        def check() -> bytes:
+            with self._lock_cache():
+                try:
+                    self.git.run("read-tree", commit)
+                    words = ("check-attr", "--cached", "-z", "--stdin", attribute)
+                    return self.git.run(*words, stdin=listed).stdout
+                finally:
+                    (self._cache.path / "index").unlink(missing_ok=True)
+
+        return os.fsdecode(self._run_with_recovery(check))
+
     def _differing_paths(self, one: str, other: str) -> set[bytes]:
         """Return the paths that differ between two commits."""
         args = ("diff-tree", "-r", "-z", "--name-only", "--no-renames", one, other)

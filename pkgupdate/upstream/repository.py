@@ -35,7 +35,7 @@ from pkgupdate.upstream.refs import (
     without_remote_name,
 )
 from pkgupdate.upstream.versioned_paths import path_for_release
-from pkgupdate.upstream.versions import LATEST, is_constraint, parse_version
+from pkgupdate.upstream.versions import LATEST, Version, is_constraint, parse_version
 
 _SAMPLED_REFS = 12
 
@@ -50,6 +50,10 @@ class Upstream(CommitGraph):
     """See `ReleaseLookup.is_marked_prerelease`."""
     publication_time: Callable[[str], int] = staticmethod(lambda tag: 0)
     """Returns the time of a tag's release page, or 0. Callers set it: this layer uses only Git."""
+
+    def program_number(self, release: Version) -> str:
+        """Return the number that a release's own images have. Only a chart's may differ."""
+        return release.number
 
     def resources_in_blob(self, oid: str) -> Set[Hashable]:
         """Return the resources that a cached file defines."""

@@ -27,6 +27,7 @@ MODULES: Final[dict[Step, tuple[str, ...]]] = {
         "pkgupdate.package.match.stage",
         "pkgupdate.package.package_merge",
         "pkgupdate.planning.inventories",
+        "pkgupdate.planning.tracking.tracked_resources",
         "pkgupdate.merge.match.lists",
         "pkgupdate.merge.walk",
         "pkgupdate.package.load.setters",

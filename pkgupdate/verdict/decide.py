@@ -45,7 +45,7 @@ class Reason(NamedTuple):
     brief: as in a warning. check: for the reason `warning`, the name of its check.
     step: for a reason about a version's number, the step.
     is_uncertain: the versions of that step cannot be compared, so it may be a smaller one.
-    note: for a reason that a note gives, the name of that note.
+    note: for a reason that a note gives, the name of that note. subject: as in the note.
     """
 
     name: str
@@ -60,11 +60,19 @@ class Reason(NamedTuple):
     step: VersionStep | None = None
     is_uncertain: bool = False
     note: str = ""
+    subject: str = ""
 
     def to_json(self) -> dict[str, str]:
         """Return the reason as plain data, with `cause` and `build` only if it has them."""
         data = {key: getattr(self, key) for key in _JSON_FIELDS}
         return data | {key: getattr(self, key) for key in ("cause", "build") if getattr(self, key)}
+
+    @property
+    def waived_path(self) -> str:
+        """The path that a waiver selects. That of a whole subpackage is its Kptfile."""
+        if self.subject:
+            return join(self.package, self.subject)
+        return self.file or (join(self.package, "Kptfile") if self.package else "")
 
     @property
     def text(self) -> str:
@@ -150,9 +158,9 @@ def combine_verdicts(verdicts: Iterable[tuple[str, UpdateVerdict]]) -> UpdateVer
 def _counts(reason: Reason, rules: VerdictRules) -> bool:
     if reason.name in _ONLY_IF_STRICT and not rules.is_strict:
         return False
-    # A policy waives a reason about a whole subpackage by the path of its Kptfile.
-    kptfile = join(reason.package, "Kptfile") if reason.package else ""
-    place = reason.resource, reason.file or kptfile
+    if reason.package:
+        rules = rules.for_subpackages()
+    place = reason.resource, reason.waived_path
     return not rules.waives(reason.name, *place, cause=reason.cause, build=reason.build)
 
 
@@ -182,7 +190,7 @@ def _note_reasons(record: UpdateRecord) -> Iterator[Reason]:
     for note in record.notes:
         if name := note.name.reason:
             reason = Reason(name.value, note.message, note.package, cause=note.name.cause)
-            yield reason._replace(note=note.name.label)
+            yield reason._replace(note=note.name.label, subject=note.subject)
 
 
 def _build_reasons(record: UpdateRecord) -> Iterator[Reason]:

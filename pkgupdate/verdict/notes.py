@@ -35,6 +35,7 @@ class Note(Enum):
     PROGRAM_IS_AHEAD = "program-is-ahead", ReasonName.DOWNGRADE
     PROGRAM_IS_BEHIND = "image-before-lock", ReasonName.NOT_CHECKED
     COPY_IS_GONE = "copy-is-gone", ReasonName.NOT_APPLIED
+    RESOURCE_IS_OUTSIDE = "resource-is-outside", ReasonName.NOT_APPLIED
     NEIGHBOUR_STAYS_BEHIND = "neighbour-stays-behind", ReasonName.NOT_APPLIED
 
     # Which of upstream's files the package follows
@@ -131,23 +132,30 @@ class NamedNote(str):
 
     package: the directory of the subpackage that it is about.
     images: the images that it lists.
+    subject: the path, from its package, by which a policy can waive this note alone.
     """
 
     name: Note
     package: str
     images: tuple[str, ...]
+    subject: str
 
     def __new__(
-        cls, name: Note, text: str, package: str = "", images: tuple[str, ...] = ()
+        cls,
+        name: Note,
+        text: str,
+        package: str = "",
+        images: tuple[str, ...] = (),
+        subject: str = "",
     ) -> NamedNote:
         """Name a text."""
         note = super().__new__(cls, text)
-        note.name, note.package, note.images = name, package, images
+        note.name, note.package, note.images, note.subject = name, package, images, subject
         return note
 
-    def __reduce__(self) -> tuple[type[NamedNote], tuple[Note, str, str, tuple[str, ...]]]:
+    def __reduce__(self) -> tuple[type[NamedNote], tuple[Note, str, str, tuple[str, ...], str]]:
         # Workers send their plans and reports as pickles.
-        return NamedNote, (self.name, str(self), self.package, self.images)
+        return NamedNote, (self.name, str(self), self.package, self.images, self.subject)
 
     @property
     def message(self) -> str:
@@ -156,10 +164,10 @@ class NamedNote(str):
 
     def with_text(self, text: str) -> NamedNote:
         """Return the same note in other words."""
-        return NamedNote(self.name, text, self.package, self.images)
+        return NamedNote(self.name, text, self.package, self.images, self.subject)
 
     def in_package(self, directory: str) -> NamedNote:
         """Return the note about a subpackage, whose directory then starts the text."""
         if not directory:
             return self
-        return NamedNote(self.name, f"{directory}: {self}", directory, self.images)
+        return NamedNote(self.name, f"{directory}: {self}", directory, self.images, self.subject)

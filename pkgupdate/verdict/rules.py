@@ -37,3 +37,7 @@ class VerdictRules(NamedTuple):
     def without_waivers_of(self, name: str) -> VerdictRules:
         """Return rules that cannot waive this reason."""
         return self._replace(waivers=tuple(rule for rule in self.waivers if rule.check != name))
+
+    def for_subpackages(self) -> VerdictRules:
+        """Return the rules without the waivers that have `inherit: false`."""
+        return self._replace(waivers=tuple(rule for rule in self.waivers if rule.is_inherited))

@@ -8,16 +8,20 @@ from pathlib import Path
 
 import pytest
 
-CASES = Path(__file__).parents[2] / "testdata" / "cases" / "lock-and-files"
+from tests.support import conda_programs
+
+CASES = Path(__file__).parents[2] / "testdata" / "cases"
+SCRIPTS = sorted([*CASES.glob("lock-and-files/*.sh"), *CASES.glob("ownership/*.sh")])
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("script", sorted(CASES.glob("*.sh")), ids=lambda script: script.stem)
+@pytest.mark.parametrize("script", SCRIPTS, ids=lambda script: script.stem)
 def test_the_user_gets_what_the_script_expects(script, tmp_path, processes):
     program = tmp_path / "pkgupdate"
     program.write_text(f'#!/bin/sh\nexec {shlex.quote(sys.executable)} -m pkgupdate "$@"\n')
     program.chmod(0o755)
     variables = {k: v for k, v in os.environ.items() if not k.startswith(("PKGUPDATE_", "GIT_"))}
     variables |= {"PKG": str(program), "PKGUPDATE_LOOK_UP_RELEASES": "false"}
+    variables["PATH"] += f"{os.pathsep}{Path(conda_programs.program('helm')).parent}"
     done = subprocess.run(["bash", script], env=variables, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr

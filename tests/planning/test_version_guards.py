@@ -6,6 +6,8 @@ import pytest
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection, read_kptfile
+from pkgupdate.package.tree import MemoryTree, Overlay
+from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.versions import locks
 from pkgupdate.planning.versions.choice import Followed, VersionRequest, choose_version
@@ -355,7 +357,10 @@ def test_a_resource_that_leaves_for_a_new_file_gives_a_warning(upstream, trackin
     upstream.cache_commits([commit], "/split")
     original = CommitTree(upstream, commit, "/split")
     target = upstream.resolve("v2.0.0", "/")
-    version = next_version(upstream, package, package.lock, target, {}, (original, original))
+    local = Overlay(original, MemoryTree({"Kptfile": package.document.text.encode()}))
+    version = next_version(
+        upstream, package, package.lock, target, {}, (original, Package.in_memory(local))
+    )
     assert any("b.yaml" in warning.message for warning in version.warnings)
     assert ("b.yaml" in version.tree.entries) == (tracking["type"] == "git-files")
 

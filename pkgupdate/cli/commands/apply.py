@@ -30,6 +30,7 @@ from pkgupdate.operations.plan import apply_stored_plan
 from pkgupdate.operations.plan_file import read_plans
 from pkgupdate.operations.target import apply_plan_command
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.ownership import package_address
 from pkgupdate.package.tree import Tree
 from pkgupdate.report.report import PackageReport
 
@@ -56,7 +57,7 @@ def apply(
     fail_on_warning: FailOnWarningOption = None,
 ) -> int:
     """Apply a stored plan exactly. Fails if a package has changed since it was planned."""
-    stored, are_many = read_plans(plan, package)
+    stored, are_many = read_plans(plan, package and package_address(package))
     run = run_options(context)
     done: list[PackageReport] = []
     written: dict[Path, Sequence[FileChange]] = {}

@@ -13,6 +13,7 @@ from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import package_settings, run_options
 from pkgupdate.history.bisect import Bisection, Trial, bisect_package
+from pkgupdate.package.model.ownership import package_address
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.report.as_json import API_VERSION
@@ -58,6 +59,7 @@ def bisect(
     Each candidate is merged into a copy of the package, where the command runs. Exit code 0 means
     good, 125 skip, and any other code up to 127 bad.
     """
+    package = package_address(package)
     check_package(package)
     settings = package_settings(context, package)._replace(allow_dirty=True)
     with Repositories(run_options(context)) as repositories:

@@ -13,6 +13,7 @@ from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import run_options, warn_if_interrupted
 from pkgupdate.operations.target import enclosing_package
+from pkgupdate.package.model.ownership import package_address
 from pkgupdate.util.package_site import is_package
 
 
@@ -51,6 +52,8 @@ def blame(
     """
     around = enclosing_package(Path())
     words = place or []
+    if (address := package_address(package)) != around:  # inside its package, a file is a PLACE
+        package = address
     if not (package.is_dir() or is_package(package)) and is_package(around):
         package, words = around, [str(package), *words]
     target = " ".join(words)

@@ -15,6 +15,8 @@ from pkgupdate.cli.exit_codes import render_error
 from pkgupdate.cli.options import load_settings
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.operations.target import enclosing_package
+from pkgupdate.package.model.ownership import package_address
+from pkgupdate.util.package_site import split_own_file
 
 _KEY = 17
 
@@ -104,8 +106,9 @@ def validate(
     from pkgupdate.planning.policy.unused_protections import unmatched_protection_notes
     from pkgupdate.settings.policy_file import applicable_policy_files, read_policy
 
+    places = [path if split_own_file(path.name) else package_address(path) for path in paths or ()]
     files = dict.fromkeys(
-        file for path in paths or [Path()] for file in applicable_policy_files(path)
+        file for path in places or [Path()] for file in applicable_policy_files(path)
     )
     code = 0
     for file in files:

@@ -13,6 +13,7 @@ from pkgupdate.cli.options import Format, FormatOption, load_settings
 from pkgupdate.functions.invocation import Invocation, selector_flags
 from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.operations.evaluate import evaluate_function
+from pkgupdate.package.model.ownership import package_address
 
 _Match = Annotated[
     str | None, typer.Option(metavar="VALUE", help="Select resources by this field.")
@@ -68,6 +69,7 @@ def eval_function(
     --exclude option. --commit records the invocation in a Function-Eval trailer, which
     `update --walk --render` runs again on a fork.
     """
+    package = package_address(package)
     config = load_settings(context, package)
     invocation = Invocation(image, tuple(selector_flags(context.params)), tuple(arguments or ()))
     settings = RenderSettings.from_config(config, best_effort=False)

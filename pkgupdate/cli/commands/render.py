@@ -10,12 +10,13 @@ import typer
 from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load_settings
-from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
+from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
-from pkgupdate.package.tree import DiskTree
+from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.plan import lock_and_recover
+from pkgupdate.planning.rendering.own_render import render_own_files
 from pkgupdate.report.report import make_report
 
 
@@ -41,7 +42,7 @@ def render(
     config = load_settings(context, root)
     settings = RenderSettings.from_config(config, best_effort=best_effort)
     with lock_and_recover(root) as notes:
-        done = run_pipelines(DiskTree(root), settings)
+        done = render_own_files(own_view(root), settings)
         if not dry_run:
             apply_changes(root, done.changes)
     report = make_report(

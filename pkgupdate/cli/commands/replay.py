@@ -21,6 +21,7 @@ from pkgupdate.journal.journal import apply_changes
 from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.warnings import fatal_warning_error
 from pkgupdate.operations.next_steps import next_steps
+from pkgupdate.package.model.ownership import package_address
 from pkgupdate.planning.plan import lock_and_recover
 from pkgupdate.planning.update import refusal_error
 from pkgupdate.planning.update_options import PackageSettings
@@ -53,6 +54,7 @@ def replay(
     A commit of another fork of the same upstream is merged like an update. A commit of the package
     itself restores edits that an update overwrote: its values win, even over protected ones.
     """
+    onto = package_address(onto)
     config = load_settings(context, onto)
 
     def replay_with_choices(choices: Choices) -> Replay:

@@ -20,7 +20,9 @@ from pkgupdate.cli.options import (
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanOutputOption, resolve_plan_path
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.target import split_target
+from pkgupdate.package.model.ownership import package_address
 from pkgupdate.review.page import require_review_extra
+from pkgupdate.util.package_site import is_package
 
 if TYPE_CHECKING:
     from pkgupdate.review.deciding import Review
@@ -56,7 +58,8 @@ def review(
     from pkgupdate.operations.review import read_single_plan, review_last_update, review_update
 
     plan = resolve_plan_path(Path(package))
-    stored = read_single_plan(plan) if plan.is_file() else None
+    is_plan = plan.is_file() and not is_package(package_address(plan))
+    stored = read_single_plan(plan) if is_plan else None
     root, ref = (
         (stored.folder, stored.report.packages[0].to_ref) if stored else split_target(package)
     )

@@ -11,6 +11,7 @@ import typer
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import warn_if_interrupted
+from pkgupdate.package.model.ownership import package_address
 
 
 class TreeFormat(StrEnum):
@@ -36,6 +37,7 @@ def tree(
     from pkgupdate.settings.config import load_config
 
     load_config()  # for the limits that the user has set
+    package = package_address(package)
     warn_if_interrupted(package)
     found = resource_tree(package)
     if form is TreeFormat.JSON:

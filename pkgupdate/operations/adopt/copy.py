@@ -29,15 +29,15 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference, diff_trees
-from pkgupdate.package.model.shared_folders import files_of_neighbours
+from pkgupdate.package.model.ownership import files_of_neighbours
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, MemoryTree, Tree
-from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.customizing.package_rules import PackageRules, applied_rules, record_rules
 from pkgupdate.planning.customizing.remembering import store_rules
 from pkgupdate.planning.packages import fetched_files, own_files
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.tracking.linked_files import with_linked_files
-from pkgupdate.planning.tracking.views import local_view
+from pkgupdate.planning.tracking.package import LocalPackage
+from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization, inherited_rules
@@ -115,7 +115,8 @@ class LocalCopy:
         kptfile_path = package_path(self.root, KPTFILE)
         if not package_folder(self.root).is_dir() or os.path.lexists(kptfile_path):
             check_package(self.root)
-        self.checkout = Checkout(self.root)
+        self._package = LocalPackage(self.root)
+        self.checkout = self._package.checkout
         self.tree, self.left_out = own_files(self.checkout)
         self.workspace = Workspace(self.tree)
         if KPTFILE not in self.workspace:
@@ -139,6 +140,10 @@ class LocalCopy:
                 f"{path} has no files to adopt",
                 hint="fetch a new copy with: pkgupdate get",
             )
+
+    def planned_files(self, base: Tree) -> Tree:
+        """Return the files that the package will own, once the workspace has its Kptfile."""
+        return TrackedResources(self._package.with_files(self.workspace.tree("")), base).local
 
     def continue_with_planned_package(self) -> None:
         """Let the next search add files to the package that the last one planned."""
@@ -188,7 +193,7 @@ class LocalCopy:
         base, _ = with_linked_files(base, EMPTY_TREE, self.tree)
         original = fetched_files(base, self.left_out, kptfile)
         customized = self._apply_recorded_rules(base, kptfile, files)
-        local = local_view(self.workspace.tree(""), kptfile, original)
+        local = self.planned_files(original)
         rules = self._new_rules(kptfile, original, local)
         if self.remembers and rules:
             original = customized_tree(original, rules)

@@ -42,7 +42,7 @@ from pkgupdate.planning.tracking.selected_files import (
     selected_files,
     tracked_upstream_files,
 )
-from pkgupdate.planning.tracking.views import local_view, record_git_upstream
+from pkgupdate.planning.tracking.views import record_git_upstream
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.references.image_fields import container_images
 from pkgupdate.secrets.printable import printable
@@ -319,7 +319,7 @@ def _differences_from_file(
     try:
         upstream.cache_commits([commit], path)
         other = fetched_files(CommitTree(upstream, commit, path), copy.left_out, kptfile)
-        return diff_trees(other, local_view(copy.workspace.tree(""), kptfile, other))
+        return diff_trees(other, copy.planned_files(other))
     except PkgUpdateError:
         return None
 

@@ -50,14 +50,22 @@ class _Fit(NamedTuple):
 
 def adopt_snapshot(
     copy: LocalCopy,
-    address: SourceAddress,
+    address: SourceAddress | None,
     repositories: Repositories,
     settings: PackageSettings,
     request: UpdateRequest,
 ) -> Adoption:
-    """Adopt from the version that the address or the copy names, or an earlier one that fits."""
+    """Adopt from the version that the address or the copy names, or an earlier one that fits.
+
+    address: None takes the source and its options from the Kptfile.
+    """
     from pkgupdate.planning.snapshots import start_tracking, store_new_merge_base
 
+    layout: dict[str, str] = {}
+    if address is None:
+        recorded = copy.kptfile.tracking
+        address = SourceAddress(recorded["type"], recorded.get("source", ""))
+        layout = {key: recorded[key] for key in ("helm", "where") if key in recorded}
     address = address._replace(version=request.original or address.version)
     if copy.kptfile.upstream and not copy.kptfile.source_type:
         raise UsageError(
@@ -65,8 +73,7 @@ def adopt_snapshot(
             f"{copy.root} follows a Git folder",
             hint="remove `upstream` and `upstreamLock` from its Kptfile first",
         )
-    layout = {}
-    if address.type == "helm" and copy.is_file:
+    if address.type == "helm" and copy.is_file and "helm" not in layout:
         (content,) = copy.contents.values()
         layout["helm"] = json.dumps({"output": output_of_file(decode_lenient(content))})
     ref = start_tracking(copy.workspace, address, layout)

@@ -10,7 +10,7 @@ from pkgupdate.adoption.features import is_manifest
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile.kptfile import GIT_TYPES, Kptfile, read_package_kptfile
 from pkgupdate.operations.adopt.copy import is_free_address
-from pkgupdate.package.model.shared_folders import sharing_package_of
+from pkgupdate.package.model.ownership import sharing_package_of
 from pkgupdate.sources.addresses import SourceAddress
 from pkgupdate.upstream.address import parse_address
 from pkgupdate.upstream.remote import same_repo

@@ -33,6 +33,7 @@ from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.source_adapters import has_other_versions
 from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.report.brief import kind_and_name
 from pkgupdate.secrets.printable import printable
@@ -96,6 +97,8 @@ def _plan_adoption(
             _adds_to_tracked_package(copy, address, replaces_base=request.original is not None)
         if isinstance(address, SourceAddress):
             adoption = adopt_snapshot(copy, address, repositories, settings, request)
+        elif not address and has_other_versions(copy.kptfile):
+            adoption = adopt_snapshot(copy, None, repositories, settings, request)
         else:
             keeps_shape = copy.kptfile.upstream and copy.kptfile.source_type != GIT_FILES
             coverage = Coverage.WHOLE if whole_folder or keeps_shape else Coverage.DETECT
@@ -186,6 +189,9 @@ def _adds_to_tracked_package(
     elif kptfile.source_type == GIT_JOINED:  # a new base must not turn it into a whole folder
         copy.is_file = True
         copy.contents = {name: text for name, text in copy.contents.items() if name not in new}
+    elif not address and kptfile.listed_files and copy.contents.keys() >= {*copy.tracked}:
+        # A twin beside the copy fits the new base just as well.
+        copy.contents = {name: copy.contents[name] for name in copy.tracked}
 
 
 def _require_same_folder(copy: LocalCopy, adoption: Adoption) -> None:

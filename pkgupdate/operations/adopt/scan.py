@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION
 from pkgupdate.adoption.proposals import Evidence, Proposal
@@ -19,16 +19,18 @@ from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.operations.adopt.owner import Sharing
+from pkgupdate.package.model.file_types import CR_LINE_ENDS, has_cr_line_ends
+from pkgupdate.package.model.ownership import (
+    IGNORE_ATTRIBUTE,
+    Ownership,
+    ignored_paths,
+)
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import DiskTree
-from pkgupdate.planning.tracking.views import tracked_files
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.package_site import PackageSite, site_of_kptfile
 from pkgupdate.util.repository import find_repository
-
-DISMISSED: Final = "pkgupdate-ignore"
-"""The Git attribute of the files that a team does not want tracked."""
 
 
 class Suggestion(NamedTuple):
@@ -139,8 +141,8 @@ def _yaml_files(paths: Iterable[str]) -> list[str]:
 
 def _dismissed(top: Path, paths: Iterable[str]) -> set[str]:
     listed = b"".join(os.fsencode(f"{path}\0") for path in paths)
-    fields = Git(top).run("check-attr", "-z", "--stdin", DISMISSED, stdin=listed).output_names
-    return {path for path, value in zip(fields[::3], fields[2::3], strict=False) if value == "set"}
+    output = Git(top).run("check-attr", "-z", "--stdin", IGNORE_ATTRIBUTE, stdin=listed)
+    return ignored_paths(os.fsdecode(output.stdout))
 
 
 def _why_unread(disk: DiskTree, path: str, read: Callable[[str], str]) -> str:
@@ -148,8 +150,8 @@ def _why_unread(disk: DiskTree, path: str, read: Callable[[str], str]) -> str:
     if text := read(path):
         if "apiVersion" not in text:
             return ""
-        if text.count("\r") > 1 and "\n" not in text:
-            return "its lines end in CR alone; convert them to LF"
+        if has_cr_line_ends(text):
+            return CR_LINE_ENDS
         has_other_case = not path.endswith(YAML_SUFFIXES)
         return "its suffix is not in lower case, so it is not merged as YAML" * has_other_case
     try:
@@ -191,7 +193,7 @@ def _files_of_package(site: PackageSite, text: str, candidates: Set[str]) -> set
             return set()
     except PkgUpdateError:  # `check` reports it; it is no copy that waits for adoption
         return whole
-    return set(map(site.path, tracked_files(kptfile))) or whole
+    return set(filter(Ownership.of(kptfile, site).owns_path, candidates))
 
 
 def _commits_adding(top: Path, files: Set[str]) -> Iterator[tuple[str, tuple[str, str]]]:

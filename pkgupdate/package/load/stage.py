@@ -17,7 +17,14 @@ from pkgupdate.package.load.headers import align_headers
 from pkgupdate.package.load.links import hide_submodules
 from pkgupdate.package.load.resource_index import LocalFinder, file_documents
 from pkgupdate.package.load.templates import LocalVersion
-from pkgupdate.package.model.file_types import Reason, Route, file_type, why_file_is_template
+from pkgupdate.package.model.file_types import (
+    CR_LINE_ENDS,
+    Reason,
+    Route,
+    file_type,
+    has_cr_line_ends,
+    why_file_is_template,
+)
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.model.subpackages import kptfile_dirs
@@ -216,8 +223,12 @@ def _reasons_to_treat_as_text(path: str, loaded: Loaded) -> Reason | None:
 
         if why := why_fields_unreadable(path, sources):
             return Reason(why)
+    is_edited = sources.local.entry(path) != sources.original.entry(path)
+    is_yaml = loaded.file_type(path) is Route.RESOURCES
+    if is_edited and is_yaml and has_cr_line_ends(sources.local.text(path) or ""):
+        return Reason(CR_LINE_ENDS, as_text=False)
     entries = {source.entry(path) for source in sources} - {None}
-    if len(entries) < len(sources) or loaded.file_type(path) is not Route.RESOURCES:
+    if len(entries) < len(sources) or not is_yaml:
         return None
     sides = [[resource.part for resource in file_documents(source, path)] for source in sources]
     parts = [part for side in sides for part in side]

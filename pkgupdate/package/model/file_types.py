@@ -20,6 +20,8 @@ _LFS_HEADER = b"version https://git-lfs.github.com/spec/"
 _LFS_MAX_SIZE = 1024
 _STATEMENT = regex(r"\n[ \t]*+\{[{%]")
 """A template statement on its own line: invalid YAML, except in a block scalar."""
+CR_LINE_ENDS = "its lines end in CR alone; convert them to LF"
+_LONE_CR = regex(r"\r(?![\r\n])")
 
 
 class Route(Enum):
@@ -57,6 +59,13 @@ def file_type(path: str) -> Route:
     if name.endswith((*YAML_SUFFIXES, INSTALL_SUFFIX)) or name in KUSTOMIZATIONS:
         return Route.RESOURCES
     return Route.JSON if name.endswith(".json") else Route.PLAIN
+
+
+def has_cr_line_ends(text: str) -> bool:
+    """Return whether lines end as in classic Mac OS, which hides where a document starts."""
+    if "\r" not in text:
+        return False
+    return "\r---" in text or len(_LONE_CR.findall(text)) > max(text.count("\n"), 1)
 
 
 def is_lfs_pointer(content: bytes) -> bool:

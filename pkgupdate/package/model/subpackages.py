@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import posixpath
+from collections.abc import Iterable, Iterator
 
 from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import KPTFILE
@@ -49,3 +50,15 @@ def package_name(directory: str, tree: Tree) -> str:
     """Return a subpackage's name, or an empty string without a valid Kptfile."""
     kptfile = find_kptfile(tree, directory)
     return kptfile.name if kptfile else ""
+
+
+def function_config_paths(tree: Tree, directory: str) -> Iterator[str]:
+    """Yield the `configPath` of each function in the Kptfile of a directory."""
+    if kptfile := find_kptfile(tree, directory):
+        for function in (
+            *kptfile.pipeline_function_nodes("mutators"),
+            *kptfile.pipeline_function_nodes("validators"),
+        ):
+            path = function.data.get("configPath") if isinstance(function.data, dict) else None
+            if isinstance(path, str):
+                yield posixpath.normpath(posixpath.join(directory, path))

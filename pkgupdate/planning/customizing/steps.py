@@ -25,7 +25,7 @@ from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
     from pkgupdate.merge.policy import Policy
-    from pkgupdate.package.changes import PackageMerge
+    from pkgupdate.package.changes import FileChange, PackageMerge
     from pkgupdate.planning.customizing.customized import CustomizedSides
 
 
@@ -74,17 +74,17 @@ class CustomizingSteps:
         rules: PackageRules,
         policy: Policy,
         narrow: Callable[[Sides[Tree]], Sides[Tree]],
-    ) -> None:
-        """Make the existing resources follow the new rules, before upstream's changes arrive."""
+    ) -> list[FileChange]:
+        """Return the changes that make the existing resources follow the new rules."""
         from pkgupdate.planning.customizing.rule_changes import apply_rule_change
 
         change = apply_rule_change(sides, rules, policy, narrow)
-        self._workspace.add_changes(plan.directory, change.changes)
         plan.decisions += change.decisions
         plan.warnings += change.warnings
         plan.has_new_rules = bool(change.changes)
         for note in change.notes:
             self._note(plan, note)
+        return change.changes
 
     def check_rules(
         self, plan: PackagePlan, sides: Sides[Tree], rules: PackageRules, policy: Policy

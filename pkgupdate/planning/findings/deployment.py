@@ -19,10 +19,14 @@ from pkgupdate.builds.usage import (
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.ownership import (
+    Ownership,
+)
 from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import DiskTree, translated_tree
 from pkgupdate.planning.trees import Workspace, changed_tree
-from pkgupdate.util.package_site import PackageSite, package_folder
+from pkgupdate.util.package_site import PackageSite
 from pkgupdate.util.repository import find_repository, site_in_repository
 
 if TYPE_CHECKING:
@@ -46,6 +50,11 @@ class PlannedFiles(NamedTuple):
     warnings: list[MergeWarning]
     package: PackageRecord | None = None
 
+    def ownership(self, site: PackageSite) -> Ownership:
+        """Return the package's files before and after the update."""
+        owner = Ownership.of(find_kptfile(self.before), site, self.before)
+        return owner.including(change.path for change in self.changes)
+
 
 class RepositoryFiles(NamedTuple):
     """The repository around a package, on disk or in a commit.
@@ -60,7 +69,6 @@ class RepositoryFiles(NamedTuple):
 
 
 def check_deployment(
-    root: Path,
     checkout: Checkout,
     planned: PlannedFiles,
     settings: PackageSettings,
@@ -70,9 +78,8 @@ def check_deployment(
 
     others: the unwritten changes to other packages, by folder.
     """
-    site, repository = site_in_repository(root), find_repository(root)
+    owner, repository, top = planned.ownership(checkout.site), checkout.repository, checkout.top
     listing = checkout.ls_files_output
-    top = repository[0] if repository else package_folder(root)
     paths = [*parse_ls_files(listing), *untracked_links(listing, top)]
     disk = disk_reader(top)
     for other, changes in others.items():
@@ -83,17 +90,17 @@ def check_deployment(
 
     def add_gitops_users(users: Users, in_package: list[str]) -> Users:
         all_paths = (*all_listed_paths(listing), *in_package)
-        return with_gitops_users(users, site.folder, all_paths, checkout.search_output)
+        return with_gitops_users(users, owner, all_paths, checkout.search_output)
 
     files = RepositoryFiles(disk, paths, add_gitops_users)
-    return check_in_repository(site, files, planned, settings)
+    return check_in_repository(owner, files, planned, settings)
 
 
 def check_in_repository(
-    site: PackageSite, files: RepositoryFiles, planned: PlannedFiles, settings: PackageSettings
+    owner: Ownership, files: RepositoryFiles, planned: PlannedFiles, settings: PackageSettings
 ) -> BuildReport | None:
     """Like `check_deployment`, for the package in a folder of any repository."""
-    package = site.folder
+    site, package = owner.site, owner.site.folder
     planned = planned._replace(
         before=translated_tree(planned.before, site),
         changes=[c._replace(path=site.stored_name(c.path)) for c in planned.changes],
@@ -113,7 +120,7 @@ def check_in_repository(
     original = users.before
     for directory, tree in planned.originals.items():
         original = reader_with_tree(original, path_in(package, directory).rstrip("/"), tree)
-    update = RepositoryUpdate(package, original, users.before, users.after, planned.before, changed)
+    update = RepositoryUpdate(owner, original, users.before, users.after, planned.before, changed)
     report = check_builds(
         update,
         users,

@@ -43,8 +43,8 @@ from pkgupdate.package.load.templates import LocalVersion
 from pkgupdate.package.model.file_types import Route
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.manifests import split_manifests
-from pkgupdate.package.tree import DiskTree, FileKind, Tree
-from pkgupdate.planning.packages import convert_read_errors
+from pkgupdate.package.tree import FileKind, Tree
+from pkgupdate.planning.packages import convert_read_errors, own_view
 from pkgupdate.schema import Schema
 from pkgupdate.schema.entries import SchemaEntry
 from pkgupdate.schema.lists import is_list
@@ -92,7 +92,7 @@ class PackagePlaces:
         self._package = package
         with convert_read_errors(package):
             own = None if tree else read_policy_file(package)
-            tree = tree or DiskTree(package)
+            tree = tree or own_view(package).tree
             files, ignore = LocalVersion(tree, Stats()), Ignore(tree)
             entries = own.schema if own else schema
             self._schemas = PackageSchemas(Sides(files, files, files), (), ignore, entries)

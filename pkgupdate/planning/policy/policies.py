@@ -13,6 +13,9 @@ from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.origin import Origin
 from pkgupdate.merge.policy import Policy, Target, rules_for_subdirectory
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.ownership import (
+    ownership_on_disk,
+)
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
 from pkgupdate.settings.field_reader import settings_text
 from pkgupdate.settings.policy_file import (
@@ -53,8 +56,9 @@ def add_protection_changes(
     planned, before, now = _planned_policy_change(root, changes)
     name, content = policy_name(root), now.content if now else b""
     text = settings_text(content, name)
+    is_shared = ownership_on_disk(root).shares_policy_file
     for target in dict.fromkeys(targets):
-        text = with_protection(text, root, target)
+        text = with_protection(text, root, target, is_shared=is_shared)
     after = FileState.whole(
         now.kind if now else FileKind.FILE, encode(text, detect_encoding(content))
     )

@@ -135,6 +135,7 @@ def _why_change_is_refused(change: FileChange, may_override: bool) -> str:
     if not (before or may_override):
         return _WEAKENS if lenient_settings(after.content, path) else ""
     keeps_protections = {*old.protected} <= {*new.protected}
+    keeps_protections &= {*old.inherited_protections} <= {*new.inherited_protections}
     keeps_settings = _security_relevant_settings(before) == _security_relevant_settings(after)
     return "" if keeps_protections and keeps_settings else _WEAKENS
 

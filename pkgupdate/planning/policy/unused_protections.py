@@ -98,6 +98,12 @@ def unmatched_protection_notes(policy: SettingsFile) -> Iterator[str]:
     places = {package: PackagePlaces(package) for package in packages if policy.protected}
     for target in policy.protected:
         hints = []
+        if target in policy.not_inherited and not (own and own[0].file):
+            if folder not in places:
+                yield f"{target} has `inherit: false`, but its folder has no Kptfile"
+            elif why := places[folder].explain_no_match(target):
+                yield why
+            continue
         for package in packages:
             below = package_folder(package).relative_to(folder).as_posix()
             if here := target if below == "." else target.inside(below):

@@ -7,7 +7,6 @@ still needs its Kptfile, function configs and other files.
 
 from __future__ import annotations
 
-import posixpath
 from collections.abc import Callable, Iterator, Set
 from contextlib import suppress
 from typing import NamedTuple
@@ -31,7 +30,11 @@ from pkgupdate.package.model.file_types import (
 from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.local_config import is_local_config
-from pkgupdate.package.model.subpackages import find_kptfile, package_dirs, without_directories
+from pkgupdate.package.model.subpackages import (
+    function_config_paths,
+    package_dirs,
+    without_directories,
+)
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.references.files import find_file_references
 from pkgupdate.schema.lists import expand_list, is_list_data
@@ -136,7 +139,9 @@ class _ResourceFilter:
 def _files_to_filter(tree: Tree) -> Iterator[str]:
     """Yield the files to filter. Independent subpackages are updated without this filter."""
     packages = package_dirs(tree)
-    configs = {path for directory in ("", *packages) for path in _config_paths(tree, directory)}
+    configs = {
+        path for directory in ("", *packages) for path in function_config_paths(tree, directory)
+    }
     ignore = Ignore(tree)
     for path in without_directories(
         tree, [d for d, independent in packages.items() if independent]
@@ -146,17 +151,6 @@ def _files_to_filter(tree: Tree) -> Iterator[str]:
             is_tooling or ignore.is_ignored(path)
         ):
             yield path
-
-
-def _config_paths(tree: Tree, directory: str) -> Iterator[str]:
-    if kptfile := find_kptfile(tree, directory):
-        for function in (
-            *kptfile.pipeline_function_nodes("mutators"),
-            *kptfile.pipeline_function_nodes("validators"),
-        ):
-            path = function.data.get("configPath") if isinstance(function.data, dict) else None
-            if isinstance(path, str):
-                yield posixpath.normpath(posixpath.join(directory, path))
 
 
 def _unlist_dropped_files(path: str, kustomization: Document, dropped: Set[str]) -> str:

@@ -26,7 +26,7 @@ from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.shared_folders import files_of_neighbours
+from pkgupdate.package.model.ownership import files_of_neighbours
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.tracking.selected_files import SelectedFile, selected_tree
 from pkgupdate.planning.tracking.split_files import MAX_SIBLINGS

@@ -1,10 +1,10 @@
-"""Apply a Kptfile's tracking annotations to the trees of a merge or comparison."""
+"""Apply a Kptfile's tracking annotations to the versions of its upstream."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
-from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, KPTFILE
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import (
     CUSTOMIZED,
     GIT_FILE,
@@ -15,37 +15,11 @@ from pkgupdate.kptfile.kptfile import (
     read_kptfile,
 )
 from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
-from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.file_types import Route, file_type
-from pkgupdate.package.model.shared_folders import files_of_neighbours
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.model.subpackages import find_kptfile
-from pkgupdate.package.tree import EMPTY_TREE, MemoryTree, Overlay, Tree, read_file_state
+from pkgupdate.package.tree import MemoryTree, Overlay, Tree, read_file_state
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.util.package_site import split_own_file
-
-
-def tracked_sides(sides: Sides[Tree], kptfile: Kptfile) -> Sides[Tree]:
-    """Return the three trees as the package sees them."""
-    original, upstream = (upstream_view(tree, kptfile.tracking) for tree in sides[:2])
-    return Sides(original, upstream, local_view(sides.local, kptfile, original, upstream))
-
-
-def with_renamed_file(sides: Sides[Tree], kptfile: Kptfile) -> Sides[Tree]:
-    """Give upstream's single file the name that the local one has now. sides: the tracked ones.
-
-    Otherwise a new resource would bring back the old file, which no kustomization lists.
-    """
-    name = kptfile.tracking.get("file")
-    is_single_file = all(tree.entries.keys() == {name} for tree in sides[:2])
-    if not is_single_file or kptfile.stores_base or name in sides.local.entries:
-        return sides
-    successors = _files_with_moved_resources(sides.local, tracked_files(kptfile), sides.original)
-    if len(successors) != 1:
-        return sides
-    renamed = {"file": successors.pop()}
-    original, upstream = (upstream_view(tree, renamed) for tree in sides[:2])
-    return Sides(original, upstream, sides.local)
 
 
 def upstream_view(tree: Tree, tracking: Mapping[str, str]) -> Tree:
@@ -89,37 +63,6 @@ def customized_view(tree: Tree, kptfile: Kptfile) -> Tree:
     from pkgupdate.planning.customizing.package_rules import applied_rules
 
     return customized_tree(tree, applied_rules(kptfile))
-
-
-def local_view(tree: Tree, kptfile: Kptfile, original: Tree, upstream: Tree = EMPTY_TREE) -> Tree:
-    """Hide the stored base, its attributes, and unrelated files beside an adopted file."""
-    if listed := tracked_files(kptfile):
-        members = {*listed, *original.entries, *upstream.entries}
-        members |= _files_with_moved_resources(tree, members, original)
-        return FilteredTree(tree, (members - {BASE_FILE}).__contains__)
-    if not kptfile.stores_base:
-        return tree
-    hidden = {BASE_FILE, ATTRIBUTES_FILE} - original.entries.keys() - upstream.entries.keys()
-    return FilteredTree(tree, lambda path: path not in hidden)
-
-
-def tracked_files(kptfile: Kptfile) -> set[str]:
-    """Return the files that the package is limited to; empty if it owns its whole folder."""
-    listed = kptfile.listed_files
-    return {*listed, KPTFILE, BASE_FILE} if listed else set()
-
-
-def _files_with_moved_resources(tree: Tree, members: set[str], original: Tree) -> set[str]:
-    """Find the files that resources were moved to after adoption, where that is unambiguous."""
-    from pkgupdate.adoption.features import resource_keys as keys
-
-    missing = keys(original, original.entries) - keys(tree, members & tree.entries.keys())
-    if not missing:
-        return set()
-    unowned = tree.entries.keys() - files_of_neighbours(tree)
-    others = {p: keys(tree, [p]) for p in unowned if file_type(p) is Route.RESOURCES}
-    holders = ([path for path, held in others.items() if key in held] for key in missing)
-    return {paths[0] for paths in holders if len(paths) == 1}
 
 
 def record_git_upstream(

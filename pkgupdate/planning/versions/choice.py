@@ -16,9 +16,7 @@ from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState, VersionCho
 from pkgupdate.planning.versions.copy_notes import describe_copy
 from pkgupdate.planning.versions.copy_state import is_at_commit, nearest_release
 from pkgupdate.planning.versions.locks import has_only_branch, is_downgrade, ref_to_record
-from pkgupdate.planning.versions.prerelease_pages import first_marked_prerelease
 from pkgupdate.planning.versions.release_age import first_old_enough, has_release_date
-from pkgupdate.planning.versions.steps import minor_steps, steps_that_change_files
 from pkgupdate.planning.versions.version_range import (
     KPTFILE_REF,
     minor_version,
@@ -214,6 +212,8 @@ def _choose_unmarked(
 
     candidates: the highest first. is_needed: as in `is_marked_prerelease`.
     """
+    from pkgupdate.planning.versions.prerelease_pages import first_marked_prerelease
+
     note = ""
     while candidates:
         choice = choose_among(candidates)
@@ -321,6 +321,8 @@ def _steps(
     upstream: Upstream, package: Followed, candidates: list[ResolvedRef]
 ) -> list[ResolvedRef]:
     """Return the target of each pull request on the way to the first candidate."""
+    from pkgupdate.planning.versions.steps import minor_steps, steps_that_change_files
+
     lock, running = package.lock, package.copy.running
     assert lock
     steps = minor_steps(candidates, _present_version(upstream, package))

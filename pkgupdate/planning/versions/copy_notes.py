@@ -14,8 +14,8 @@ from pkgupdate.planning.versions.answers import CopyState
 from pkgupdate.planning.versions.copy_state import is_at_commit
 from pkgupdate.references.image_ref import base_name, parse_image
 from pkgupdate.secrets.printable import printable
-from pkgupdate.upstream.refs import SHORT_ID_LENGTH, ResolvedRef
-from pkgupdate.upstream.versions import compare_versions, higher_version
+from pkgupdate.upstream.refs import SHORT_ID_LENGTH, ResolvedRef, package_versions
+from pkgupdate.upstream.versions import Version, compare_versions, higher_version
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.package_site import package_path
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import LockSection
     from pkgupdate.planning.record import PackageRecord
     from pkgupdate.planning.versions.answers import MissingFiles
+    from pkgupdate.upstream.repository import Upstream
 
 
 class Mismatch(NamedTuple):
@@ -75,6 +76,13 @@ def describe_copy(state: CopyState, lock: LockSection, package: str) -> Mismatch
 
 def describe_missing(missing: MissingFiles, package: str) -> Mismatch:
     """Name the new place of a copy, and the command that repairs the package."""
+    if missing.doubt:
+        return Mismatch(
+            printable(f"no update reaches the copy: {missing.doubt}"),
+            "move it back, or stop tracking it and adopt it where it is",
+            _command("git", "rm", str(package_path(Path(package), "Kptfile"))),
+            is_moved=True,
+        )
     if not missing.moves:
         return Mismatch(
             "nothing of the copy is left beside its Kptfile, so no update reaches it",
@@ -132,7 +140,9 @@ def copy_notes(
             yield NamedNote(Note.MANIFESTS_CATCH_UP, text)
 
 
-def kept_program_notes(decisions: Iterable[Decision], step: PackageRecord) -> Iterator[NamedNote]:
+def kept_program_notes(
+    decisions: Iterable[Decision], step: PackageRecord, upstream: Upstream
+) -> Iterator[NamedNote]:
     """Report if `preferNewer` keeps the package's own program at a later version.
 
     This also covers what `examine_copy` does not see: a subpackage, an update in a hook, and an
@@ -145,9 +155,10 @@ def kept_program_notes(decisions: Iterable[Decision], step: PackageRecord) -> It
     for decision in (place for whole in decisions for place in whole.places):
         if decision.rule is not Rule.NEWER_VERSION or decision.result != decision.local:
             continue
-        was_in_step = old is not None and _has_number(decision.original, old.number)
-        is_own = was_in_step or _has_number(decision.upstream, new.number)
-        if is_own and not _has_number(decision.result, new.number):
+        program = upstream.program_number(new)
+        was_in_step = old and _has_number(decision.original, upstream.program_number(old))
+        is_own = was_in_step or _has_number(decision.upstream, program)
+        if is_own and not _has_number(decision.result, program):
             text = (
                 f"{decision.file} keeps a later version of the package's own program, "
                 f"which would run with the older manifests of {new.tag}"
@@ -157,7 +168,7 @@ def kept_program_notes(decisions: Iterable[Decision], step: PackageRecord) -> It
 
 
 def earlier_program_notes(
-    decisions: Iterable[Decision], step: PackageRecord, package: str
+    decisions: Iterable[Decision], step: PackageRecord, upstream: Upstream, package: str
 ) -> Iterator[NamedNote]:
     """Report if the package's own image collides because it is older than the lock.
 
@@ -172,22 +183,38 @@ def earlier_program_notes(
         if not is_replaced or decision.rule is Rule.CHOICE or decision.path[-1:] != ("image",):
             continue
         original, local = parse_image(decision.original), parse_image(decision.local)
-        if not (original and local and _has_number(original.tag, locked.number)):
+        program = version_of(upstream.program_number(locked)) or locked
+        if not (original and local and _has_number(original.tag, program.number)):
             continue
         running = version_of(local.tag.removeprefix(":"))
         is_same_program = base_name(local.name) == base_name(original.name)
         # `v1.2.0-arm` sorts before `v1.2.0`, but is the same release.
-        is_variant = running and running.numbers == locked.numbers and not running.is_candidate
-        if running and is_same_program and not is_variant and compare_versions(running, locked) < 0:
-            tag = locked.tag.replace(locked.number, running.number)
+        is_variant = running and running.numbers == program.numbers and not running.is_candidate
+        if (
+            running
+            and is_same_program
+            and not is_variant
+            and compare_versions(running, program) < 0
+        ):
+            tag = _release_of_program(upstream, locked, running.number)
             merge = update_command(package, step.to_ref, "--original", tag)
             text = (
-                f"your image is at {tag}, before the locked {locked.tag}. If the files are a copy "
-                f"of {tag}, this update takes their old parts for your edits. "
+                f"your image is that of {tag}, before the locked {locked.tag}. If the files are "
+                f"a copy of {tag}, this update takes their old parts for your edits. "
                 f"In that case, run this instead: `{merge}`"
             )
             yield NamedNote(Note.PROGRAM_IS_BEHIND, printable(text))
             return
+
+
+def _release_of_program(upstream: Upstream, locked: Version, number: str) -> str:
+    if upstream.program_number(locked) == locked.number:
+        return locked.tag.replace(locked.number, number)
+    from pkgupdate.planning.versions.programs import first_release_with
+
+    releases = package_versions(upstream.refs(), "/", locked.tag)
+    release = first_release_with(upstream, releases, number)
+    return release.tag if release else "VERSION"
 
 
 def _has_number(value: object, number: str) -> bool:

@@ -6,23 +6,23 @@ sign disagrees with the lock: the files name a later release, or there are no ma
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.kptfile.kptfile import LockSection
-from pkgupdate.package.tree import MemoryTree, Tree
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.selected_files import locked_tree
-from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
-from pkgupdate.planning.tracking.views import local_view, upstream_view
-from pkgupdate.planning.update_options import SourceInput, UpdateRequest
+from pkgupdate.planning.tracking.views import customized_view, upstream_view
+from pkgupdate.planning.update_options import PackageSettings, UpdateRequest
 from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState
-from pkgupdate.planning.versions.missing_files import find_missing_files
 from pkgupdate.planning.versions.next_version import next_version
 from pkgupdate.planning.versions.signs import (
-    LocalCopy,
     ScannedCopy,
     Sign,
     deployed_texts,
@@ -39,6 +39,7 @@ from pkgupdate.verdict.versions import version_of
 
 if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
+    from pkgupdate.planning.tracking.tracked_resources import TrackedResources
     from pkgupdate.upstream.repository import Upstream
 
 _MAX_COMPARED: Final = 12
@@ -50,18 +51,23 @@ _MAX_LAG: Final = 2
 
 
 def examine_copy(
-    copy: LocalCopy, lock: LockSection | None, repositories: Repositories
+    copy: Package, lock: LockSection | None, repositories: Repositories, request: UpdateRequest
 ) -> CopyState:
-    """Compare a copy with its lock. Raises UpstreamError if a sign cannot be followed up."""
+    """Compare a copy with its lock. Raises UpstreamError if a sign cannot be followed up.
+
+    request: its `root` and `source` give the values with which a chart is rendered.
+    """
     follows = copy.kptfile.require_upstream()
     is_comparable = lock and same_repo(lock.repo, follows.repo)
     if not (lock and is_comparable) or copy.kptfile.source_type == "generator":
         return AS_LOCKED
-    upstream, scanned = repositories.open(follows.repo), scan_copy(copy.kptfile, copy.tree)
-    examination = _Examination(copy, lock, upstream, repositories)
+    upstream, scanned = repositories.open(follows.repo), scan_copy(copy.kptfile, copy.folder)
+    examination = _Examination(copy, lock, upstream, repositories, request)
     try:
         if not scanned.has_manifests:
-            if missing := find_missing_files(examination.base, copy):
+            from pkgupdate.planning.versions.missing_files import find_missing_files
+
+            if missing := find_missing_files(examination.tracked):
                 return CopyState(missing=missing)
             scanned = examination.scan_renamed_files()
         return examination.state(_named_releases(upstream, lock, scanned))
@@ -103,14 +109,17 @@ def _releases(upstream: Upstream, lock: LockSection) -> list[Version]:
 def _named_releases(upstream: Upstream, lock: LockSection, scanned: ScannedCopy) -> list[Version]:
     """Return the releases after the lock whose number is in the files, highest first."""
     locked, numbers = version_of(lock.ref), scanned.numbers
-    if locked:
+    is_chart = lock.repo.startswith("helm::")
+    if locked and not is_chart:
         numbers = frozenset(number for number in numbers if _is_higher(number, locked))
     if not numbers or not (locked or is_at_commit(lock)):
         return []
     try:
         if not upstream.is_pinned_ref(lock.ref, lock.directory):
             return []
-        named = [release for release in _releases(upstream, lock) if release.number in numbers]
+        later = [r for r in _releases(upstream, lock) if not locked or _is_higher(r.number, locked)]
+        charts = _charts_of_programs(upstream, later, numbers) if is_chart else ()
+        named = [release for release in later if release.number in numbers or release in charts]
     except UpstreamError as error:
         if error.code != "offline-miss":  # `kept_program_notes` still guards the merge
             raise
@@ -118,6 +127,14 @@ def _named_releases(upstream: Upstream, lock: LockSection, scanned: ScannedCopy)
     # The tag `v1.6.0-rc.1` also has the number 1.6.0, which is not what runs.
     announced = {release.numbers for release in named if release.is_candidate}
     return [r for r in reversed(named) if r.is_candidate or r.numbers not in announced]
+
+
+def _charts_of_programs(
+    upstream: Upstream, releases: Sequence[Version], numbers: Iterable[str]
+) -> list[Version | None]:
+    from pkgupdate.planning.versions.programs import first_release_with
+
+    return [first_release_with(upstream, releases, number) for number in numbers]
 
 
 def _is_higher(number: str, locked: Version) -> bool:
@@ -129,8 +146,14 @@ class _Examination:
     """The closer look at one copy. Each release is fetched at most once."""
 
     def __init__(
-        self, copy: LocalCopy, lock: LockSection, upstream: Upstream, repositories: Repositories
+        self,
+        copy: Package,
+        lock: LockSection,
+        upstream: Upstream,
+        repositories: Repositories,
+        request: UpdateRequest,
     ) -> None:
+        self._request = UpdateRequest(root=request.root, source=request.source)
         self._copy, self._kptfile, self._lock = copy, copy.kptfile, lock
         self._upstream, self._repositories = upstream, repositories
         self._trees: dict[str, Tree | None] = {}
@@ -142,43 +165,54 @@ class _Examination:
         if self._kptfile.stores_base:
             from pkgupdate.sources.base_file import read_base_tree
 
-            return read_base_tree(self._copy.tree, self._kptfile)
+            stored = read_base_tree(self._copy.folder, self._kptfile)
+            return upstream_view(stored, self._kptfile.tracking)
         lock = self._lock
         self._upstream.cache_commits([lock.commit], normalize_directory(lock.directory))
         tree = locked_tree(self._upstream, lock, self._kptfile)
         return upstream_view(tree, self._kptfile.tracking)
 
+    @cached_property
+    def tracked(self) -> TrackedResources:
+        """Where the resources of the locked version are."""
+        from pkgupdate.planning.tracking.tracked_resources import TrackedResources
+
+        return TrackedResources(self._copy, self.base)
+
     def scan_renamed_files(self) -> ScannedCopy:
         """Include the files in which an update finds the resources of an absent tracked file."""
-        self._renamed = manifest_texts(local_view(self._copy.tree, self._kptfile, self.base))
+        self._renamed = manifest_texts(self.tracked.local)
         return ScannedCopy(scan_numbers(self._texts()))
 
     def _texts(self) -> dict[str, str]:
-        return deployed_texts(self._kptfile, self._copy.tree) | self._renamed
+        return deployed_texts(self._kptfile, self._copy.folder) | self._renamed
 
     def state(self, named: Sequence[Version]) -> CopyState:
         """Follow up the releases that the files name, which are given highest first."""
         if not named:
             return AS_LOCKED
-        signs = parse_signs(self._texts(), {release.number for release in named})
         for release in named:
-            own = self._own_signs({s for s in signs if s.number == release.number}, release)
-            if own:
-                has_image = any(sign.carrier != VERSION_LABEL for sign in own)
+            if own := self._own_signs(self._signs_in(self._texts(), release), release):
+                has_image = any(sign.is_image for sign in own)
                 overwritten = self._copied_release(release, own)
                 running = self._resolved(release) if has_image else None
                 if running or overwritten:
                     return CopyState(running or overwritten, overwritten)
         return AS_LOCKED
 
+    def _signs_in(self, texts: Mapping[str, str], release: Version) -> set[Sign]:
+        program = self._upstream.program_number(release)
+        signs = parse_signs(texts, {release.number, program})
+        return {s for s in signs if s.number == (release.number if s.is_chart else program)}
+
     def _own_signs(self, signs: set[Sign], release: Version) -> set[Sign]:
         """Keep the signs that follow the package's releases. A sidecar may share a number."""
         if not signs:
             return signs
         if locked := version_of(self._lock.ref):
-            in_base = parse_signs(manifest_texts(self.base), {locked.number, release.number})
-            signs = signs - in_base
-            carriers = {sign.carrier for sign in in_base if sign.number == locked.number}
+            base = manifest_texts(self.base)
+            signs = signs - self._signs_in(base, release)
+            carriers = {sign.carrier for sign in self._signs_in(base, locked)}
             if own := {sign for sign in signs if sign.carrier in carriers}:
                 return own
         signs = signs & self._signs_of(release) if signs else signs
@@ -192,25 +226,44 @@ class _Examination:
         releases = _releases(self._upstream, self._lock)
         earlier = [r for r in releases if r.numbers < release.numbers and not r.is_prerelease]
         tree = self._tree(earlier[-1]) if earlier else None
-        return parse_signs(manifest_texts(tree), {release.number}) if tree else set()
+        return self._signs_in(manifest_texts(tree), release) if tree else set()
 
     def _signs_of(self, release: Version) -> set[Sign]:
         tree = self._tree(release)
-        return parse_signs(manifest_texts(tree), {release.number}) if tree else set()
+        return self._signs_in(manifest_texts(tree), release) if tree else set()
 
     def _copied_release(self, named: Version, signs: set[Sign]) -> ResolvedRef | None:
         from pkgupdate.planning.versions.copied_release import find_copied_release
 
-        releases = self._releases_to_compare(named, lags=not signs & self._signs_of(named))
+        releases = self._releases_to_compare(named, lags=self._may_be_later(named, signs))
         if not self._kptfile.stores_base:
             tags, path = self._upstream.refs().tags, normalize_directory(self._lock.directory)
             self._upstream.ensure_all((tags[release.tag], path) for release in releases)
         trees = {release: tree for release in releases if (tree := self._tree(release))}
-        local = local_view(self._copy.tree, self._kptfile, self.base)
-        has_label = any(sign.carrier == VERSION_LABEL for sign in signs)
+        has_label = not all(sign.is_image for sign in signs)
         labelled = releases[releases.index(named) :] if has_label else []
-        copied = find_copied_release(local, self.base, trees, labelled=labelled)
-        return self._resolved(copied) if copied else None
+        copied = find_copied_release(self.tracked.local, self.base, trees, labelled=labelled)
+        return self._resolved(copied) if copied and self._adds_nothing(trees[copied]) else None
+
+    def _may_be_later(self, named: Version, signs: set[Sign]) -> bool:
+        """Several charts ship one program, and some projects raise their image late."""
+        if self._kptfile.source_type == "helm":
+            return not any(sign.is_chart for sign in signs)
+        return not signs & self._signs_of(named)
+
+    def _adds_nothing(self, release: Tree) -> bool:
+        """Return whether merging a release would leave every value of the copy as it is."""
+        from pkgupdate.package.comparison import has_all_changes
+        from pkgupdate.planning.tracking.tracked_resources import TrackedResources
+        from pkgupdate.planning.tracking.unreached_resources import unreached_resource_notes
+
+        tracked = TrackedResources(self._copy, self.base, release)
+        original, upstream, local = tracked.sides()
+        original, upstream = (customized_view(t, self._kptfile) for t in (original, upstream))
+        # The image may have been raised again since the files were overwritten.
+        policy = Policy(prefer_newer=True)
+        is_complete = has_all_changes(Sides(original, upstream, local), policy)
+        return is_complete and not any(unreached_resource_notes(tracked, policy))
 
     def _releases_to_compare(self, named: Version, *, lags: bool) -> list[Version]:
         """The image may have been raised again after the files were overwritten."""
@@ -243,11 +296,13 @@ class _Examination:
         if not self._kptfile.stores_base:
             target = self._resolved(release)
             return next_version(self._upstream, self._kptfile, self._lock, target, {}).tree
-        from pkgupdate.planning.source_adapters import fetch_source
+        from pkgupdate.planning.snapshots import fetch_non_git_versions
 
-        request = UpdateRequest(root=self._copy.root, source=self._copy.source or SourceInput())
-        tracking = dict(self._kptfile.tracking)
-        return MemoryTree(fetch_source(tracking, release.tag, request, self._repositories).files)
+        # As in an update, a chart's generated values are kept.
+        folder, kptfile, settings = self._copy.folder, self._kptfile, PackageSettings()
+        return fetch_non_git_versions(
+            folder, kptfile, release.tag, settings, self._request, self._repositories
+        ).upstream
 
     def _resolved(self, release: Version) -> ResolvedRef:
         return ResolvedRef(self._upstream.refs().tags[release.tag], release.tag, "tag")

@@ -13,6 +13,7 @@ from pkgupdate.kptfile.kptfile import GIT_FILE, GIT_FILES, Kptfile, LockSection
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import EMPTY_TREE, Tree
+from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.selected_files import (
     SelectedFile,
     files_for_next_version,
@@ -50,11 +51,11 @@ def next_version(
     lock: LockSection | None,
     target: ResolvedRef,
     chosen: Mapping[str, str],
-    merging: tuple[Tree, Tree] | None = None,
+    merging: tuple[Tree, Package] | None = None,
 ) -> NextVersion:
     """Fetch the package's files at `target`. Raises UpstreamError, such as `directory-missing`.
 
-    chosen: see `path_history`. merging: the original files and the local folder, in an update.
+    chosen: see `path_history`. merging: the original files and the package, in an update.
     """
     if kptfile.source_type == GIT_FILES:
         version = _next_selected_files(upstream, kptfile, target, chosen, merging)
@@ -64,10 +65,11 @@ def next_version(
     is_partial = is_single_file or bool(kptfile.listed_files)
     if not (merging and lock and is_partial and same_repo(lock.repo, upstream.repo)):
         return version
-    from pkgupdate.planning.tracking.views import tracked_sides
+    from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 
-    original, local = merging
-    sides = tracked_sides(Sides(original, version.tree, local), kptfile)
+    original, package = merging
+    tracked, local = TrackedResources.for_merge(package, original, version.tree), package.folder
+    sides = Sides(tracked.original, tracked.upstream, tracked.local)
     paths = [normalize_directory(lock.directory), version.path]
     if is_single_file:
         from pkgupdate.planning.tracking.split_files import split_file_warnings
@@ -84,7 +86,11 @@ def next_version(
 
         old = SelectedFile("", paths[0], lock.commit)
         new = SelectedFile("", paths[1], target.commit)
-        untracked = untracked_manifests(local, sides.local.entries)
+        untracked = untracked_manifests(
+            local, {*sides.local.entries, *tracked.files_with_namesakes}
+        )
+        ignored = package.ignored_files(untracked)
+        untracked = [name for name in untracked if name not in ignored]
         notes = list(untracked_copy_notes(upstream, old, new, local, sides.local, untracked))
         beside = [name for name in local.entries if is_kustomization(name) and "/" not in name]
         untracked += (name for name in beside if name not in sides.local.entries)
@@ -200,7 +206,7 @@ def _next_selected_files(
     kptfile: Kptfile,
     target: ResolvedRef,
     chosen: Mapping[str, str],
-    merging: tuple[Tree, Tree] | None,
+    merging: tuple[Tree, Package] | None,
 ) -> NextVersion:
     before, lock = selected_files(kptfile.tracking), kptfile.require_lock()
     files = files_for_next_version(upstream, kptfile, target.commit, chosen)
@@ -214,7 +220,7 @@ def _next_selected_files(
     if merging:
         from pkgupdate.planning.tracking.split_files import split_file_warnings
 
-        sides = Sides(merging[0], found.tree, merging[1])
+        sides = Sides(merging[0], found.tree, merging[1].folder)
         if added := _extra_files_to_track(upstream, lock, target.commit, files, sides, found):
             files += added
             found.tree = selected_tree(upstream, files)

@@ -4,18 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
-from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.sources import FilteredTree
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.model.ownership import (
+    Ownership,
+)
+from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
-from pkgupdate.planning.tracking.views import tracked_files
-from pkgupdate.planning.update_options import SourceInput
 from pkgupdate.references.image_ref import base_name
 from pkgupdate.settings.policy_file import is_policy_file
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
@@ -24,24 +23,33 @@ from pkgupdate.util.regex import regex
 _NUMBER: Final = regex(r"v?(\d+(?:\.\d+)+)(-[\w.-]+)?")
 _CONTENT: Final = regex(r"(?m)^[ \t-]*[^#\s-]")
 _VALUE: Final = r"[\"']?\s*:\s*[\"']?([\w.-]+)"
-_TAGS: Final = (regex(r":(v?\d+\.\d[\w.-]*)"), regex(f"newTag{_VALUE}"), regex(f"/version{_VALUE}"))
+CHART_LABEL: Final = "helm.sh/chart"
+_CHART_LABELS: Final = (CHART_LABEL, "chart")
+_CHART: Final = regex(r"[\w.-]{1,63}?-(v?\d+\.\d[\w.-]*)")
+_TAGS: Final = (
+    regex(r":(v?\d+\.\d[\w.-]*)"),
+    regex(f"newTag{_VALUE}"),
+    regex(f"/version{_VALUE}"),
+    regex(rf"chart[\"']?:[ \"']*{_CHART.pattern}"),
+)
 """A literal prefix is much faster than an alternation, and every run searches every manifest."""
 
 
-class LocalCopy(NamedTuple):
-    """A package's folder. root: None without a work tree. source: as in `UpdateRequest`."""
-
-    kptfile: Kptfile
-    tree: Tree
-    root: Path | None = None
-    source: SourceInput | None = None
-
-
 class Sign(NamedTuple):
-    """A version in a manifest. carrier: an image's final path component, or the version label."""
+    """A version in a manifest. carrier: an image's final path component, or a label."""
 
     carrier: str
     number: str
+
+    @property
+    def is_chart(self) -> bool:
+        """Whether the number is that of a chart, which may differ from its program's."""
+        return self.carrier.startswith(CHART_LABEL)
+
+    @property
+    def is_image(self) -> bool:
+        """Whether the number is an image's tag."""
+        return self.carrier != VERSION_LABEL and not self.is_chart
 
 
 class ScannedCopy(NamedTuple):
@@ -56,11 +64,21 @@ NO_SIGNS: Final = ScannedCopy()
 
 def scan_copy(kptfile: Kptfile, tree: Tree) -> ScannedCopy:
     """Scan a package's folder, without a parse and without its upstream."""
-    listed = tracked_files(kptfile)
     texts = deployed_texts(kptfile, tree)
-    own = (path for path in texts if not listed or path in listed)
+    own = filter(Ownership.of(kptfile).owns, texts)
     has_manifests = any(has_content(tree, path) for path in own)
-    return ScannedCopy(scan_numbers(texts), has_manifests)
+    numbers = scan_numbers(texts)
+    if kptfile.source_type == "helm" and numbers <= _numbers_in_stored_base(kptfile, tree):
+        numbers = frozenset()  # spares asking which program each later chart has
+    return ScannedCopy(numbers, has_manifests)
+
+
+def _numbers_in_stored_base(kptfile: Kptfile, tree: Tree) -> frozenset[str]:
+    from pkgupdate.sources.base_file import read_base
+
+    with suppress(PkgUpdateError):  # the update reports it
+        return scan_numbers(manifest_texts(MemoryTree(read_base(tree, kptfile).files)))
+    return frozenset()
 
 
 def scan_numbers(texts: Mapping[str, str]) -> frozenset[str]:
@@ -81,9 +99,8 @@ def has_content(tree: Tree, path: str) -> bool:
 
 def deployed_texts(kptfile: Kptfile, tree: Tree) -> dict[str, str]:
     """Read the package's manifests, and the kustomizations beside them, which may set an image."""
-    if listed := tracked_files(kptfile):
-        tree = FilteredTree(tree, lambda path: path in listed or _is_own_kustomization(path))
-    return manifest_texts(tree)
+    owner = Ownership.of(kptfile, folder=tree)
+    return manifest_texts(owner.including(filter(_is_own_kustomization, tree.entries)).select(tree))
 
 
 def manifest_texts(tree: Tree) -> dict[str, str]:
@@ -113,10 +130,18 @@ def parse_signs(texts: Mapping[str, str], numbers: Collection[str]) -> set[Sign]
                 continue
             tags += [(base_name(image.name), image.tag[1:]) for image in images_with_tag(manifest)]
             labels = value_at_path(manifest.data, "metadata.labels")
-            if isinstance(labels, dict) and VERSION_LABEL in labels:
-                tags.append((VERSION_LABEL, str(labels[VERSION_LABEL])))
+            tags += _versions_in_labels(labels) if isinstance(labels, dict) else ()
     signs = (Sign(carrier, number) for carrier, tag in tags for number in _numbers_of(tag))
     return {sign for sign in signs if sign.number in numbers}
+
+
+def _versions_in_labels(labels: Mapping[str, object]) -> Iterator[tuple[str, str]]:
+    if VERSION_LABEL in labels:
+        yield VERSION_LABEL, str(labels[VERSION_LABEL])
+    for key in _CHART_LABELS:
+        if chart := _CHART.fullmatch(str(labels.get(key))):
+            # A subchart has numbers of its own.
+            yield f"{CHART_LABEL}={chart[0].removesuffix(chart[1])}", chart[1]
 
 
 def _is_own_kustomization(path: str) -> bool:

@@ -167,7 +167,8 @@ def _absent_crd_items(report: Report) -> Iterator[str]:
     withheld = (item.decision for item in report.items_of_kind(Kind.WITHHELD))
     absent = (d for d in withheld if d.is_whole and d.rule is Rule.EDIT_DELETE and is_crd(d))
     names = list(dict.fromkeys(inline_code(short_kind_and_name(d.resource)[1]) for d in absent))
-    is_said = any(note.name is Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND for note in report.notes)
+    with_places = (Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND, Note.RESOURCE_IS_OUTSIDE)
+    is_said = any(note.name in with_places for note in report.notes)
     if names and not is_said:
         yield (
             f"- Upstream changes {count(len(names), 'CRD')} that this package lacks:"

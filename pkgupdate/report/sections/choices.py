@@ -52,7 +52,7 @@ def _render_waivers(report: Report) -> Iterator[str]:
     entries, costs = find_waivers(report)
     if not entries:
         return
-    name, exists = report.policy_file
+    name, exists, _ = report.policy_file
     path = inline_code(report.site.path(name))
     how = f"add these entries to the lists in {path}" if exists else f"create {path}"
     yield (

@@ -1,0 +1,15 @@
+"""Run a package's pipelines on what it owns, and not on the rest of its folder."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
+from pkgupdate.functions.rendering import Rendering
+from pkgupdate.planning.tracking.own_view import OwnView
+
+
+def render_own_files(view: OwnView, settings: RenderSettings) -> Rendering:
+    """Render a package, and return the changes to its folder."""
+    rendering = run_pipelines(view.with_function_configs(view.tree), settings)
+    return replace(rendering, changes=view.changes_in_folder(rendering.changes))

@@ -1,0 +1,120 @@
+"""A package as a command resolves it once: its address, its folder and what it owns."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterable
+from functools import cache, cached_property
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import Kptfile, LockSection, read_kptfile, read_package_kptfile
+from pkgupdate.package.model.ownership import Ownership
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.refusals import refuse_part_of_parent
+from pkgupdate.util.package_site import PackageSite
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.tracking.team_repository import TeamRepository
+
+
+class Package:
+    """A package on disk, in a commit or in memory. `TrackedResources` finds its resources.
+
+    site: from the top of its repository. top: that folder, if it is on disk.
+    read_folder: returns all files of its folder, also those of others.
+    """
+
+    def __init__(
+        self,
+        site: PackageSite,
+        read_folder: Callable[[], Tree],
+        open_repository: Callable[[], TeamRepository | None] = lambda: None,
+        top: Path | None = None,
+    ) -> None:
+        self.site, self._top = site, top
+        self._read_folder, self._open_repository = read_folder, cache(open_repository)
+
+    @staticmethod
+    def in_memory(folder: Tree) -> Package:
+        """Return a package that has no repository around it."""
+        return Package(PackageSite(""), lambda: folder)
+
+    @cached_property
+    def folder(self) -> Tree:
+        """All files of the package's folder, by their names in the package."""
+        return self._read_folder()
+
+    @cached_property
+    def kptfile(self) -> Kptfile:
+        """Raises PackageError `kptfile-broken`."""
+        return read_kptfile(self.folder.read(KPTFILE))
+
+    @cached_property
+    def ownership(self) -> Ownership:
+        """Which files of the folder are the package's."""
+        return Ownership.of(self.kptfile, self.site, self.folder)
+
+    @property
+    def repository(self) -> TeamRepository | None:
+        """The repository around the package, if there is one."""
+        return self._open_repository()
+
+    def ignored_files(self, names: Iterable[str]) -> set[str]:
+        """Return those of the folder's files that have the Git attribute `pkgupdate-ignore`."""
+        by_path = {self.site.path(name): name for name in names}
+        ignored = self.repository.ignored(by_path) if by_path and self.repository else ()
+        return {by_path[path] for path in ignored}
+
+    def with_files(self, folder: Tree, directory: str = "") -> Package:
+        """Return this package with planned files, or its subpackage in a directory."""
+        site = PackageSite(path_in(self.site.folder, directory)) if directory else self.site
+        return Package(site, lambda: folder, self._open_repository, self._top)
+
+    def path_for_command(self, path: str) -> str:
+        """Return a path of the repository as the user would type it."""
+        return os.path.relpath(self._top / path) if self._top else path
+
+
+class LocalPackage(Package):
+    """The package at the address `root` on disk.
+
+    lists_all: see `Checkout`. fetch_history: see `RunOptions`.
+    """
+
+    def __init__(
+        self,
+        root: Path,
+        *,
+        lists_all: bool = False,
+        fetch_history: Callable[[], object] | None = None,
+    ) -> None:
+        self.root = root
+        self.checkout = checkout = Checkout(root, lists_all=lists_all)
+
+        def open_repository() -> TeamRepository | None:
+            from pkgupdate.planning.tracking.team_repository import WorkTree
+
+            return WorkTree(*checkout.repository, fetch_history) if checkout.repository else None
+
+        super().__init__(checkout.site, lambda: checkout.files, open_repository, checkout.top)
+
+    @cached_property
+    def kptfile(self) -> Kptfile:
+        """Raises as `read_package_kptfile`, which needs neither Git nor a scan of the folder."""
+        return read_package_kptfile(self.root)
+
+    @property
+    def name(self) -> str:
+        """`metadata.name`, else the name of the folder."""
+        return self.kptfile.name or self.root.resolve().name
+
+    def require_lock(self) -> LockSection:
+        """Return the lock. Raises PackageError `upstream-missing`, `lock-missing`."""
+        if self.kptfile.upstream is None:
+            refuse_part_of_parent(self.root)
+        self.kptfile.require_upstream()
+        return self.kptfile.require_lock()

@@ -1,0 +1,187 @@
+"""Trace a resource back through the team's commits, to see whether it came from a package.
+
+A resource moved if one commit took it out of one file and put it into another. Git's own rename
+detection cannot show that, because it compares entire files.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache
+from itertools import takewhile
+from typing import Final, NamedTuple
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.package.model.ownership import Ownership
+from pkgupdate.planning.tracking.definitions import (
+    Definition,
+    definitions_in,
+    match_definitions,
+    may_define_resources,
+)
+from pkgupdate.planning.tracking.surroundings import Surroundings
+from pkgupdate.planning.tracking.team_repository import NOW, Revision, TeamRepository
+from pkgupdate.util.package_site import site_of_kptfile
+
+_SHALLOW: Final = "the clone is shallow (git fetch --unshallow)"
+_SEVERAL_SOURCES: Final = "one commit took it out of several files"
+
+
+class Trace(NamedTuple):
+    """Where a resource came from.
+
+    files: those that it has been in, the present one first.
+    doubt: why its origin is unknown; empty if it is known.
+    """
+
+    files: tuple[str, ...]
+    is_from_package: bool = False
+    doubt: str = ""
+
+
+class ResourceHistory:
+    """The history of a repository's resources. Each version of a file is read once."""
+
+    def __init__(self, repository: TeamRepository, present: Surroundings) -> None:
+        self._repository, self._present = repository, present
+        self._definitions = cache(self._read_definitions)
+        self._matches = cache(self._match_versions)
+        self._kptfile = cache(self._read_kptfile)
+        self._removed_by = cache(self._find_removed)
+        self._trace = cache(self._trace_from)
+
+    def trace(self, resource: Definition, owner: Ownership) -> Trace:
+        """Find out whether a resource of the present files came from one that `owner` owns."""
+        try:
+            trace = self._trace(resource, NOW, owner)
+            if trace.doubt == _SHALLOW and self._repository.deepen():
+                self._trace.cache_clear()
+                trace = self._trace(resource, NOW, owner)
+        except (PkgUpdateError, OSError):
+            return Trace((resource.file,), doubt="Git cannot read the history")
+        return trace
+
+    def former_definitions(self, paths: Sequence[str]) -> Iterator[tuple[str, Definition]]:
+        """Yield the resources that some files had before each change, with that commit."""
+        head = self._repository.head
+        changes = self._repository.changes_to(paths, head)
+        parents = (parent for change in changes for parent in change.parents)
+        for commit in filter(None, (head, *parents)):
+            for path in paths:
+                yield from ((commit, resource) for resource in self._definitions(commit, path))
+
+    def last_commit_with(self, resource: Definition, paths: Sequence[str]) -> str:
+        """Return the last commit in which one of some files had a resource; empty if none did."""
+        former = self.former_definitions(paths)
+        return next((commit for commit, old in former if old.keys & resource.keys), "")
+
+    def had(self, commit: str, paths: Iterable[str], resource: Definition) -> bool:
+        """Return whether one of some files had a resource in a commit."""
+        olds = (old for path in paths for old in self._definitions(commit, path))
+        return any(old.keys & resource.keys for old in olds)
+
+    def _trace_from(self, resource: Definition, start: str, owner: Ownership) -> Trace:
+        resource, revision = self._addition(resource, start)
+        here = (resource.file,)
+        if not revision.parents:
+            return Trace(here, doubt=_SHALLOW if self._repository.is_cut_off(revision) else "")
+        if self._kptfile(revision.id, owner) is None:  # there was no package to move it out of
+            return Trace(here)
+        former_owner = self._before_move(owner, revision)
+        sources = self._sources(resource, revision, former_owner, owner)
+        if not sources:
+            return Trace(here, self._is_added_by_update(resource, revision, owner))
+        if all(former_owner.owns_path(source.file) for source in sources):
+            return Trace(here, is_from_package=True)
+        if len(sources) > 1:
+            return Trace(here, doubt=_SEVERAL_SOURCES)
+        earlier = self._trace(sources[0], revision.parents[0], former_owner)
+        return earlier._replace(files=(*here, *earlier.files))
+
+    def _addition(self, resource: Definition, start: str) -> tuple[Definition, Revision]:
+        """Return a resource as it was added to its file, and the revision that added it."""
+        path, head = resource.file, self._repository.head
+        while True:
+            if start == NOW:
+                revision = Revision(NOW, (head,) if head else ())
+            else:
+                [revision] = self._repository.changes_to([path], start, most=1)
+            for parent in revision.parents:
+                if earlier := self._matches(path, start, parent).get(resource):
+                    resource, start = earlier, parent
+                    break
+            else:
+                return resource, revision
+
+    def _sources(
+        self, resource: Definition, revision: Revision, former_owner: Ownership, owner: Ownership
+    ) -> list[Definition]:
+        """Return the likeliest of the namesakes that a revision removed.
+
+        One commit often rearranges the copies of all clusters in the same way.
+        """
+
+        def likelihood(source: Definition) -> tuple[bool, bool, int]:
+            name = former_owner.name_of(source.file)
+            *old_folders, old_file = (owner.site.path(name) if name else source.file).split("/")
+            *folders, file = resource.file.split("/")
+            has_same_text = source.text_hash == resource.text_hash
+            return has_same_text, old_file == file, _common_length(old_folders, folders)
+
+        sources = [old for old in self._removed_by(revision) if old.keys & resource.keys]
+        best = max(map(likelihood, sources), default=None)
+        return [source for source in sources if likelihood(source) == best]
+
+    def _find_removed(self, revision: Revision) -> list[Definition]:
+        parent, removed = revision.parents[0], list[Definition]()
+        for path in filter(may_define_resources, self._repository.changed_paths(revision)):
+            kept = self._matches(path, parent, revision.id)
+            removed += (old for old in self._definitions(parent, path) if old not in kept)
+        return removed
+
+    def _is_added_by_update(
+        self, resource: Definition, revision: Revision, owner: Ownership
+    ) -> bool:
+        """An update puts upstream's new resources into a tracked file that was renamed."""
+        parent = revision.parents[0]
+        if self._kptfile(parent, owner) in (None, self._kptfile(revision.id, owner)):
+            return False
+        beside = self._definitions(parent, resource.file)
+        return any(self._trace(other, parent, owner).is_from_package for other in beside)
+
+    def _before_move(self, owner: Ownership, revision: Revision) -> Ownership:
+        """Return the package where it was before a revision, which may have moved its Kptfile."""
+        parent = revision.parents[0]
+        if self._kptfile(parent, owner) is not None:
+            return owner
+        sites = filter(None, map(site_of_kptfile, self._repository.changed_paths(revision)))
+        changed = (owner._replace(site=site) for site in sites)
+        deleted = (former for former in changed if self._kptfile(revision.id, former) is None)
+
+        def likelihood(former: Ownership) -> tuple[bool, int]:
+            is_same = self._kptfile(parent, former) == self._kptfile(revision.id, owner)
+            old, new = (side.site.address.split("/")[::-1] for side in (former, owner))
+            return is_same, _common_length(old, new)
+
+        return max(deleted, key=likelihood, default=owner)
+
+    def _read_kptfile(self, revision: str, owner: Ownership) -> bytes | None:
+        path = owner.site.path(KPTFILE)
+        is_present = revision == NOW
+        content = self._present.read(path) if is_present else self._repository.read(path, revision)
+        return content and content.replace(b"\r\n", b"\n")
+
+    def _read_definitions(self, revision: str, path: str) -> Sequence[Definition]:
+        if revision == NOW:
+            return self._present.definitions(path)
+        content = self._repository.read(path, revision) or b""
+        return [resource.without_text() for resource in definitions_in(path, content)]
+
+    def _match_versions(self, path: str, one: str, other: str) -> dict[Definition, Definition]:
+        return match_definitions(self._definitions(one, path), self._definitions(other, path))
+
+
+def _common_length(one: Sequence[str], other: Sequence[str]) -> int:
+    pairs = zip(one, other, strict=False)
+    return len(list(takewhile(lambda pair: pair[0] == pair[1], pairs)))

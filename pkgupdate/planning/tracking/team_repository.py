@@ -1,0 +1,197 @@
+"""Read the repository around a package, and its history. Paths start at its top."""
+
+from __future__ import annotations
+
+import os
+from abc import ABC, abstractmethod
+from codecs import BOM_UTF16_BE, BOM_UTF16_LE
+from collections.abc import Callable, Collection, Iterable, Set
+from contextlib import suppress
+from functools import cache, cached_property
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from pkgupdate.errors import PackageError, PkgUpdateError
+from pkgupdate.kptfile import ATTRIBUTES_FILE
+from pkgupdate.package.model.ownership import IGNORE_ATTRIBUTE, ignored_paths
+from pkgupdate.package.model.sources import parent_folders, path_in
+from pkgupdate.package.tree import DiskTree
+from pkgupdate.secrets.printable import sanitize_program_output
+from pkgupdate.upstream.gateway import Gateway, GitFailure
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+
+NOW: Final = ""
+"""The revision of the files as they are, with uncommitted edits."""
+_GREP: Final = ("grep", "-l", "-z", "-F", "-f", "-", "--no-color", "--no-recurse-submodules")
+_NOTHING_FOUND: Final = 1
+
+
+class Revision(NamedTuple):
+    """A commit, or `NOW`."""
+
+    id: str
+    parents: tuple[str, ...]
+
+
+class TeamRepository(ABC):
+    """A work tree, or a commit of a repository. Every method may raise PkgUpdateError."""
+
+    def __init__(self) -> None:
+        self._query = cache(self._run_query)
+
+    @property
+    @abstractmethod
+    def head(self) -> str:
+        """The current commit; empty if there is none yet."""
+
+    @property
+    @abstractmethod
+    def paths(self) -> Set[str]:
+        """The present files, except those that Git ignores."""
+
+    @abstractmethod
+    def read(self, path: str, revision: str = NOW) -> bytes | None:
+        """Return a file's content; None if it does not exist. Also raises OSError."""
+
+    @abstractmethod
+    def search(self, words: Collection[str]) -> Iterable[str]:
+        """Return at least the manifests and kustomizations that contain one of the words."""
+
+    @abstractmethod
+    def _run_query(self, *arguments: str) -> str:
+        """Run a Git command that reads the history. Paths are literal."""
+
+    @abstractmethod
+    def _check_attribute(self, paths: Collection[str]) -> str:
+        """Run `git check-attr -z` for the `IGNORE_ATTRIBUTE`."""
+
+    def _uncommitted_paths(self) -> list[str]:
+        return []
+
+    def _attribute_files(self, paths: Collection[str]) -> Iterable[bytes | None]:
+        return (self.read(path_in(folder, ATTRIBUTES_FILE)) for folder in parent_folders(paths))
+
+    def ignored(self, paths: Collection[str]) -> set[str]:
+        """Return the paths that have the `IGNORE_ATTRIBUTE`."""
+        # Few repositories use it, so most updates need no further process.
+        contents = filter(None, self._attribute_files(paths)) if paths else ()
+        if not any(IGNORE_ATTRIBUTE.encode() in content for content in contents):
+            return set()
+        return ignored_paths(self._check_attribute(paths))
+
+    def changes_to(self, paths: Iterable[str], start: str, *, most: int = -1) -> list[Revision]:
+        """List the commits up to `start` that changed one of some files, newest first."""
+        options = ("--format=%H %P", "--no-follow", "--no-show-signature", f"--max-count={most}")
+        log = self._query("log", *options, start, "--", *paths) if start else ""
+        lines = (line.split() for line in log.split("\n") if line)
+        return [Revision(commit, tuple(parents)) for commit, *parents in lines]
+
+    def changed_paths(self, revision: Revision) -> list[str]:
+        """List the files of its first parent that a revision edits or deletes."""
+        if revision.id == NOW:
+            return self._uncommitted_paths()
+        options = ("-r", "-z", "--name-only", "--no-renames", "--diff-filter=a")
+        return _split(self._query("diff-tree", *options, revision.parents[0], revision.id))
+
+    def is_cut_off(self, revision: Revision) -> bool:
+        """Return whether a commit has parents that a shallow clone lacks."""
+        if revision.parents or revision.id == NOW:
+            return False
+        headers = self._query("cat-file", "commit", revision.id).partition("\n\n")[0]
+        return "\nparent " in headers
+
+    def deepen(self) -> bool:
+        """Fetch the rest of a shallow history if that is allowed, and return whether it was."""
+        return False
+
+
+class WorkTree(TeamRepository):
+    """A repository on disk. fetch_history: see `RunOptions`."""
+
+    def __init__(
+        self, top: Path, git_directory: Path, fetch_history: Callable[[], object] | None
+    ) -> None:
+        super().__init__()
+        self._top, self._disk = top, DiskTree(top)
+        self._git = Gateway(git_directory, work_tree=top)
+        self._fetch_history = fetch_history
+        self._is_sparse = (git_directory / "info/sparse-checkout").exists()
+
+    @cached_property
+    def head(self) -> str:
+        """The commit that is checked out."""
+        return self._query("rev-parse", "--verify", "--quiet", "HEAD").strip()
+
+    @cached_property
+    def paths(self) -> Set[str]:
+        """The files of the index, and the untracked ones."""
+        return set(_split(self._query("ls-files", "-z", "-c", "-o", "--exclude-standard")))
+
+    @cached_property
+    def _hidden_paths(self) -> Set[str]:
+        records = _split(self._query("ls-files", "-z", "-t")) if self._is_sparse else ()
+        return {record[2:] for record in records if record.startswith("S")}
+
+    def read(self, path: str, revision: str = NOW) -> bytes | None:
+        """A file that a sparse checkout hides is read from the index."""
+        if revision == NOW and path not in self._hidden_paths:
+            with suppress(FileNotFoundError, NotADirectoryError, IsADirectoryError):
+                return self._disk.read(path)
+            return None
+        name = f"{revision or ':0'}:{path}"
+        try:
+            return self._run("cat-file", "blob", name)
+        except PackageError:
+            if self._run("rev-parse", "--verify", "--quiet", name):
+                raise  # a partial clone could not download it
+            return None
+
+    def search(self, words: Collection[str]) -> Iterable[str]:
+        """Git cannot search UTF-16, so all such files are returned."""
+        patterns = b"\n".join((*map(os.fsencode, words), BOM_UTF16_LE, BOM_UTF16_BE))
+        manifests = [f":(icase)*{suffix}*" for suffix in (*MANIFEST_SUFFIXES, "Kustomization")]
+        scopes = ("--untracked", "--cached") if self._is_sparse else ("--untracked",)
+        outputs = (self._run(*_GREP, scope, "--", *manifests, stdin=patterns) for scope in scopes)
+        return {path for output in outputs for path in _split(os.fsdecode(output))}
+
+    def deepen(self) -> bool:
+        """Only one attempt is made."""
+        fetch, self._fetch_history = self._fetch_history, None
+        if fetch is None:
+            return False
+        with suppress(PkgUpdateError):  # the history then stays shallow, which is reported
+            fetch()
+        self._query.cache_clear()
+        return True
+
+    def _uncommitted_paths(self) -> list[str]:
+        return _split(self._query("diff-index", "-z", "--name-only", "--no-renames", self.head))
+
+    def _attribute_files(self, paths: Collection[str]) -> Iterable[bytes | None]:
+        yield from super()._attribute_files(paths)
+        with suppress(OSError):
+            yield (self._git.git_dir / "info/attributes").read_bytes()
+
+    def _check_attribute(self, paths: Collection[str]) -> str:
+        listed = b"".join(os.fsencode(f"{path}\0") for path in paths)
+        return os.fsdecode(self._run("check-attr", "-z", "--stdin", IGNORE_ATTRIBUTE, stdin=listed))
+
+    def _run_query(self, *arguments: str) -> str:
+        return os.fsdecode(self._run("--literal-pathspecs", *arguments))
+
+    def _run(self, *arguments: str, stdin: bytes = b"") -> bytes:
+        try:
+            return self._git.run(*arguments, stdin=stdin).stdout
+        except GitFailure as failure:
+            if failure.status == _NOTHING_FOUND:
+                return b""
+            raise PackageError(
+                "git-failed",
+                f"cannot read the repository at {self._top}",
+                why=sanitize_program_output(failure.stderr, shows_object_ids=True),
+                hint="fix the problem that Git reports",
+            ) from failure
+
+
+def _split(output: str) -> list[str]:
+    return output.split("\0")[:-1]

@@ -1,0 +1,231 @@
+"""Decide what became of a tracked resource that is not where it was."""
+
+from __future__ import annotations
+
+import posixpath
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import suppress
+from enum import Enum, auto
+from typing import Final, NamedTuple
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.package.model.ownership import Ownership
+from pkgupdate.planning.tracking.definitions import Definition, may_define_resources
+from pkgupdate.planning.tracking.package import Package
+from pkgupdate.planning.tracking.resource_history import ResourceHistory, Trace
+from pkgupdate.planning.tracking.surroundings import OtherPackage, Surroundings
+
+_NO_HISTORY: Final = "there is no Git history"
+_SEVERAL_PLACES: Final = "one commit put it into several places"
+
+
+class Fate(Enum):
+    """What a definition outside the package's files is. Without any, the resource was deleted."""
+
+    MOVED = auto()
+    """The team moved the package's resource there."""
+    GIVEN_AWAY = auto()
+    """The same, but into a file that is ignored or belongs to an unrelated package."""
+    SUBSTITUTE = auto()
+    """It is someone else's, but the copy probably runs with it, as with a shared Namespace."""
+    OTHER_COPY = auto()
+    """It is someone else's, and does not concern this package."""
+    UNKNOWN = auto()
+
+
+class Place(NamedTuple):
+    """A definition, by its path in the repository. doubt: why its fate is unknown."""
+
+    definition: Definition
+    fate: Fate
+    doubt: str = ""
+
+
+class Locator:
+    """Finds the resources that a package lacks."""
+
+    def __init__(self, package: Package) -> None:
+        self._package = package
+        self.surroundings = Surroundings(package)
+        repository = package.repository
+        self.history = ResourceHistory(repository, self.surroundings) if repository else None
+
+    def whereabouts(
+        self,
+        missing: Collection[Definition],
+        present: Collection[Definition],
+        owner: Ownership,
+        *,
+        only_in_folder: bool = False,
+    ) -> Mapping[Definition, list[Place]]:
+        """Return the places that have each missing resource; none if it was deleted.
+
+        present: the resources that the package still has.
+        """
+        repository, paths = self._package.repository, set(self.surroundings.in_folder)
+        if repository and missing and not only_in_folder:
+            paths.update(repository.search({name for r in missing for _, _, name in r.keys}))
+        namesakes = self.surroundings.namesakes(missing, sorted(paths))
+        files = {other.file for others in namesakes.values() for other in others}
+        ignored = repository.ignored(files) if repository else set()
+        identities = Counter(resource.identity for resource in missing)
+        keys = Counter(resource.key for resource in missing)
+        places = {}
+        for resource, others in namesakes.items():
+            # Upstream may have a Role of one name in several namespaces.
+            reserved = identities.keys() - {resource.identity}
+            candidates = [
+                self._judge(other, resource, present, owner, is_ignored=other.file in ignored)
+                for other in others
+                if other.identity not in reserved
+                if other.problem or not owner.owns_path(other.file)
+            ]
+            is_exact = any(p.definition.identity == resource.identity for p in candidates)
+            expected = identities[resource.identity] if is_exact else keys[resource.key]
+            places[resource] = _without_forks(candidates, expected)
+        return places
+
+    def _judge(
+        self,
+        other: Definition,
+        resource: Definition,
+        present: Collection[Definition],
+        owner: Ownership,
+        *,
+        is_ignored: bool,
+    ) -> Place:
+        other_package = self.surroundings.other_package_of(other.file)
+        if other_package is OtherPackage.SAME_UPSTREAM:
+            return Place(other, Fate.OTHER_COPY)
+        trace = Trace((other.file,), doubt=other.problem)
+        if not other.problem:
+            trace = self._trace_to_copy(other, resource, present, owner)
+        if is_ignored or other_package:
+            return Place(other, Fate.GIVEN_AWAY if trace.is_from_package else Fate.OTHER_COPY)
+        if trace.is_from_package:
+            return Place(other, Fate.MOVED)
+        if trace.doubt and not self._held_it_before(trace, resource):
+            return Place(other, Fate.UNKNOWN, trace.doubt)
+        former_owners = map(self.surroundings.other_package_of, trace.files[1:])
+        is_separate = (
+            OtherPackage.SAME_UPSTREAM in former_owners
+            or _is_in_other_namespace(other, [resource, *present])
+            or self._is_part_of_a_copy(other, present)
+        )
+        return Place(other, Fate.OTHER_COPY if is_separate else Fate.SUBSTITUTE)
+
+    def _trace_to_copy(
+        self,
+        other: Definition,
+        resource: Definition,
+        present: Collection[Definition],
+        owner: Ownership,
+    ) -> Trace:
+        """What came from a whole folder may have come from a second copy in it."""
+        if not owner.has_whole_folder:
+            return self._trace(other, owner)
+        copy = Ownership(owner.site, frozenset(own.file for own in (resource, *present)))
+        trace = self._trace(other, copy)
+        is_in_folder = owner.name_of(other.file) is not None
+        if trace.is_from_package or is_in_folder or self._held_it_before(trace, resource):
+            return trace
+        return self._trace(other, owner)
+
+    def _trace(self, resource: Definition, owner: Ownership) -> Trace:
+        if self.history is None:
+            return Trace((resource.file,), doubt=_NO_HISTORY)
+        return self.history.trace(resource, owner)
+
+    def moved_within_folder(self) -> list[Definition]:
+        """Return the resources that left the package's listed files, without its merge base."""
+        owner, surroundings = self._package.ownership, self.surroundings
+        paths = sorted(map(owner.site.path, owner.listed))
+        present = [resource for path in paths for resource in surroundings.definitions(path)]
+        former = self.history.former_definitions(paths) if self.history else ()
+        gone = {resource.identity: resource for _, resource in former}
+        for resource in present:
+            gone.pop(resource.identity, None)
+
+        def moved(wanted: Collection[Definition]) -> list[Definition]:
+            places = self.whereabouts(wanted, (), owner, only_in_folder=True).values()
+            return [p.definition for found in places for p in found if p.fate is Fate.MOVED]
+
+        # Updates may have added further resources to the same files.
+        files = {resource.file for resource in moved(list(gone.values()))} if gone else ()
+        beside = [resource for path in files for resource in surroundings.definitions(path)]
+        return moved(beside) if beside else []
+
+    def second_copies(
+        self,
+        missing: Collection[Definition],
+        present: Collection[Definition],
+        added_files: Iterable[str],
+        owner: Ownership,
+    ) -> set[str]:
+        """Return the files that the team added to a package's folder, but that are another copy.
+
+        The package has the folder, so unlike in `whereabouts`, a move needs no proof.
+        owner: limited to the files that came from upstream.
+        """
+        namesakes = self.surroundings.namesakes(missing, added_files)
+        missing_keys = {resource.key for resource in missing}
+        unique = [resource for resource in present if resource.key not in missing_keys]
+        copies = set()
+        for resource, others in namesakes.items():
+            for other in (other for other in others if not other.problem):
+                if self._repeats([other.file], unique):
+                    copies.add(other.file)
+                elif self._last_commit_with(resource):
+                    trace = self._trace(other, owner)
+                    if not trace.is_from_package and self._held_it_before(trace, resource):
+                        copies.add(other.file)
+        return copies
+
+    def _held_it_before(self, trace: Trace, resource: Definition) -> bool:
+        """Return whether a namesake existed while the package still had its own."""
+        commit = self._last_commit_with(resource)
+        with suppress(PkgUpdateError):
+            return bool(commit and self.history and self.history.had(commit, trace.files, resource))
+        return False
+
+    def _last_commit_with(self, resource: Definition) -> str:
+        names = sorted(self._package.ownership.listed) or [resource.file]
+        paths = list(map(self._package.site.path, names))
+        with suppress(PkgUpdateError):
+            return self.history.last_commit_with(resource, paths) if self.history else ""
+        return ""
+
+    def _is_part_of_a_copy(self, other: Definition, present: Collection[Definition]) -> bool:
+        """Another cluster's copy also has resources that the package still has."""
+        if self._repeats([other.file], present):
+            return True
+        folder = posixpath.dirname(other.file)
+        own_paths = {self._package.site.path(resource.file) for resource in present}
+        if folder in map(posixpath.dirname, own_paths):
+            return False
+        siblings = [path for path in self.surroundings.beside(other.file) if path != other.file]
+        return self._repeats(siblings, present) and not self._repeats(siblings, [other])
+
+    def _repeats(self, paths: Iterable[str], resources: Collection[Definition]) -> bool:
+        # Any file may declare the Namespace of its resources.
+        keys = {resource.key for resource in resources if resource.identity.kind != "Namespace"}
+        files = filter(may_define_resources, paths)
+        others = (other for path in files for other in self.surroundings.definitions(path))
+        return any(other.key in keys and not self.surroundings.is_patch(other) for other in others)
+
+
+def _is_in_other_namespace(other: Definition, own: Sequence[Definition]) -> bool:
+    namespaces = {resource.identity.namespace for resource in own} - {""}
+    return bool(namespaces) and other.identity.namespace not in {"", *namespaces}
+
+
+def _without_forks(places: list[Place], expected: int) -> list[Place]:
+    """If a file became one for staging and one for production, neither is known to be ours."""
+    moved = [place for place in places if place.fate is Fate.MOVED]
+    if len(moved) <= expected:
+        return places
+    return [
+        Place(place.definition, Fate.UNKNOWN, _SEVERAL_PLACES) if place in moved else place
+        for place in places
+    ]
