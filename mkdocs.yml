@@ -41,6 +41,7 @@ nav:
   - Unattended updates: unattended.md
   - Working with the bot: everyday.md
   - Upgraded by hand: by-hand.md
+  - What a package owns: ownership.md
   - Troubleshooting: troubleshooting.md
   - More guides:
       - Charts, URLs and OCI artifacts: sources.md
