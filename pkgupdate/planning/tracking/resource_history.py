@@ -24,7 +24,7 @@ from pkgupdate.planning.tracking.surroundings import Surroundings
 from pkgupdate.planning.tracking.team_repository import NOW, Revision, TeamRepository
 from pkgupdate.util.package_site import site_of_kptfile
 
-_SHALLOW: Final = "the clone is shallow (git fetch --unshallow)"
+SHALLOW: Final = "the clone is shallow (git fetch --unshallow)"
 _SEVERAL_SOURCES: Final = "one commit took it out of several files"
 
 
@@ -55,7 +55,7 @@ class ResourceHistory:
         """Find out whether a resource of the present files came from one that `owner` owns."""
         try:
             trace = self._trace(resource, NOW, owner)
-            if trace.doubt == _SHALLOW and self._repository.deepen():
+            if trace.doubt == SHALLOW and self._repository.deepen():
                 self._trace.cache_clear()
                 trace = self._trace(resource, NOW, owner)
         except (PkgUpdateError, OSError):
@@ -84,10 +84,10 @@ class ResourceHistory:
     def _trace_from(self, resource: Definition, start: str, owner: Ownership) -> Trace:
         resource, revision = self._addition(resource, start)
         here = (resource.file,)
-        if not revision.parents:
-            return Trace(here, doubt=_SHALLOW if self._repository.is_cut_off(revision) else "")
         if self._kptfile(revision.id, owner) is None:  # there was no package to move it out of
             return Trace(here)
+        if not revision.parents:
+            return Trace(here, doubt=SHALLOW if self._repository.is_cut_off(revision) else "")
         former_owner = self._before_move(owner, revision)
         sources = self._sources(resource, revision, former_owner, owner)
         if not sources:

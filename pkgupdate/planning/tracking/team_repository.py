@@ -93,6 +93,11 @@ class TeamRepository(ABC):
         options = ("-r", "-z", "--name-only", "--no-renames", "--diff-filter=a")
         return _split(self._query("diff-tree", *options, revision.parents[0], revision.id))
 
+    @property
+    def is_shallow(self) -> bool:
+        """Whether some of the history is missing."""
+        return self._query("rev-parse", "--is-shallow-repository").strip() == "true"
+
     def is_cut_off(self, revision: Revision) -> bool:
         """Return whether a commit has parents that a shallow clone lacks."""
         if revision.parents or revision.id == NOW:

@@ -163,7 +163,8 @@ class TrackedResources:
         names = {site.path(name): name for name in added if self._owner.owns(name)}
         if self._owner.has_whole_folder:
             fetched = Ownership(site, frozenset(self.original.entries))
-            copies = locator.second_copies(self.missing, self._present, names, fetched)
+            local_only = [path for path, name in names.items() if name not in self.upstream.entries]
+            copies = locator.second_copies(self.missing, self._present, local_only, fetched)
             self._owner = self._owner.excluding([names.pop(path) for path in copies])
         wanted = {key for resource in self.missing for key in resource.keys}
         return [

@@ -13,7 +13,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.planning.tracking.definitions import Definition, may_define_resources
 from pkgupdate.planning.tracking.package import Package
-from pkgupdate.planning.tracking.resource_history import ResourceHistory, Trace
+from pkgupdate.planning.tracking.resource_history import SHALLOW, ResourceHistory, Trace
 from pkgupdate.planning.tracking.surroundings import OtherPackage, Surroundings
 
 _NO_HISTORY: Final = "there is no Git history"
@@ -163,24 +163,31 @@ class Locator:
         added_files: Iterable[str],
         owner: Ownership,
     ) -> set[str]:
-        """Return the files that the team added to a package's folder, but that are another copy.
+        """Return the files that the team added to a package's folder, but may be another copy.
 
-        The package has the folder, so unlike in `whereabouts`, a move needs no proof.
+        The package has the folder, so a file is its own unless the history speaks against that,
+        or is cut off.
         owner: limited to the files that came from upstream.
         """
         namesakes = self.surroundings.namesakes(missing, added_files)
         missing_keys = {resource.key for resource in missing}
         unique = [resource for resource in present if resource.key not in missing_keys]
-        copies = set()
-        for resource, others in namesakes.items():
-            for other in (other for other in others if not other.problem):
-                if self._repeats([other.file], unique):
-                    copies.add(other.file)
-                elif self._last_commit_with(resource):
-                    trace = self._trace(other, owner)
-                    if not trace.is_from_package and self._held_it_before(trace, resource):
-                        copies.add(other.file)
-        return copies
+        return {
+            other.file
+            for resource, others in namesakes.items()
+            for other in others
+            if not other.problem
+            if self._repeats([other.file], unique) or self._may_be_older(other, resource, owner)
+        }
+
+    def _may_be_older(self, other: Definition, resource: Definition, owner: Ownership) -> bool:
+        repository = self._package.repository
+        if not (repository and (repository.is_shallow or self._last_commit_with(resource))):
+            return False
+        trace = self._trace(other, owner)
+        if trace.is_from_package:
+            return False
+        return trace.doubt == SHALLOW or self._held_it_before(trace, resource)
 
     def _held_it_before(self, trace: Trace, resource: Definition) -> bool:
         """Return whether a namesake existed while the package still had its own."""

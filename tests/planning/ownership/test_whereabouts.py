@@ -124,6 +124,7 @@ def test_a_move_on_a_merged_branch_is_followed(team):
     assert team.read(BESIDE) == settings(2)
 
 
+@both_layouts
 def test_a_shallow_clone_writes_nothing_there(team):
     team.commit({FILE: WORKLOAD, BESIDE: settings(1)})
     team.switch_to_shallow_clone()
@@ -131,6 +132,7 @@ def test_a_shallow_clone_writes_nothing_there(team):
     assert team.changed == {FILE}
 
 
+@both_layouts
 def test_the_bot_fetches_the_history_that_it_needs(team):
     team.commit({FILE: None, BESIDE: COPY})
     team.switch_to_shallow_clone()
