@@ -21,9 +21,7 @@ from pkgupdate.bot.records import key_of
 from pkgupdate.bot.summary import Outcome, version_text
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.operations.adopt.scan import Suggestion
-from pkgupdate.package.model.ownership import (
-    IGNORE_ATTRIBUTE,
-)
+from pkgupdate.package.model.ownership import IGNORE_ATTRIBUTE
 from pkgupdate.report.markdown import escape, escape_prose, inline_code, table_lines
 from pkgupdate.secrets.printable import printable
 

@@ -8,9 +8,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.builds.usage import Reader
-from pkgupdate.package.model.ownership import (
-    Ownership,
-)
+from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.references.files import join_path
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines

@@ -15,9 +15,7 @@ from pkgupdate.document.merge_comment import is_fetched_copy
 from pkgupdate.merge.decisions import Subject
 from pkgupdate.package.comparison import diff_trees
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS
-from pkgupdate.package.model.ownership import (
-    Ownership,
-)
+from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import MemoryTree, Tree
 

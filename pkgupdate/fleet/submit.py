@@ -15,11 +15,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.hosted import publish_updates, pull_request_body
 from pkgupdate.fleet.orders import Batch, Order, Prepared
 from pkgupdate.fleet.outcome import PackageOutcome
-from pkgupdate.fleet.request_command import (
-    RequestCommand,
-    fill_placeholders,
-    request_failed_error,
-)
+from pkgupdate.fleet.request_command import RequestCommand, fill_placeholders, request_failed_error
 from pkgupdate.fleet.requests import BRANCHES, PENDING, read_requests
 from pkgupdate.git.commit import commit_title
 from pkgupdate.report.verdict import decide_verdict

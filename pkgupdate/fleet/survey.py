@@ -28,9 +28,7 @@ from pkgupdate.fleet.requests import (
 )
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, LockSection, UpstreamSection, read_kptfile
-from pkgupdate.package.model.ownership import (
-    Ownership,
-)
+from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import Tree, translated_tree
 from pkgupdate.planning.tracking.package import Package

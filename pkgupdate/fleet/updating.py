@@ -41,11 +41,7 @@ from pkgupdate.planning.plan import Plan, plan_and_build
 from pkgupdate.planning.refusals import collisions_error
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, refusal_error
-from pkgupdate.planning.update_options import (
-    PackageSettings,
-    RunOptions,
-    UpdateRequest,
-)
+from pkgupdate.planning.update_options import PackageSettings, RunOptions, UpdateRequest
 from pkgupdate.planning.versions.answers import AS_LOCKED
 from pkgupdate.report.report import Changelog, PackageReport, Report, report_plan
 from pkgupdate.report.verdict import decide_verdict

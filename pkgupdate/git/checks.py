@@ -32,11 +32,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.krmignore import Ignore
-from pkgupdate.package.model.ownership import (
-    Ownership,
-    sharing_package_of,
-    without_neighbours,
-)
+from pkgupdate.package.model.ownership import Ownership, sharing_package_of, without_neighbours
 from pkgupdate.package.model.sources import FilteredTree, is_below
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree

@@ -18,9 +18,7 @@ from pkgupdate.git.merge_state import GitTree, MergeState
 from pkgupdate.git.process import Git
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.ownership import (
-    Ownership,
-)
+from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import FileKind, blob_id
 from pkgupdate.settings.config import Config

@@ -36,9 +36,7 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.ownership import (
-    ownership_on_disk,
-)
+from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout

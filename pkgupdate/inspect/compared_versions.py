@@ -13,12 +13,7 @@ from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.customizing.package_rules import has_rule_steps
-from pkgupdate.planning.packages import (
-    convert_read_errors,
-    fetched_files,
-    open_package,
-    own_files,
-)
+from pkgupdate.planning.packages import convert_read_errors, fetched_files, open_package, own_files
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.tracking.linked_files import with_linked_files
 from pkgupdate.planning.tracking.package import LocalPackage

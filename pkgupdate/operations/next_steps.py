@@ -13,9 +13,7 @@ from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.ownership import (
-    ownership_on_disk,
-)
+from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.package.tree import DiskTree, read_file_state
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan

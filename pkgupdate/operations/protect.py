@@ -18,9 +18,7 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.operations.named_places import NamedPlaces
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.ownership import (
-    ownership_on_disk,
-)
+from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.planning.packages import find_updatable_packages

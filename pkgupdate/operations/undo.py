@@ -13,10 +13,7 @@ from pkgupdate.journal.journal import protections_from_last_update, undo_changes
 from pkgupdate.journal.stopped_walk import load_stopped_walk, save_walk_progress
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.protect import Note, suggest_policy_commit
-from pkgupdate.package.model.ownership import (
-    ownership_on_disk,
-    package_address,
-)
+from pkgupdate.package.model.ownership import ownership_on_disk, package_address
 from pkgupdate.planning.packages import find_updatable_packages
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.settings.policy_file import POLICY_FILES

@@ -13,10 +13,7 @@ from pkgupdate.merge.warnings import apply_warning_rules
 from pkgupdate.package.load.links import keep_links_inside
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.tree import Tree
-from pkgupdate.planning.customizing.package_rules import (
-    has_rule_steps,
-    record_rules,
-)
+from pkgupdate.planning.customizing.package_rules import has_rule_steps, record_rules
 from pkgupdate.planning.customizing.steps import CustomizingSteps
 from pkgupdate.planning.package_plan import PackagePlan
 from pkgupdate.planning.policy.policies import policy_for_subdirectory
@@ -36,7 +33,7 @@ if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import Kptfile
     from pkgupdate.merge.policy import Policy
     from pkgupdate.merge.rules.setters import Setters
-    from pkgupdate.package.changes import PackageMerge
+    from pkgupdate.package.changes import FileChange, PackageMerge
     from pkgupdate.planning.customizing.customized import CustomizedSides
     from pkgupdate.planning.rendering.final_render import FinalRender
     from pkgupdate.planning.tracking.tracked_resources import TrackedResources
@@ -116,7 +113,8 @@ class PackageMerger:
             self.customizer.finish(plan, customized, merged, settings.policy)
         plan.decisions += merged.decisions
         plan.warnings += merged.warnings
-        self._check_untracked_files(plan, sides.local, trees, merged, settings.policy)
+        changes = resources.view.changes_in_folder(merged.changes)
+        self._check_untracked_files(plan, sides.local, trees, changes, settings.policy)
         notes = [*stale_label_notes(trees, plan.from_ref, plan.to_ref)]
         if merged.decisions:  # spares an update of the ref alone a dozen imports
             from pkgupdate.planning.findings.rebuilt_images import unknown_tag_notes
@@ -125,13 +123,13 @@ class PackageMerger:
         if resources.missing:
             from pkgupdate.planning.tracking.unreached_resources import unreached_resource_notes
 
-            notes += unreached_resource_notes(resources, settings.policy)
+            notes += unreached_resource_notes(
+                resources, settings.policy, replaces_files=replaces_files
+            )
         self._notes.extend(note.in_package(printable(plan.directory)) for note in notes)
         # `sides.local` is a view of the workspace, so it must be read before the changes arrive.
         plan.upstream_settings = settings_from_upstream(sides, merged.decisions)
-        self._workspace.add_changes(
-            plan.directory, resources.view.changes_in_folder(merged.changes)
-        )
+        self._workspace.add_changes(plan.directory, changes)
         if rules.applied or rules.wanted:
             record_rules(self._workspace, plan.directory, rules.wanted)
         self._note_filtered_changes(plan)
@@ -218,7 +216,7 @@ class PackageMerger:
         plan: PackagePlan,
         folder: Tree,
         sides: Sides[Tree],
-        merged: PackageMerge,
+        changes: list[FileChange],
         policy: Policy,
     ) -> None:
         """Report on the files and resources that a package with a selection does not follow."""
@@ -226,12 +224,12 @@ class PackageMerger:
         if "files" in tracking:
             from pkgupdate.planning.tracking.untracked_files import duplicate_resource_warnings
 
-            duplicates = duplicate_resource_warnings(folder, sides.local, merged.changes)
+            duplicates = duplicate_resource_warnings(folder, changes)
             plan.warnings += apply_warning_rules(list(duplicates), policy)
         if "where" in tracking:
             from pkgupdate.planning.tracking.resource_filter import unfiltered_notes
 
-            self._notes += unfiltered_notes(sides.upstream, {c.path for c in merged.changes})
+            self._notes += unfiltered_notes(sides.upstream, {c.path for c in changes})
 
     def _note_filtered_changes(self, plan: PackagePlan) -> None:
         """Explain how to recover filtered changes: the lock moves past them."""

@@ -9,19 +9,11 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import (
-    Kptfile,
-    initial_kptfile_content,
-    read_kptfile,
-)
+from pkgupdate.kptfile.kptfile import Kptfile, initial_kptfile_content, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
-from pkgupdate.package.model.ownership import (
-    Ownership,
-    ownership_on_disk,
-    package_address,
-)
-from pkgupdate.package.model.subpackages import package_dirs, without_directories
-from pkgupdate.package.tree import EMPTY_TREE, DiskTree, MemoryTree, Overlay, Tree
+from pkgupdate.package.model.ownership import Ownership, package_address
+from pkgupdate.package.model.subpackages import find_kptfile, package_dirs, without_directories
+from pkgupdate.package.tree import DiskTree, MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.tracking.package import LocalPackage
@@ -56,10 +48,8 @@ def own_view(root: Path, folder: Tree | None = None) -> OwnView:
     if not (root.is_dir() or is_package(root)):
         raise PackageError("package-missing", f"there is no folder {root}")
     folder = folder or DiskTree(root)
-    if not (is_package(root) and ownership_on_disk(root).listed):
-        return OwnView(
-            folder, Ownership.of(None, folder=folder if is_package(root) else EMPTY_TREE)
-        )
+    if find_kptfile(folder) is None:  # whoever needs a broken Kptfile reports it
+        return OwnView(folder, Ownership.of(None, site_on_disk(root)))
     return view_without_upstream(LocalPackage(root).with_files(folder))
 
 

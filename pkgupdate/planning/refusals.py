@@ -11,12 +11,7 @@ from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.secrets.printable import printable
-from pkgupdate.settings.policy_file import (
-    POLICY_FILES,
-    SCHEMA,
-    folder_and_parents,
-    package_roots,
-)
+from pkgupdate.settings.policy_file import POLICY_FILES, SCHEMA, folder_and_parents, package_roots
 from pkgupdate.util.package_site import is_package, package_path, packages_sharing
 from pkgupdate.util.repository import find_repository
 

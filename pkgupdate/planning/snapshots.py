@@ -17,11 +17,7 @@ from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import fetch_source, has_other_versions
 from pkgupdate.planning.tracking.views import upstream_view
 from pkgupdate.planning.trees import Workspace
-from pkgupdate.planning.update_options import (
-    PackageSettings,
-    SourceInput,
-    UpdateRequest,
-)
+from pkgupdate.planning.update_options import PackageSettings, SourceInput, UpdateRequest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.sources.addresses import VERSION, SourceAddress
 from pkgupdate.sources.base_file import Base, read_base

@@ -11,11 +11,7 @@ from typing import TYPE_CHECKING, Protocol, cast
 
 from pkgupdate.errors import Location, PackageError, UpstreamError, UsageError
 from pkgupdate.kptfile.kptfile import Kptfile
-from pkgupdate.planning.update_options import (
-    RunOptions,
-    SourceInput,
-    UpdateRequest,
-)
+from pkgupdate.planning.update_options import RunOptions, SourceInput, UpdateRequest
 from pkgupdate.releases.project import Release
 from pkgupdate.sources.addresses import VERSION, SourceAddress
 from pkgupdate.sources.source import Download, Source

@@ -36,7 +36,7 @@ PLAIN_WORDS: Final[dict[str, str]] = {
     ReasonName.UNDEPLOYED: "resources that are no longer deployed",
     ReasonName.HELD_IMAGE: "an old image with new manifests",
     ReasonName.NOT_APPLIED: "a part of the release that is missing",
-    Note.RESOURCE_IS_OUTSIDE.label: _STAYS_BEHIND,
+    Note.RESOURCE_IS_OUTSIDE.label: "a change to a resource that you keep outside the package",
     Note.NEIGHBOUR_STAYS_BEHIND.label: _STAYS_BEHIND,
     Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND.label: _STAYS_BEHIND,
     ReasonName.NOT_CHECKED: "something that could not be checked",

@@ -39,13 +39,7 @@ from pkgupdate.sources.helm_repositories import ChartRepositories, configured_re
 from pkgupdate.sources.helm_upgrade import UpgradeDifferences, upgrade_differences
 from pkgupdate.sources.oci import OciSource
 from pkgupdate.sources.programs import run_program
-from pkgupdate.sources.source import (
-    Download,
-    Files,
-    bad_content_error,
-    is_loopback,
-    oci_digest,
-)
+from pkgupdate.sources.source import Download, Files, bad_content_error, is_loopback, oci_digest
 from pkgupdate.upstream.remote import raise_bad_address
 from pkgupdate.upstream.versions import compare_versions, parse_version
 from pkgupdate.util.file_names import INSTALL_SUFFIX, YAML_SUFFIXES

@@ -9,12 +9,7 @@ import typer
 
 from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import (
-    ExitCodeOption,
-    Format,
-    FormatOption,
-    load_settings,
-)
+from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load_settings
 from pkgupdate.cli.terminal import merge_with_answers
 from pkgupdate.history.replay import Replay, replay_commits
 from pkgupdate.journal.journal import apply_changes

@@ -12,11 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from pkgupdate.cli import console
-from pkgupdate.cli.options import (
-    Format,
-    package_settings,
-    target_argument,
-)
+from pkgupdate.cli.options import Format, package_settings, target_argument
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanOutputOption, resolve_plan_path
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.target import split_target

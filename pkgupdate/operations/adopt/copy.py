@@ -18,12 +18,7 @@ from pkgupdate.customize.trees import customized_tree
 from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.kptfile.kptfile import (
-    CUSTOMIZED,
-    NEW_KPTFILE,
-    Kptfile,
-    read_kptfile,
-)
+from pkgupdate.kptfile.kptfile import CUSTOMIZED, NEW_KPTFILE, Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_name, set_tracking
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides

@@ -14,12 +14,7 @@ from pkgupdate.adoption.base import Coverage
 from pkgupdate.adoption.well_known import WORKLOAD_KINDS
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.journal.journal import apply_changes
-from pkgupdate.kptfile.kptfile import (
-    GIT_FILES,
-    GIT_JOINED,
-    GIT_TYPES,
-    format_upstream,
-)
+from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, GIT_TYPES, format_upstream
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.operations.adopt.copy import Adoption, LocalCopy
 from pkgupdate.operations.adopt.from_git import adopt_from_git, git_address

@@ -20,11 +20,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.operations.adopt.owner import Sharing
 from pkgupdate.package.model.file_types import CR_LINE_ENDS, has_cr_line_ends
-from pkgupdate.package.model.ownership import (
-    IGNORE_ATTRIBUTE,
-    Ownership,
-    ignored_paths,
-)
+from pkgupdate.package.model.ownership import IGNORE_ATTRIBUTE, Ownership, ignored_paths
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.util.file_names import YAML_SUFFIXES

@@ -5,18 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from pkgupdate.kptfile.kptfile import (
-    Kptfile,
-)
+from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import apply_warning_rules
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import Tree
-from pkgupdate.planning.customizing.package_rules import (
-    PackageRules,
-    own_rules,
-    package_rules,
-)
+from pkgupdate.planning.customizing.package_rules import PackageRules, own_rules, package_rules
 from pkgupdate.planning.package_plan import PackagePlan
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import PackageSettings, UpdateRequest

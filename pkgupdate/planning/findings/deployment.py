@@ -19,9 +19,7 @@ from pkgupdate.builds.usage import (
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.ownership import (
-    Ownership,
-)
+from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import DiskTree, translated_tree

@@ -13,9 +13,7 @@ from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.origin import Origin
 from pkgupdate.merge.policy import Policy, Target, rules_for_subdirectory
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.model.ownership import (
-    ownership_on_disk,
-)
+from pkgupdate.package.model.ownership import ownership_on_disk
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
 from pkgupdate.settings.field_reader import settings_text
 from pkgupdate.settings.policy_file import (

@@ -12,11 +12,7 @@ from pkgupdate.document.encoding import decode, decode_lenient, decoding_problem
 from pkgupdate.document.stream import Part, Stream, strip_start_marker
 from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.package.model.file_types import CR_LINE_ENDS, has_cr_line_ends, is_kustomization
-from pkgupdate.package.model.identity import (
-    Identity,
-    identity_in_template,
-    identity_when_fetched,
-)
+from pkgupdate.package.model.identity import Identity, identity_in_template, identity_when_fetched
 from pkgupdate.package.model.local_config import says_local_config
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import Tree
@@ -123,14 +119,22 @@ _PASSES: Final[tuple[tuple[_By, _By], ...]] = (
     (lambda old: old.other_key, lambda new: new.key),
     (lambda old: old.other_key, lambda new: new.other_key),
 )
+_BY_KIND: Final[tuple[_By, _By]] = (lambda old: old.identity.kind, lambda new: new.identity.kind)
 
 
 def match_definitions(
-    olds: Sequence[Definition], news: Sequence[Definition], within: _By = lambda _: None
+    olds: Sequence[Definition],
+    news: Sequence[Definition],
+    within: _By = lambda _: None,
+    *,
+    by_kind: bool = False,
 ) -> dict[Definition, Definition]:
-    """Map each old resource to a different new one. within: what both must also have in common."""
+    """Map each old resource to a different new one.
+
+    within: what both must also have in common. by_kind: take the remaining ones for renamed.
+    """
     matches: dict[Definition, Definition] = {}
-    for old_key, new_key in _PASSES:
+    for old_key, new_key in (*_PASSES, _BY_KIND) if by_kind else _PASSES:
         taken = set(matches.values())
         free: dict[Hashable, deque[Definition]] = defaultdict(deque)
         for new in news:

@@ -101,7 +101,7 @@ def view_without_upstream(package: Package) -> OwnView:
     """Return the view for a command that fetches nothing. The history shows what was tracked."""
     owner, folder = package.ownership, package.folder
     if owner.has_whole_folder or all(map(owner.owns, folder.entries)):
-        return OwnView(folder, owner)
+        return OwnView(folder, without_ignored_files(package, owner, folder.entries))
     from pkgupdate.planning.tracking.whereabouts import Locator
 
     return OwnView(folder, owner, Locator(package).moved_within_folder())

@@ -33,17 +33,25 @@ class Trace(NamedTuple):
 
     files: those that it has been in, the present one first.
     doubt: why its origin is unknown; empty if it is known.
+    is_addition: it was never in the package's files, but joined resources that came from there.
     """
 
     files: tuple[str, ...]
     is_from_package: bool = False
     doubt: str = ""
+    is_addition: bool = False
 
 
 class ResourceHistory:
-    """The history of a repository's resources. Each version of a file is read once."""
+    """The history of a repository's resources. Each version of a file is read once.
 
-    def __init__(self, repository: TeamRepository, present: Surroundings) -> None:
+    follows_renames: any resource of the same kind may be a predecessor, which proves less.
+    """
+
+    def __init__(
+        self, repository: TeamRepository, present: Surroundings, *, follows_renames: bool = False
+    ) -> None:
+        self._follows_renames = follows_renames
         self._repository, self._present = repository, present
         self._definitions = cache(self._read_definitions)
         self._matches = cache(self._match_versions)
@@ -91,7 +99,7 @@ class ResourceHistory:
         former_owner = self._before_move(owner, revision)
         sources = self._sources(resource, revision, former_owner, owner)
         if not sources:
-            return Trace(here, self._is_added_by_update(resource, revision, owner))
+            return Trace(here, self._joins_the_copy(resource, revision, owner), is_addition=True)
         if all(former_owner.owns_path(source.file) for source in sources):
             return Trace(here, is_from_package=True)
         if len(sources) > 1:
@@ -121,17 +129,22 @@ class ResourceHistory:
 
         One commit often rearranges the copies of all clusters in the same way.
         """
+        removed = self._removed_by(revision)
+        sources = [old for old in removed if old.keys & resource.keys]
+        if self._follows_renames and not sources:
+            sources = [old for old in removed if old.identity.kind == resource.identity.kind]
+        sources = [old for old in sources if old.text_hash == resource.text_hash] or sources
+        path = resource.file.split("/")
 
-        def likelihood(source: Definition) -> tuple[bool, bool, int]:
+        def nearness(source: Definition) -> int:
             name = former_owner.name_of(source.file)
-            *old_folders, old_file = (owner.site.path(name) if name else source.file).split("/")
-            *folders, file = resource.file.split("/")
-            has_same_text = source.text_hash == resource.text_hash
-            return has_same_text, old_file == file, _common_length(old_folders, folders)
+            return _common_length((owner.site.path(name) if name else source.file).split("/"), path)
 
-        sources = [old for old in self._removed_by(revision) if old.keys & resource.keys]
-        best = max(map(likelihood, sources), default=None)
-        return [source for source in sources if likelihood(source) == best]
+        best = max(map(nearness, sources), default=0)
+        nearest = [source for source in sources if nearness(source) == best]
+        # A file of the same name elsewhere is as likely as a near one with another name.
+        same_name = [source for source in sources if source.file.split("/")[-1] == path[-1]]
+        return nearest + same_name if set(nearest).isdisjoint(same_name) else nearest
 
     def _find_removed(self, revision: Revision) -> list[Definition]:
         parent, removed = revision.parents[0], list[Definition]()
@@ -140,15 +153,13 @@ class ResourceHistory:
             removed += (old for old in self._definitions(parent, path) if old not in kept)
         return removed
 
-    def _is_added_by_update(
-        self, resource: Definition, revision: Revision, owner: Ownership
-    ) -> bool:
-        """An update puts upstream's new resources into a tracked file that was renamed."""
+    def _joins_the_copy(self, resource: Definition, revision: Revision, owner: Ownership) -> bool:
+        """A renamed file also gets new resources by hand; a shared one only from an update."""
         parent = revision.parents[0]
-        if self._kptfile(parent, owner) in (None, self._kptfile(revision.id, owner)):
-            return False
+        is_update = self._kptfile(parent, owner) not in (None, self._kptfile(revision.id, owner))
         beside = self._definitions(parent, resource.file)
-        return any(self._trace(other, parent, owner).is_from_package for other in beside)
+        are_own = (self._trace(other, parent, owner).is_from_package for other in beside)
+        return any(are_own) if is_update else bool(beside) and all(are_own)
 
     def _before_move(self, owner: Ownership, revision: Revision) -> Ownership:
         """Return the package where it was before a revision, which may have moved its Kptfile."""
@@ -179,7 +190,8 @@ class ResourceHistory:
         return [resource.without_text() for resource in definitions_in(path, content)]
 
     def _match_versions(self, path: str, one: str, other: str) -> dict[Definition, Definition]:
-        return match_definitions(self._definitions(one, path), self._definitions(other, path))
+        olds, news = self._definitions(one, path), self._definitions(other, path)
+        return match_definitions(olds, news, by_kind=self._follows_renames)
 
 
 def _common_length(one: Sequence[str], other: Sequence[str]) -> int:

@@ -9,10 +9,11 @@ from __future__ import annotations
 import shlex
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.document.encoding import decode_lenient
-from pkgupdate.errors import Location, PackageError
+from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, GIT_JOINED, TRACKING_PREFIX
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, read_file_state
@@ -55,6 +56,16 @@ def selected_files(tracking: Mapping[str, str]) -> list[SelectedFile]:
         found.append(SelectedFile(local, normalize_directory(path), commit))
     check_upstream_paths(frozenset(file.local for file in found))
     return found
+
+
+def upstream_paths(kptfile: Kptfile) -> tuple[str, ...]:
+    """Return the files or the folder that a package takes from Git."""
+    if kptfile.source_type == GIT_FILES:
+        with suppress(PkgUpdateError):  # the update reports it
+            return tuple(file.path for file in selected_files(kptfile.tracking))
+    if kptfile.stores_base or kptfile.source_type == GIT_FILES:
+        return ()
+    return (normalize_directory(kptfile.require_upstream().directory),)
 
 
 def tracked_upstream_files(upstream: Upstream, kptfile: Kptfile) -> list[SelectedFile]:

@@ -11,8 +11,8 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence, Set
 from contextlib import suppress
 from dataclasses import replace
-from enum import Enum, auto
 from functools import cache, cached_property
+from typing import NamedTuple
 
 from pkgupdate.adoption.known_copies import patch_files
 from pkgupdate.document.encoding import decode_lenient
@@ -20,27 +20,24 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.yaml_events import is_well_formed
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import identity_in_template
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import ancestors
-from pkgupdate.planning.tracking.definitions import (
-    Definition,
-    definitions_in,
-    may_define_resources,
-)
+from pkgupdate.planning.tracking.definitions import Definition, definitions_in, may_define_resources
 from pkgupdate.planning.tracking.package import Package
+from pkgupdate.planning.tracking.selected_files import upstream_paths
 from pkgupdate.sources.addresses import release_repository
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.util.package_site import PackageSite, site_of_kptfile
 
 
-class OtherPackage(Enum):
-    """How the package that owns a file relates to this one."""
+class OtherPackage(NamedTuple):
+    """The package that owns a file. is_twin: it takes some of the same upstream files."""
 
-    SAME_UPSTREAM = auto()
-    UNRELATED = auto()
+    ownership: Ownership
+    is_twin: bool = False
 
 
 class Surroundings:
@@ -114,24 +111,30 @@ class Surroundings:
                     namesakes[resource].append(replace(resource, file=path, problem=problem))
         return namesakes
 
+    def of_kinds(self, kinds: Collection[str]) -> list[Definition]:
+        """Return the repository's resources of some kinds."""
+        repository = self._package.repository
+        paths = sorted(filter(may_define_resources, repository.search(kinds) if repository else ()))
+        return [r for path in paths for r in self.definitions(path) if r.identity.kind in kinds]
+
     def is_patch(self, resource: Definition) -> bool:
         """A patch has the kind and name of its target, but does not define it."""
         return "$patch:" in resource.text or self.is_patch_file(resource.file)
 
     def other_package_of(self, path: str) -> OtherPackage | None:
-        """Return what kind of package a file belongs to, unless it is this one or none."""
+        """Return the package that a file belongs to, unless it is this one."""
         for folder in (*ancestors(path), ""):
             siblings = self._by_folder.get(folder, ())
             # A file as an address takes precedence over its folder.
             for site in sorted(filter(None, map(site_of_kptfile, siblings)), reverse=True):
                 other = None if site == self._package.site else self._other_package(site)
-                if other and other[0].owns_path(path):
-                    return other[1]
+                if other and other.ownership.owns_path(path):
+                    return other
             if PackageSite(folder) == self._package.site:  # a parent's update leaves it out
                 break
         return None
 
-    def _read_other_package(self, site: PackageSite) -> tuple[Ownership, OtherPackage] | None:
+    def _read_other_package(self, site: PackageSite) -> OtherPackage | None:
         content = self.read(site.path(KPTFILE))
         if content is None:
             return None
@@ -139,11 +142,9 @@ class Surroundings:
             kptfile = read_kptfile(content)
             if kptfile.upstream is None:
                 return None
-            sources = kptfile.upstream.repo, self._package.kptfile.require_upstream().repo
-            is_same = same_repo(*(release_repository(source) or source for source in sources))
-            relation = OtherPackage.SAME_UPSTREAM if is_same else OtherPackage.UNRELATED
-            return Ownership.of(kptfile, site), relation
-        return Ownership.of(None, site), OtherPackage.UNRELATED
+            is_twin = _share_upstream_files(kptfile, self._package.kptfile)
+            return OtherPackage(Ownership.of(kptfile, site), is_twin)
+        return OtherPackage(Ownership.of(None, site))
 
     def _why_it_may_hide(self, path: str, resource: Definition) -> str:
         words = {resource.identity.kind, resource.identity.name}
@@ -180,3 +181,13 @@ class Surroundings:
 
     def _text(self, path: str) -> str:
         return decode_lenient(self.read(path) or b"").replace("\0", "")
+
+
+def _share_upstream_files(one: Kptfile, other: Kptfile) -> bool:
+    def prefixes(kptfile: Kptfile) -> list[str]:
+        return [f"{path.rstrip('/')}/" for path in upstream_paths(kptfile) or ["/"]]
+
+    sources = (kptfile.require_upstream().repo for kptfile in (one, other))
+    if not same_repo(*(release_repository(source) or source for source in sources)):
+        return False
+    return any(a.startswith(b) or b.startswith(a) for a in prefixes(one) for b in prefixes(other))

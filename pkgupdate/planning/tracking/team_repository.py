@@ -155,9 +155,11 @@ class WorkTree(TeamRepository):
         """Git cannot search UTF-16, so all such files are returned."""
         patterns = b"\n".join((*map(os.fsencode, words), BOM_UTF16_LE, BOM_UTF16_BE))
         manifests = [f":(icase)*{suffix}*" for suffix in (*MANIFEST_SUFFIXES, "Kustomization")]
-        scopes = ("--untracked", "--cached") if self._is_sparse else ("--untracked",)
+        scopes = ("--no-cached", "--cached") if self._is_sparse else ("--no-cached",)
         outputs = (self._run(*_GREP, scope, "--", *manifests, stdin=patterns) for scope in scopes)
-        return {path for output in outputs for path in _split(os.fsdecode(output))}
+        # `grep --untracked` would skip the committed files that match a `.gitignore`.
+        untracked = self._query("ls-files", "-z", "-o", "--exclude-standard")
+        return set(_split(os.fsdecode(b"".join(outputs)) + untracked))
 
     def deepen(self) -> bool:
         """Only one attempt is made."""

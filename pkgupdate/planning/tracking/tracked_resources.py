@@ -111,6 +111,13 @@ class TrackedResources:
         places = self._locator.whereabouts(related, self._present, self._owner)
         return {r: [p for p in places[r] if not self.view.has(p.definition)] for r in missing}
 
+    def under_other_names(
+        self, missing: Collection[Definition]
+    ) -> Mapping[Definition, list[Place]]:
+        """Search by content for resources that `whereabouts` does not find."""
+        known = {key for resource in self.resources for key in resource.keys}
+        return self._locator.under_other_names(missing, known, self._owner)
+
     @cached_property
     def resources(self) -> list[Definition]:
         """The resources of `original`."""
@@ -188,7 +195,7 @@ class TrackedResources:
         in_folder = [place for found in places.values() for place in found]
         moved = dict.fromkeys(place.definition for place in in_folder if place.fate is Fate.MOVED)
         claims = match_definitions(self.missing, list(moved))
-        self.view = OwnView(self._folder, owner, claims.values())
+        self.view = OwnView(self._folder, owner, [*claims.values(), *self._added_by_hand(claims)])
         self.files_with_namesakes = {owner.name_of(p.definition.file) or "" for p in in_folder}
         self._record_moves(
             {
@@ -197,6 +204,18 @@ class TrackedResources:
                 if self.view.has(new)
             }
         )
+
+    def _added_by_hand(self, claims: Mapping[Definition, Definition]) -> list[Definition]:
+        """Find upstream's new resources in a renamed file that was overwritten with the release."""
+        from pkgupdate.planning.tracking.whereabouts import Fate
+
+        if not claims:
+            return []
+        news = definitions_in_tree(self.upstream, self._manifests(self.upstream.entries))
+        known = {resource.key for resource in self.resources}
+        added = [resource for resource in news if resource.key not in known]
+        places = self._locator.whereabouts(added, self._present, self._owner, only_in_folder=True)
+        return [p.definition for found in places.values() for p in found if p.fate is Fate.MOVED]
 
     def _record_moves(self, matches: Mapping[Definition, Definition]) -> None:
         self._present += matches.values()

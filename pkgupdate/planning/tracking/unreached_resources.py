@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import posixpath
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence, Set
 from operator import attrgetter
 from typing import Final
 
+from pkgupdate.kptfile.kptfile import TRACKING_PREFIX, Kptfile
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.comparison import has_all_changes
@@ -20,51 +21,72 @@ from pkgupdate.planning.tracking.definitions import (
     may_define_resources,
 )
 from pkgupdate.planning.tracking.tracked_resources import TrackedResources
+from pkgupdate.planning.tracking.views import customized_view
 from pkgupdate.planning.tracking.whereabouts import Fate, Place
 from pkgupdate.planning.trees import changed_paths
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
 
-_MOVED: Final = (
-    "{changes}, which you moved to {place}, where no update reaches {it}. "
-    "Repeat the change there, or move {it} back to {home} before you update"
-)
-_MESSAGES: Final = {
+_MOVED: Final = "which you moved to {place}, where no update reaches {it}"
+_WHERE: Final = {
     Fate.MOVED: _MOVED,
     Fate.GIVEN_AWAY: _MOVED,
-    Fate.SUBSTITUTE: (
-        "{changes}, which you have in {place}, outside the package. Repeat the change there, "
-        f"or give an unrelated file the Git attribute `{IGNORE_ATTRIBUTE}`"
-    ),
-    Fate.UNKNOWN: (
-        "{changes}, which you may have moved to {place}. Nothing is written there, because "
-        "{doubt}. Repeat the change there, or move {it} back to {home} before you update"
-    ),
+    Fate.SUBSTITUTE: "which you have in {place}, where no update reaches {it}",
+    Fate.UNKNOWN: "which you may have moved to {place}. Nothing is written there, because {doubt}",
 }
+_RESTORED: Final = "This strategy also restores {it} in {home}, so delete one of the two"
+_MOVE_BACK: Final = "Repeat the change there. For later updates, move {it} to {home}"
+_LIST_IT: Final = f", or add the file to `{TRACKING_PREFIX}files` in the Kptfile"
+_IGNORE_IT: Final = f". If it is a separate copy, give it the Git attribute `{IGNORE_ATTRIBUTE}`"
+
+_Unreached = Mapping[Definition, Sequence[Place]]
 
 
-def unreached_resource_notes(tracked: TrackedResources, policy: Policy) -> Iterator[NamedNote]:
-    """Yield a note for each folder outside the package that lacks some of upstream's changes."""
+def _find_unreached(
+    tracked: TrackedResources, policy: Policy
+) -> tuple[_Unreached, Set[Definition]]:
+    """Return the places that lack upstream's change to a resource, and what upstream removes."""
     new_versions = _new_versions(tracked)
-    groups: dict[tuple[str, Fate, str], list[tuple[Definition, Place]]] = defaultdict(list)
-    for old, places in tracked.whereabouts(new_versions).items():
-        for place in _likeliest(places):
-            if _lacks_change(place.definition, old, new_versions[old], policy):
-                folder = posixpath.dirname(place.definition.file)
-                groups[folder, place.fate, place.doubt].append((old, place))
-    site = tracked.package.site
+    places = {old: _likeliest(found) for old, found in tracked.whereabouts(new_versions).items()}
+    places |= tracked.under_other_names([old for old in places if not places[old]])
+    unreached = defaultdict(list)
+    for old, new in new_versions.items():
+        for place in places[old]:
+            if _lacks_change(Sides(old, new, place.definition), tracked.package.kptfile, policy):
+                unreached[old].append(place)
+    return unreached, {old for old, new in new_versions.items() if new is None}
+
+
+def unreached_resource_notes(
+    tracked: TrackedResources, policy: Policy, *, replaces_files: bool = False
+) -> Iterator[NamedNote]:
+    """Yield a note for each folder outside the package that lacks some of upstream's changes."""
+    unreached, removed = _find_unreached(tracked, policy)
+    groups: dict[tuple[str, Fate, str], list[tuple[Definition, str]]] = defaultdict(list)
+    for old, places in unreached.items():
+        for other, fate, doubt in places:
+            groups[posixpath.dirname(other.file), fate, doubt].append((old, other.file))
+    owner = tracked.package.ownership
     for (folder, fate, doubt), group in groups.items():
         olds = list(dict.fromkeys(old for old, _ in group))
-        files = sorted({place.definition.file for _, place in group})
-        text = _MESSAGES[fate].format(
-            changes=_describe_changes(olds, new_versions),
+        files = sorted({file for _, file in group})
+        can_be_listed = (
+            bool(owner.listed and owner.name_of(files[0])) and fate is not Fate.GIVEN_AWAY
+        )
+        remedy = _MOVE_BACK + _LIST_IT * can_be_listed + _IGNORE_IT * (fate is Fate.SUBSTITUTE)
+        if replaces_files and removed.isdisjoint(olds):
+            remedy = _RESTORED
+        text = f"{{changes}}, {_WHERE[fate]}. {remedy}".format(
+            changes=_describe_changes(olds, removed),
             place=_listed(files),
-            home=_listed(sorted({site.path(old.file) for old in olds})),
+            home=_listed(sorted({owner.site.path(old.file) for old in olds})),
             it="it" if len(olds) == 1 else "them",
             doubt=doubt,
         )
-        subject = posixpath.relpath(f"/{folder if files[1:] else files[0]}", f"/{site.folder}")
+        subject = posixpath.relpath(
+            f"/{folder if files[1:] else files[0]}", f"/{owner.site.folder}"
+        )
         yield NamedNote(Note.RESOURCE_IS_OUTSIDE, printable(text), subject=printable(subject))
 
 
@@ -91,21 +113,24 @@ def _likeliest(places: Sequence[Place]) -> list[Place]:
     return moved or [place for place in places if place.fate is not Fate.OTHER_COPY]
 
 
-def _lacks_change(
-    local: Definition, old: Definition, new: Definition | None, policy: Policy
-) -> bool:
+def _lacks_change(versions: Sides[Definition | None], kptfile: Kptfile, policy: Policy) -> bool:
+    assert versions.original and versions.local
+    if versions.original.keys.isdisjoint(versions.local.keys):
+        return True  # a merge would not match them
+    file = versions.original.file
+
     def as_tree(resource: Definition | None) -> Tree:
-        return MemoryTree({old.file: resource.text.encode()} if resource else {})
+        return MemoryTree({file: resource.text.encode()} if resource else {})
 
-    return not has_all_changes(Sides(as_tree(old), as_tree(new), as_tree(local)), policy)
+    original, upstream, local = versions.map(as_tree)
+    original, upstream = customized_view(original, kptfile), customized_view(upstream, kptfile)
+    return not has_all_changes(Sides(original, upstream, local), policy)
 
 
-def _describe_changes(
-    olds: Sequence[Definition], new_versions: Mapping[Definition, Definition | None]
-) -> str:
+def _describe_changes(olds: Sequence[Definition], removed: Set[Definition]) -> str:
     names = defaultdict(list)
     for old in olds:
-        verb = "changes" if new_versions[old] else "removes"
+        verb = "removes" if old in removed else "changes"
         names[verb].append(f"{old.identity.kind} `{old.identity.name}`")
     clauses = (f"{verb} {abbreviate_names(listed)}" for verb, listed in names.items())
     return f"upstream {' and '.join(clauses)}"

@@ -86,11 +86,11 @@ def untracked_files(
 
 
 def duplicate_resource_warnings(
-    folder: Tree, tracked: Tree, changes: Sequence[FileChange]
+    folder: Tree, changes: Sequence[FileChange]
 ) -> Iterator[MergeWarning]:
     """Warn of added resources that the local folder already defines, even in an untracked file."""
     changed = {each.path for each in changes}
-    before = _files_by_resource((n, tracked.read(n)) for n in changed & tracked.entries.keys())
+    before = _files_by_resource((n, folder.read(n)) for n in changed & folder.entries.keys())
     after = _files_by_resource((each.path, each.after.content) for each in changes if each.after)
     if added := [key for key, files in after.items() if len(files) > len(before[key])]:
         others = (name for name in folder.entries if is_manifest(name) and name not in changed)

@@ -3,21 +3,28 @@
 from __future__ import annotations
 
 import posixpath
-from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Mapping, Sequence, Set
 from contextlib import suppress
 from enum import Enum, auto
+from functools import cache
+from itertools import product
 from typing import Final, NamedTuple
 
+from pkgupdate.document.merge_comment import read_merge_comment
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.package.model.ownership import Ownership
-from pkgupdate.planning.tracking.definitions import Definition, may_define_resources
+from pkgupdate.planning.tracking.definitions import Definition, Key, may_define_resources
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.resource_history import SHALLOW, ResourceHistory, Trace
-from pkgupdate.planning.tracking.surroundings import OtherPackage, Surroundings
+from pkgupdate.planning.tracking.surroundings import Surroundings
+from pkgupdate.util.lines import plain_lines
 
 _NO_HISTORY: Final = "there is no Git history"
 _SEVERAL_PLACES: Final = "one commit put it into several places"
+_NO_MOVE: Final = "no commit moved it there"
+_MIN_SHARE: Final = 0.8
+"""Heuristic: a renamed resource keeps this share of its lines. It only leads to a review."""
 
 
 class Fate(Enum):
@@ -35,7 +42,7 @@ class Fate(Enum):
 
 
 class Place(NamedTuple):
-    """A definition, by its path in the repository. doubt: why its fate is unknown."""
+    """A definition, by its path in the repository. doubt: why it does not count as moved."""
 
     definition: Definition
     fate: Fate
@@ -96,24 +103,55 @@ class Locator:
         is_ignored: bool,
     ) -> Place:
         other_package = self.surroundings.other_package_of(other.file)
-        if other_package is OtherPackage.SAME_UPSTREAM:
+        if other_package and other_package.is_twin:
             return Place(other, Fate.OTHER_COPY)
         trace = Trace((other.file,), doubt=other.problem)
         if not other.problem:
             trace = self._trace_to_copy(other, resource, present, owner)
-        if is_ignored or other_package:
-            return Place(other, Fate.GIVEN_AWAY if trace.is_from_package else Fate.OTHER_COPY)
+        is_foreign = is_ignored or other_package is not None
         if trace.is_from_package:
-            return Place(other, Fate.MOVED)
-        if trace.doubt and not self._held_it_before(trace, resource):
-            return Place(other, Fate.UNKNOWN, trace.doubt)
-        former_owners = map(self.surroundings.other_package_of, trace.files[1:])
+            return Place(other, Fate.GIVEN_AWAY if is_foreign else Fate.MOVED)
+        if is_foreign and not trace.doubt:
+            return Place(other, Fate.OTHER_COPY)
         is_separate = (
-            OtherPackage.SAME_UPSTREAM in former_owners
+            self._is_claimed_by_twin(trace)
             or _is_in_other_namespace(other, [resource, *present])
             or self._is_part_of_a_copy(other, present)
         )
-        return Place(other, Fate.OTHER_COPY if is_separate else Fate.SUBSTITUTE)
+        if is_separate and (is_foreign or not trace.doubt):
+            return Place(other, Fate.OTHER_COPY)
+        if self._held_it_before(trace, resource):
+            return Place(other, Fate.OTHER_COPY if is_separate or is_foreign else Fate.SUBSTITUTE)
+        if trace.doubt:
+            return Place(other, Fate.UNKNOWN, trace.doubt)
+        return Place(other, Fate.SUBSTITUTE, _NO_MOVE)
+
+    def _is_claimed_by_twin(self, trace: Trace) -> bool:
+        """Another copy updates what it has moved within its own folder."""
+        now, *before = trace.files
+        formers = filter(None, map(self.surroundings.other_package_of, before))
+        return any(former.is_twin and former.ownership.name_of(now) for former in formers)
+
+    def under_other_names(
+        self, missing: Collection[Definition], known: Set[Key], owner: Ownership
+    ) -> Mapping[Definition, list[Place]]:
+        """Find the resources that the team has both renamed and moved. known: upstream's names."""
+        repository, surroundings = self._package.repository, self.surroundings
+        if not (missing and repository):
+            return {}
+        history = ResourceHistory(repository, surroundings, follows_renames=True)
+        of_kinds = surroundings.of_kinds({resource.identity.kind for resource in missing})
+        others = [r for r in of_kinds if r.key not in known and not owner.owns_path(r.file)]
+        places = defaultdict(list)
+        lines = cache(_distinct_lines)
+        for resource, other in product(missing, others):
+            shared = len(lines(resource) & lines(other))
+            if resource.key[:2] == other.key[:2] and shared >= _MIN_SHARE * len(lines(resource)):
+                trace = history.trace(other, owner)
+                if trace.is_from_package and not trace.is_addition:
+                    doubt = f"its name there is `{other.identity.name}`"
+                    places[resource].append(Place(other, Fate.UNKNOWN, doubt))
+        return places
 
     def _trace_to_copy(
         self,
@@ -151,10 +189,14 @@ class Locator:
             places = self.whereabouts(wanted, (), owner, only_in_folder=True).values()
             return [p.definition for found in places for p in found if p.fate is Fate.MOVED]
 
-        # Updates may have added further resources to the same files.
+        def is_from_upstream(resource: Definition) -> bool:
+            is_addition = self._trace(resource, owner).is_addition
+            return not is_addition or read_merge_comment(resource.text) is not None
+
+        # Updates may have added further resources to the same files, and so may the team.
         files = {resource.file for resource in moved(list(gone.values()))} if gone else ()
         beside = [resource for path in files for resource in surroundings.definitions(path)]
-        return moved(beside) if beside else []
+        return list(filter(is_from_upstream, moved(beside))) if beside else []
 
     def second_copies(
         self,
@@ -220,6 +262,11 @@ class Locator:
         files = filter(may_define_resources, paths)
         others = (other for path in files for other in self.surroundings.definitions(path))
         return any(other.key in keys and not self.surroundings.is_patch(other) for other in others)
+
+
+def _distinct_lines(resource: Definition) -> set[str]:
+    lines = plain_lines(resource.text)
+    return {line.partition("#")[0].strip(" -") for line in lines} - {""}
 
 
 def _is_in_other_namespace(other: Definition, own: Sequence[Definition]) -> bool:

@@ -18,7 +18,7 @@ class MissingFiles(NamedTuple):
     moves: each file's old and new path; empty if nothing of the copy was found.
     new_folder: where the whole copy is now, if the `bookkeeping` files can simply follow it.
     remains: the old paths at which a file is left, such as one with only a comment.
-    doubt: where the copy may be, and why that is uncertain.
+    doubt: where the copy may be, and why that is uncertain. needs_history: that would settle it.
     """
 
     moves: tuple[tuple[str, str], ...] = ()
@@ -26,6 +26,7 @@ class MissingFiles(NamedTuple):
     bookkeeping: tuple[str, ...] = ()
     remains: tuple[str, ...] = ()
     doubt: str = ""
+    needs_history: bool = False
 
 
 class CopyState(NamedTuple):
@@ -34,11 +35,13 @@ class CopyState(NamedTuple):
     running: the release that the package's own program has, if it is later than the lock, or if
         the lock is at a commit.
     overwritten: the later release that the manifests are a copy of.
+    is_partly_upgraded: they are closer to a later release, but lack some of its changes.
     """
 
     running: ResolvedRef | None = None
     overwritten: ResolvedRef | None = None
     missing: MissingFiles | None = None
+    is_partly_upgraded: bool = False
 
 
 AS_LOCKED: Final = CopyState()

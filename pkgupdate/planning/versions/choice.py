@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.kptfile import BASE_FILE
-from pkgupdate.kptfile.kptfile import CUSTOMIZED, GIT_FILES, Kptfile, LockSection, UpstreamSection
+from pkgupdate.kptfile.kptfile import CUSTOMIZED, Kptfile, LockSection, UpstreamSection
 from pkgupdate.planning.policy.upstream_age import enforced_minimum_age
-from pkgupdate.planning.tracking.selected_files import selected_files
+from pkgupdate.planning.tracking.selected_files import upstream_paths
 from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState, VersionChoice
 from pkgupdate.planning.versions.copy_notes import describe_copy
 from pkgupdate.planning.versions.copy_state import is_at_commit, nearest_release
@@ -69,21 +69,14 @@ class Followed(NamedTuple):
                 lock = lock._replace(ref=base.version)
         is_adopted = bool(kptfile.tracking.keys() - {CUSTOMIZED})
         has_one_ref = "commit" in kptfile.tracking or kptfile.is_v1alpha1
-        return cls(kptfile.require_upstream(), lock, is_adopted, has_one_ref, _git_paths(kptfile))
+        return cls(
+            kptfile.require_upstream(), lock, is_adopted, has_one_ref, upstream_paths(kptfile)
+        )
 
     @property
     def directory(self) -> str:
         """Where the package is in upstream."""
         return normalize_directory(self.follows.directory)
-
-
-def _git_paths(kptfile: Kptfile) -> tuple[str, ...]:
-    if kptfile.source_type == GIT_FILES:
-        with suppress(PkgUpdateError):  # the update reports it
-            return tuple(file.path for file in selected_files(kptfile.tracking))
-    if kptfile.stores_base or kptfile.source_type == GIT_FILES:
-        return ()
-    return (normalize_directory(kptfile.require_upstream().directory),)
 
 
 class VersionRequest(NamedTuple):

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.errors import PackageError
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.planning.versions.answers import CopyState
-from pkgupdate.planning.versions.copy_state import is_at_commit
+from pkgupdate.planning.versions.copy_state import is_at_commit, is_chart
 from pkgupdate.references.image_ref import base_name, parse_image
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import SHORT_ID_LENGTH, ResolvedRef, package_versions
@@ -66,8 +66,13 @@ def describe_copy(state: CopyState, lock: LockSection, package: str) -> Mismatch
         )
     if state.running and not is_at_commit(lock):
         tag = printable(state.running.ref)
+        behind = (
+            "lack some of its changes"
+            if state.is_partly_upgraded
+            else f"are still those of {locked}"
+        )
         return Mismatch(
-            f"the image is at {tag}, but the manifests are still those of {locked}",
+            f"the image is {_at(lock)} {tag}, but the manifests {behind}",
             "bring them up to it",
             update_command(package, tag),
         )
@@ -77,8 +82,11 @@ def describe_copy(state: CopyState, lock: LockSection, package: str) -> Mismatch
 def describe_missing(missing: MissingFiles, package: str) -> Mismatch:
     """Name the new place of a copy, and the command that repairs the package."""
     if missing.doubt:
+        problem = printable(f"no update reaches the copy: {missing.doubt}")
+        if missing.needs_history:
+            return Mismatch(problem, "fetch the history", "git fetch --unshallow", is_moved=True)
         return Mismatch(
-            printable(f"no update reaches the copy: {missing.doubt}"),
+            problem,
             "move it back, or stop tracking it and adopt it where it is",
             _command("git", "rm", str(package_path(Path(package), "Kptfile"))),
             is_moved=True,
@@ -128,15 +136,17 @@ def copy_notes(
         )
         yield NamedNote(Note.HAND_UPGRADE_RECORDED, text)
     elif state.running:
-        running = printable(state.running.ref)
+        running, at = printable(state.running.ref), _at(lock)
         if running != new and higher_version(running, new) == running:
-            text = f"the image is at {running}, so it would run with the older manifests of {new}"
+            text = f"the image is {at} {running}, so it would run with the older manifests of {new}"
             yield NamedNote(Note.PROGRAM_IS_AHEAD, text)
         elif is_at_commit(lock):
             text = f"the package is at the commit {locked}, and one of its images is at {running}"
             yield NamedNote(Note.MANIFESTS_CATCH_UP, text)
         else:
-            text = f"the image is already at {running}; this brings the manifests up from {locked}"
+            text = (
+                f"the image is already {at} {running}; this brings the manifests up from {locked}"
+            )
             yield NamedNote(Note.MANIFESTS_CATCH_UP, text)
 
 
@@ -219,6 +229,10 @@ def _release_of_program(upstream: Upstream, locked: Version, number: str) -> str
 
 def _has_number(value: object, number: str) -> bool:
     return bool(re.search(rf"(?<![\d.]){re.escape(number)}(?!\.?\d)", str(value)))
+
+
+def _at(lock: LockSection) -> str:
+    return "that of chart" if is_chart(lock) else "at"
 
 
 def _name_of(lock: LockSection) -> str:

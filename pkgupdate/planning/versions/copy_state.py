@@ -8,14 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from functools import cached_property
+from functools import cached_property, cmp_to_key
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.selected_files import locked_tree
 from pkgupdate.planning.tracking.views import customized_view, upstream_view
@@ -70,6 +70,8 @@ def examine_copy(
             if missing := find_missing_files(examination.tracked):
                 return CopyState(missing=missing)
             scanned = examination.scan_renamed_files()
+        elif _is_named_beside(upstream, lock, scanned):
+            scanned = examination.scan_renamed_files()
         return examination.state(_named_releases(upstream, lock, scanned))
     except UpstreamError as error:
         if error.code != "commit-gone":  # the update reports that, with the ways to repair it
@@ -79,12 +81,23 @@ def examine_copy(
 
 def disagrees_with_lock(upstream: Upstream, lock: LockSection, scanned: ScannedCopy) -> bool:
     """Return whether `examine_copy` would look closer, for a caller without the files at hand."""
-    return not scanned.has_manifests or bool(_named_releases(upstream, lock, scanned))
+    if not scanned.has_manifests or _is_named_beside(upstream, lock, scanned):
+        return True
+    return bool(_named_releases(upstream, lock, scanned))
+
+
+def _is_named_beside(upstream: Upstream, lock: LockSection, scanned: ScannedCopy) -> bool:
+    return bool(_named_releases(upstream, lock, ScannedCopy(scanned.numbers_beside)))
 
 
 def is_at_commit(lock: LockSection) -> bool:
     """Return whether a lock names a commit, and neither a tag nor a branch."""
     return is_commit_id(lock.ref) or (is_short_id(lock.ref) and lock.commit.startswith(lock.ref))
+
+
+def is_chart(lock: LockSection) -> bool:
+    """Return whether a lock has the version of a chart, and not of its program."""
+    return lock.repo.startswith("helm::")
 
 
 def nearest_release(upstream: Upstream, lock: LockSection) -> str:
@@ -109,16 +122,16 @@ def _releases(upstream: Upstream, lock: LockSection) -> list[Version]:
 def _named_releases(upstream: Upstream, lock: LockSection, scanned: ScannedCopy) -> list[Version]:
     """Return the releases after the lock whose number is in the files, highest first."""
     locked, numbers = version_of(lock.ref), scanned.numbers
-    is_chart = lock.repo.startswith("helm::")
-    if locked and not is_chart:
+    if locked and not is_chart(lock):
         numbers = frozenset(number for number in numbers if _is_higher(number, locked))
     if not numbers or not (locked or is_at_commit(lock)):
         return []
     try:
         if not upstream.is_pinned_ref(lock.ref, lock.directory):
             return []
-        later = [r for r in _releases(upstream, lock) if not locked or _is_higher(r.number, locked)]
-        charts = _charts_of_programs(upstream, later, numbers) if is_chart else ()
+        releases = _releases(upstream, lock) or _guessed_releases(lock, numbers)
+        later = [r for r in releases if not locked or _is_higher(r.number, locked)]
+        charts = _charts_of_programs(upstream, later, numbers) if is_chart(lock) else ()
         named = [release for release in later if release.number in numbers or release in charts]
     except UpstreamError as error:
         if error.code != "offline-miss":  # `kept_program_notes` still guards the merge
@@ -127,6 +140,15 @@ def _named_releases(upstream: Upstream, lock: LockSection, scanned: ScannedCopy)
     # The tag `v1.6.0-rc.1` also has the number 1.6.0, which is not what runs.
     announced = {release.numbers for release in named if release.is_candidate}
     return [r for r in reversed(named) if r.is_candidate or r.numbers not in announced]
+
+
+def _guessed_releases(lock: LockSection, numbers: Iterable[str]) -> list[Version]:
+    """A plain URL lists no releases. Only a download can show that one of these exists."""
+    locked = version_of(lock.ref)
+    if not (locked and lock.repo.startswith("url::") and "{version}" in lock.repo):
+        return []
+    tags = (locked.tag.replace(locked.number, number) for number in numbers)
+    return sorted(filter(None, map(parse_version, tags)), key=cmp_to_key(compare_versions))
 
 
 def _charts_of_programs(
@@ -175,12 +197,15 @@ class _Examination:
     @cached_property
     def tracked(self) -> TrackedResources:
         """Where the resources of the locked version are."""
+        return self._tracked_for(EMPTY_TREE)
+
+    def _tracked_for(self, release: Tree) -> TrackedResources:
         from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 
-        return TrackedResources(self._copy, self.base)
+        return TrackedResources(self._copy, self.base, release)
 
     def scan_renamed_files(self) -> ScannedCopy:
-        """Include the files in which an update finds the resources of an absent tracked file."""
+        """Include the resources that were moved to other files of the folder."""
         self._renamed = manifest_texts(self.tracked.local)
         return ScannedCopy(scan_numbers(self._texts()))
 
@@ -192,12 +217,19 @@ class _Examination:
         if not named:
             return AS_LOCKED
         for release in named:
-            if own := self._own_signs(self._signs_in(self._texts(), release), release):
+            own = self._own_signs(self._signs_in(self._texts(), release), release)
+            if own and (release.tag in self._upstream.refs().tags or self._tree(release)):
                 has_image = any(sign.is_image for sign in own)
-                overwritten = self._copied_release(release, own)
+                copied = self._copied_release(release, own)
+                is_complete = copied is not None and self._adds_nothing(copied)
+                overwritten = self._resolved(copied) if copied and is_complete else None
                 running = self._resolved(release) if has_image else None
                 if running or overwritten:
-                    return CopyState(running or overwritten, overwritten)
+                    return CopyState(
+                        running or overwritten,
+                        overwritten,
+                        is_partly_upgraded=bool(copied) and not is_complete,
+                    )
         return AS_LOCKED
 
     def _signs_in(self, texts: Mapping[str, str], release: Version) -> set[Sign]:
@@ -232,7 +264,7 @@ class _Examination:
         tree = self._tree(release)
         return self._signs_in(manifest_texts(tree), release) if tree else set()
 
-    def _copied_release(self, named: Version, signs: set[Sign]) -> ResolvedRef | None:
+    def _copied_release(self, named: Version, signs: set[Sign]) -> Version | None:
         from pkgupdate.planning.versions.copied_release import find_copied_release
 
         releases = self._releases_to_compare(named, lags=self._may_be_later(named, signs))
@@ -242,8 +274,8 @@ class _Examination:
         trees = {release: tree for release in releases if (tree := self._tree(release))}
         has_label = not all(sign.is_image for sign in signs)
         labelled = releases[releases.index(named) :] if has_label else []
-        copied = find_copied_release(self.tracked.local, self.base, trees, labelled=labelled)
-        return self._resolved(copied) if copied and self._adds_nothing(trees[copied]) else None
+        local = self._tracked_for(trees.get(named, EMPTY_TREE)).local
+        return find_copied_release(local, self.base, trees, labelled=labelled)
 
     def _may_be_later(self, named: Version, signs: set[Sign]) -> bool:
         """Several charts ship one program, and some projects raise their image late."""
@@ -251,13 +283,14 @@ class _Examination:
             return not any(sign.is_chart for sign in signs)
         return not signs & self._signs_of(named)
 
-    def _adds_nothing(self, release: Tree) -> bool:
+    def _adds_nothing(self, release: Version) -> bool:
         """Return whether merging a release would leave every value of the copy as it is."""
         from pkgupdate.package.comparison import has_all_changes
-        from pkgupdate.planning.tracking.tracked_resources import TrackedResources
         from pkgupdate.planning.tracking.unreached_resources import unreached_resource_notes
 
-        tracked = TrackedResources(self._copy, self.base, release)
+        files = self._tree(release)
+        assert files
+        tracked = self._tracked_for(files)
         original, upstream, local = tracked.sides()
         original, upstream = (customized_view(t, self._kptfile) for t in (original, upstream))
         # The image may have been raised again since the files were overwritten.
@@ -270,7 +303,7 @@ class _Examination:
         locked = version_of(self._lock.ref)
         releases = [
             release
-            for release in _releases(self._upstream, self._lock)
+            for release in _releases(self._upstream, self._lock) or [named]
             if release == named or not release.is_prerelease
         ]
         end = releases.index(named) + 1
@@ -305,4 +338,6 @@ class _Examination:
         ).upstream
 
     def _resolved(self, release: Version) -> ResolvedRef:
+        if self._kptfile.stores_base:
+            return self._upstream.resolve(release.tag, "/")
         return ResolvedRef(self._upstream.refs().tags[release.tag], release.tag, "tag")

@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.planning.tracking.definitions import Definition
 from pkgupdate.planning.tracking.package import Package
+from pkgupdate.planning.tracking.resource_history import SHALLOW
 from pkgupdate.planning.tracking.tracked_resources import TrackedResources, is_workload
 from pkgupdate.planning.tracking.whereabouts import Fate, Place
 from pkgupdate.planning.versions.answers import MissingFiles
@@ -34,9 +35,11 @@ def find_missing_files(tracked: TrackedResources) -> MissingFiles | None:
         return _moved_files(package, new_paths, is_gone=is_gone)
     if not is_gone:
         return None
-    unproven = (p for found in places.values() for p in found if p.fate is Fate.UNKNOWN)
-    doubts = (f"it may be in {p.definition.file}, but {p.doubt}" for p in unproven)
-    return MissingFiles(doubt=next(doubts, ""))
+    unproven = (place for found in places.values() for place in found if place.doubt)
+    if place := next(unproven, None):
+        doubt = f"it may be in {place.definition.file}, but {place.doubt}"
+        return MissingFiles(doubt=doubt, needs_history=place.doubt == SHALLOW)
+    return MissingFiles()
 
 
 def _new_path(resources: Sequence[Definition], places: Mapping[Definition, list[Place]]) -> str:

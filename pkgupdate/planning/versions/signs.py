@@ -10,9 +10,8 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.ownership import (
-    Ownership,
-)
+from pkgupdate.package.model.ownership import Ownership, without_neighbours
+from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.tracking.version_labels import VERSION_LABEL
 from pkgupdate.references.image_ref import base_name
@@ -53,10 +52,14 @@ class Sign(NamedTuple):
 
 
 class ScannedCopy(NamedTuple):
-    """What a search of a copy's text finds. It only decides whether to look closer."""
+    """What a search of a copy's text finds. It only decides whether to look closer.
+
+    numbers_beside: those of the files to which its workloads may have been moved.
+    """
 
     numbers: frozenset[str] = frozenset()
     has_manifests: bool = True
+    numbers_beside: frozenset[str] = frozenset()
 
 
 NO_SIGNS: Final = ScannedCopy()
@@ -70,7 +73,12 @@ def scan_copy(kptfile: Kptfile, tree: Tree) -> ScannedCopy:
     numbers = scan_numbers(texts)
     if kptfile.source_type == "helm" and numbers <= _numbers_in_stored_base(kptfile, tree):
         numbers = frozenset()  # spares asking which program each later chart has
-    return ScannedCopy(numbers, has_manifests)
+    if not kptfile.listed_files or any("image:" in text for text in texts.values()):
+        return ScannedCopy(numbers, has_manifests)
+    near = FilteredTree(tree, lambda path: path not in texts and path.count("/") <= 1)
+    return ScannedCopy(
+        numbers, has_manifests, scan_numbers(manifest_texts(without_neighbours(near)))
+    )
 
 
 def _numbers_in_stored_base(kptfile: Kptfile, tree: Tree) -> frozenset[str]:

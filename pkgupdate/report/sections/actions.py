@@ -137,7 +137,7 @@ def reason_actions(reasons: Iterable[Reason], findings: Iterable[MergeWarning] =
     findings: those behind the reasons, some of which have a remedy of their own.
     """
     hints = {(finding.resource, finding.message): finding.hint for finding in findings}
-    groups: dict[tuple[str, str], list[tuple[str, str]]] = defaultdict(list)
+    groups: dict[tuple[str, str, str], list[tuple[str, str]]] = defaultdict(list)
     for reason in reasons:
         if reason.name not in _SHOWN_ELSEWHERE:
             place = _place(reason.resource, reason.file)
@@ -145,10 +145,12 @@ def reason_actions(reasons: Iterable[Reason], findings: Iterable[MergeWarning] =
                 place = f"The build of {inline_code(reason.build)}"
             where = ": ".join(filter(None, (escape(reason.package), place)))
             hint = hints.get((reason.resource, reason.message), "")
-            groups[reason.name, hint].append((where, reason.brief or reason.message))
+            groups[reason.name, hint, reason.subject].append(
+                (where, reason.brief or reason.message)
+            )
     return [
         f"- {_with_hint(found, hint)}" if hint else f"- {_request(name)} {_join_findings(found)}"
-        for (name, hint), found in groups.items()
+        for (name, hint, _), found in groups.items()
     ]
 
 

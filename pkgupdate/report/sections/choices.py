@@ -5,15 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from pkgupdate.report.markup import (
-    escape_prose,
-    fold,
-    inline_code,
-    omitted_count_line,
-)
-from pkgupdate.report.report import (
-    Report,
-)
+from pkgupdate.report.markup import escape_prose, fold, inline_code, omitted_count_line
+from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
 from pkgupdate.report.waivers import find_waivers, policy_lines
 from pkgupdate.secrets.printable import printable

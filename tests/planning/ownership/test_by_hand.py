@@ -29,6 +29,7 @@ def team(copies):
 
 
 def test_overwritten_files_are_recorded_and_updates_go_on(team):
+    team.tags.clear()  # a plain URL lists no releases
     team.commit({FILE: RELEASES["1.1.0"].replace("replicas: 1", "replicas: 3")})
     assert f"pkgupdate update sys@{team.tag('1.1.0')}" in team.output("status")
     assert "error[upgraded-by-hand]" in team.output("update", f"sys@{team.tag('1.0.1')}")
@@ -41,6 +42,7 @@ def test_overwritten_files_are_recorded_and_updates_go_on(team):
 @pytest.mark.parametrize("left_out", [("- --verify=true", ""), ("level: l2", "level: l1")])
 def test_a_partial_upgrade_is_merged(team, left_out):
     team.commit({FILE: RELEASES["1.1.0"].replace(*left_out).rstrip() + "\n"})
+    assert "lack some of its changes" in team.output("status")
     assert "hand-upgrade" not in team.update("sys", "1.1.0")
     assert team.read(FILE) == RELEASES["1.1.0"]
 
@@ -110,3 +112,18 @@ def test_a_deleted_copy_needs_a_review_and_spares_its_twin(team):
     team.commit({FILE: None})
     assert "nothing of the copy is left" in team.update("sys", "1.0.1")["not-applied"]
     assert not team.changed
+
+
+def test_an_overwritten_file_that_was_renamed_gets_no_resource_twice(team):
+    team.commit({FILE: None, "sys/renamed.yaml": RELEASES["1.0.0"]})
+    team.commit({"sys/renamed.yaml": RELEASES["1.1.1"]})
+    assert team.update("sys", "1.1.1").keys() == {"hand-upgrade"} and not team.changed
+    team.commit({})
+    team.release("1.1.2", RELEASES["1.1.1"].replace("level: l1", "level: l7"))
+    assert not team.update("sys", "1.1.2")
+    assert "level: l7" in team.read("sys/renamed.yaml")
+
+
+def test_an_image_is_raised_in_a_workload_that_was_split_off(team):
+    team.commit({FILE: settings(1), "sys/workload.yaml": deployment("1.1.0")})
+    assert "downgrade" in team.update("sys", "1.0.1")

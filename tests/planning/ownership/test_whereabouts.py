@@ -207,3 +207,81 @@ def test_a_fleet_follows_a_move_and_notices_edits_there(team, tmp_path):
     team.commit({BESIDE: stream(settings(1), NAMESPACE)})
     expected = stream(settings(2), NAMESPACE).strip()
     assert git(team.path, "show", f"{pushed_commit()}:{BESIDE}") == expected
+
+
+@pytest.mark.parametrize("place", [BESIDE, OUTSIDE])
+@pytest.mark.parametrize("first", ["rename", "move", "both"])
+def test_a_resource_that_was_renamed_and_moved_is_named(team, place, first):
+    renamed = settings(1, "acme-rules")
+    steps = {
+        "rename": {FILE: stream(WORKLOAD, renamed)},
+        "move": {FILE: WORKLOAD, place: settings(1)},
+    }
+    team.commit(steps.get(first, {}))
+    team.commit({FILE: WORKLOAD, place: renamed})
+    assert "`acme-rules`" in team.update("sys", "1.0.1")["not-applied"]
+
+
+def test_a_resource_that_two_copies_now_share_is_named_for_both(team):
+    team.commit({"edge/gate.yaml": COPY})
+    team.adopt("edge/gate.yaml")
+    team.commit({"edge/gate.yaml": WORKLOAD, OUTSIDE: settings(1)})
+    team.commit({FILE: WORKLOAD})
+    for package in ("sys", "edge"):
+        assert OUTSIDE in team.update(package, "1.0.1")["not-applied"]
+
+
+@pytest.mark.parametrize("is_shallow", [False, True])
+@pytest.mark.parametrize(
+    "rule", [{".gitattributes": "rules.yaml pkgupdate-ignore\n"}, {".gitignore": "access\n"}]
+)
+def test_a_move_to_a_committed_file_that_is_ignored_is_named(team, rule, is_shallow):
+    team.commit({FILE: WORKLOAD, OUTSIDE: settings(1)})
+    team.commit(rule)
+    if is_shallow:
+        team.switch_to_shallow_clone()
+    assert OUTSIDE in team.update("sys", "1.0.1")["not-applied"]
+
+
+def test_a_move_into_another_package_of_the_same_catalog_is_named(team):
+    team.upstream.commit({"shop/shop.yaml": OWN})
+    team.ok("get", f"file://{team.upstream.path}/.git/shop@main", "access")
+    team.commit({})
+    team.commit({FILE: WORKLOAD, OUTSIDE: settings(1)})
+    assert OUTSIDE in team.update("sys", "1.0.1")["not-applied"]
+
+
+def test_a_twin_that_gets_the_name_of_the_deleted_copy_is_not_taken_over(team):
+    team.commit({"sys/prod.yaml": COPY})
+    team.commit({FILE: None, "sys/prod.yaml": None, "sys/prod/gate.yaml": COPY})
+    assert "error[copy-moved]" in team.output("update", "sys@v1.0.1")
+    assert not team.changed
+
+
+def test_the_lock_stays_while_the_entire_copy_is_in_doubt(team):
+    team.commit({FILE: None, BESIDE: COPY})
+    team.switch_to_shallow_clone()
+    assert "hint: fetch the history" in team.output("update", "sys@v1.0.1")
+    assert not git(team.path, "status", "--short")
+
+
+def test_a_new_resource_that_the_rest_of_a_shared_file_has_is_reported(team):
+    team.release("1.0.2", COPY, NAMESPACE)
+    team.commit({BESIDE: NAMESPACE})
+    team.commit({FILE: None, BESIDE: stream(NAMESPACE, COPY)})
+    assert "possible-duplicate" in team.update("sys", "1.0.2")["warning"]
+
+
+@both_layouts
+def test_a_function_spares_ignored_files(team):
+    team.commit({BESIDE: OWN, ".gitattributes": f"{BESIDE} pkgupdate-ignore\n"})
+    team.ok("eval", "sys", "-i", "gcr.io/kpt-fn/set-labels:v0.2.0", "--", "team=blue")
+    assert team.changed == {FILE}
+
+
+def test_what_the_team_adds_to_a_renamed_file_stays_its_own(team):
+    team.commit({FILE: None, BESIDE: COPY})
+    team.commit({BESIDE: stream(COPY, OWN)})
+    assert "shop" not in team.ok("tree", "sys")
+    team.update("sys", "1.0.1", "--strategy=force-delete-replace")
+    assert team.read(BESIDE) == stream(deployment("1.0.1"), settings(2), OWN)
