@@ -24,7 +24,7 @@ from pkgupdate.planning.tracking.surroundings import Surroundings
 from pkgupdate.planning.tracking.team_repository import NOW, Revision, TeamRepository
 from pkgupdate.util.package_site import site_of_kptfile
 
-SHALLOW: Final = "the clone is shallow (git fetch --unshallow)"
+SHALLOW: Final = "the clone is shallow"
 _SEVERAL_SOURCES: Final = "one commit took it out of several files"
 
 

@@ -20,6 +20,7 @@ from pkgupdate.planning.tracking.definitions import (
     match_definitions,
     may_define_resources,
 )
+from pkgupdate.planning.tracking.resource_history import SHALLOW
 from pkgupdate.planning.tracking.tracked_resources import TrackedResources
 from pkgupdate.planning.tracking.views import customized_view
 from pkgupdate.planning.tracking.whereabouts import Fate, Place
@@ -37,6 +38,7 @@ _WHERE: Final = {
 }
 _RESTORED: Final = "This strategy also restores {it} in {home}, so delete one of the two"
 _MOVE_BACK: Final = "Repeat the change there. For later updates, move {it} to {home}"
+_FETCH: Final = "Run `git fetch --unshallow` and redo this update, or repeat the change there"
 _LIST_IT: Final = f", or add the file to `{TRACKING_PREFIX}files` in the Kptfile"
 _IGNORE_IT: Final = f". If it is a separate copy, give it the Git attribute `{IGNORE_ATTRIBUTE}`"
 
@@ -75,6 +77,8 @@ def unreached_resource_notes(
             bool(owner.listed and owner.name_of(files[0])) and fate is not Fate.GIVEN_AWAY
         )
         remedy = _MOVE_BACK + _LIST_IT * can_be_listed + _IGNORE_IT * (fate is Fate.SUBSTITUTE)
+        if doubt == SHALLOW:
+            remedy = _FETCH
         if replaces_files and removed.isdisjoint(olds):
             remedy = _RESTORED
         text = f"{{changes}}, {_WHERE[fate]}. {remedy}".format(

@@ -18,6 +18,7 @@ from pkgupdate.references.image_ref import base_name
 from pkgupdate.settings.policy_file import is_policy_file
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.regex import regex
+from pkgupdate.verdict.versions import version_of
 
 _NUMBER: Final = regex(r"v?(\d+(?:\.\d+)+)(-[\w.-]+)?")
 _CONTENT: Final = regex(r"(?m)^[ \t-]*[^#\s-]")
@@ -73,12 +74,20 @@ def scan_copy(kptfile: Kptfile, tree: Tree) -> ScannedCopy:
     numbers = scan_numbers(texts)
     if kptfile.source_type == "helm" and numbers <= _numbers_in_stored_base(kptfile, tree):
         numbers = frozenset()  # spares asking which program each later chart has
-    if not kptfile.listed_files or any("image:" in text for text in texts.values()):
+    if not kptfile.listed_files or _has_own_image(kptfile, texts.values()):
         return ScannedCopy(numbers, has_manifests)
     near = FilteredTree(tree, lambda path: path not in texts and path.count("/") <= 1)
     return ScannedCopy(
         numbers, has_manifests, scan_numbers(manifest_texts(without_neighbours(near)))
     )
+
+
+def _has_own_image(kptfile: Kptfile, texts: Iterable[str]) -> bool:
+    """Any image counts if the lock does not have the program's number."""
+    locked = version_of(kptfile.tracking.get("version", ""))
+    is_chart = kptfile.source_type == "helm"
+    words = (f":{locked.number}", f":v{locked.number}") if locked and not is_chart else ("image:",)
+    return any(word in text for text in texts for word in words)
 
 
 def _numbers_in_stored_base(kptfile: Kptfile, tree: Tree) -> frozenset[str]:
