@@ -1,4 +1,4 @@
-"""Whole sessions with a copy that is not what its lock says. Each script states what it expects."""
+"""Whole sequences of commands, as shell scripts. Each script states what it expects."""
 
 import os
 import shlex
@@ -11,7 +11,8 @@ import pytest
 from tests.support import conda_programs
 
 CASES = Path(__file__).parents[2] / "testdata" / "cases"
-SCRIPTS = sorted([*CASES.glob("lock-and-files/*.sh"), *CASES.glob("ownership/*.sh")])
+TOPICS = ("lock-and-files", "ownership", "running-functions", "stages", "change-list", "setup-scan")
+SCRIPTS = sorted(script for topic in TOPICS for script in CASES.glob(f"{topic}/*.sh"))
 
 
 @pytest.mark.slow
@@ -22,6 +23,7 @@ def test_the_user_gets_what_the_script_expects(script, tmp_path, processes):
     program.chmod(0o755)
     variables = {k: v for k, v in os.environ.items() if not k.startswith(("PKGUPDATE_", "GIT_"))}
     variables |= {"PKG": str(program), "PKGUPDATE_LOOK_UP_RELEASES": "false"}
-    variables["PATH"] += f"{os.pathsep}{Path(conda_programs.program('helm')).parent}"
+    for name in ("helm", "kustomize"):
+        variables["PATH"] += f"{os.pathsep}{Path(conda_programs.program(name)).parent}"
     done = subprocess.run(["bash", script], env=variables, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
