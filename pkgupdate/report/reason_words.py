@@ -7,7 +7,7 @@ from typing import Final
 from pkgupdate.upstream.refs import is_commit_id, is_short_id
 from pkgupdate.verdict.decide import Reason
 from pkgupdate.verdict.notes import Note
-from pkgupdate.verdict.reasons import ReasonName
+from pkgupdate.verdict.reasons import REASONS, ReasonName
 from pkgupdate.verdict.versions import is_prerelease_step
 
 _MAYBE_MAJOR: Final = "maybe-major"
@@ -16,35 +16,15 @@ _FROM_PRERELEASE: Final = "prerelease"
 _NOT_COMPARABLE: Final = "not-comparable"
 _STAYS_BEHIND: Final = "files of the same upstream that stay at another version"
 PLAIN_WORDS: Final[dict[str, str]] = {
-    ReasonName.HAND_UPGRADE: "an upgrade by hand to confirm",
-    ReasonName.MAJOR_VERSION: "a major release",
     _FROM_COMMIT: "a step from an untagged commit",
     _MAYBE_MAJOR: "a step from an unknown version",
-    ReasonName.MINOR_VERSION: "a minor release",
     _FROM_PRERELEASE: "a step from or to a prerelease",
     _NOT_COMPARABLE: "a step that is not between two releases",
-    ReasonName.RELEASE_NOTES: "a warning in the release notes",
-    ReasonName.DOWNGRADE: "a lower version",
     Note.PROGRAM_IS_AHEAD.label: "an image that is newer than these manifests",
-    ReasonName.MOVED_TAG: "a release that upstream rewrote",
-    ReasonName.REVERTED: "changes that you reverted before",
-    ReasonName.COLLISION: "a collision with your edits",
-    ReasonName.ERROR: "a failed update",
-    ReasonName.NEW_PRIVILEGES: "new privileges",
-    ReasonName.STRUCTURAL_CHANGE: "a structural change",
-    ReasonName.NOT_ROUTINE: "a change that is not routine",
-    ReasonName.UNDEPLOYED: "resources that are no longer deployed",
-    ReasonName.HELD_IMAGE: "an old image with new manifests",
-    ReasonName.NOT_APPLIED: "a part of the release that is missing",
     Note.RESOURCE_IS_OUTSIDE.label: "a change to a resource that you keep outside the package",
     Note.NEIGHBOUR_STAYS_BEHIND.label: _STAYS_BEHIND,
     Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND.label: _STAYS_BEHIND,
-    ReasonName.NOT_CHECKED: "something that could not be checked",
-    ReasonName.GUESSED: "a guess to confirm",
     Note.MOVE_GUESSED.label: "a file that upstream moved",
-    ReasonName.TOOL_FILE: "a file that steers your CI or deployer",
-    ReasonName.UPSTREAM_POLICY: "update settings that came from upstream",
-    ReasonName.OTHER_COMMITS: "commits that the target branch lacks",
     # A warning goes by the name of its check, if that is here.
     "build-failed": "a kustomization that no longer builds",
     "immutable-field": "a resource that cannot be changed in place",
@@ -66,18 +46,22 @@ PLAIN_WORDS: Final[dict[str, str]] = {
     "permissions": "RBAC rules that both sides changed",
     "broken-file": "a file that is no longer valid",
     "unlisted-file": "a file that no kustomization lists",
-    ReasonName.WARNING: "a warning",
 }
-"""Each completes "Needs a review: …", where they appear in this order."""
+"""More precise words than those in the row of the reason, in the order of a report."""
 
 
 def plain_words(reasons: tuple[Reason, ...]) -> str:
     """``a minor release, new privileges, and a warning``."""
-    names = dict.fromkeys(map(_name_in_table, reasons))
-    phrases = [*dict.fromkeys(words for name, words in PLAIN_WORDS.items() if name in names)]
+    known = (reason for reason in reasons if reason.name in REASONS)
+    names = {(reason.name, _name_in_table(reason)) for reason in known}
+    phrases = []
+    for name, row in REASONS.items():
+        general = [row.words] if (name, name) in names else []
+        precise = [words for key, words in PLAIN_WORDS.items() if (name, key) in names]
+        phrases += precise + general if name == ReasonName.WARNING else general + precise
     # A plan that a later release stored may have other reasons.
-    phrases += [name.replace("-", " ") for name in names if name not in PLAIN_WORDS]
-    *others, last = phrases
+    phrases += [reason.name.replace("-", " ") for reason in reasons if reason.name not in REASONS]
+    *others, last = dict.fromkeys(phrases)
     return f"{', '.join(others)}, and {last}" if others else last
 
 

@@ -20,17 +20,7 @@ if TYPE_CHECKING:
     from pkgupdate.errors import PkgUpdateError
 
 _UPDATE_COMMANDS: Final = ("update", "plan", "apply", "fn")
-_ONLY_IN_VERDICT: Final = (
-    ReasonName.NEW_PRIVILEGES,
-    ReasonName.STRUCTURAL_CHANGE,
-    ReasonName.NOT_ROUTINE,
-    ReasonName.RELEASE_NOTES,
-    ReasonName.UNDEPLOYED,
-    ReasonName.HELD_IMAGE,
-    ReasonName.TOOL_FILE,
-    ReasonName.UPSTREAM_POLICY,
-)
-"""A text report shows the other reasons as its heading, collisions, warnings, builds and notes."""
+_ONLY_IN_VERDICT: Final = {name for name in ReasonName if name.row.has_own_line}
 _ABOUT_VERSIONS: Final = (ReasonName.MAJOR_VERSION, ReasonName.MINOR_VERSION)
 
 

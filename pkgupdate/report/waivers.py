@@ -15,37 +15,10 @@ from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.secrets.printable import redact
 from pkgupdate.verdict.decide import Reason
-from pkgupdate.verdict.reasons import WAIVABLE, ReasonName
+from pkgupdate.verdict.reasons import REASONS, WAIVABLE, ReasonName
 
 _HEADER: Final = ("apiVersion: pkgupdate.dev/v1alpha1", "kind: UpdatePolicy")
 _FOR_WHOLE_PACKAGE: Final = (ReasonName.COLLISION, ReasonName.WARNING)
-_COSTS: Final[dict[str, str]] = {
-    ReasonName.COLLISION: "your value always stays, even if upstream changes it to fix a bug",
-    ReasonName.WARNING: "these checks no longer warn about these resources",
-    ReasonName.NOT_CHECKED: "updates can merge although a build or a check did not run",
-    ReasonName.NEW_PRIVILEGES: "these resources can gain any privilege without a review",
-    ReasonName.MAJOR_VERSION: "a major release no longer needs a review for being major",
-    ReasonName.MINOR_VERSION: (
-        "minor releases can merge with nobody reading their notes, although manifests do not show "
-        "a dropped flag or a required migration"
-    ),
-    ReasonName.STRUCTURAL_CHANGE: (
-        "these resources can be added, removed or renamed, or change their ports, without a review"
-    ),
-    ReasonName.NOT_ROUTINE: "a patch can change any setting of these resources without a review",
-    ReasonName.RELEASE_NOTES: "a patch can merge although its notes ask you to act",
-    ReasonName.DOWNGRADE: "a lower version can merge without a review",
-    ReasonName.HAND_UPGRADE: "nobody confirms which release the files were upgraded to",
-    ReasonName.MOVED_TAG: "a release that upstream rewrote can merge without a review",
-    ReasonName.GUESSED: "nobody confirms that a guessed source is the right one",
-    ReasonName.NOT_APPLIED: "updates can merge although a part of the release is missing",
-    ReasonName.UNDEPLOYED: "your deployer may delete these resources without a review",
-    ReasonName.HELD_IMAGE: "an old image can run with new manifests without a review",
-    ReasonName.TOOL_FILE: "upstream can change what steers your CI or deployer without a review",
-    ReasonName.UPSTREAM_POLICY: "settings from upstream can make your updates more lenient",
-    ReasonName.REVERTED: "a version that you reverted can merge again without a review",
-}
-"""What a team gives up by accepting a reason from now on."""
 
 
 class PolicyEntry(NamedTuple):
@@ -84,7 +57,7 @@ def find_waivers(report: Report) -> Waivers:
             accepting = [entry.for_one_package() for entry in accepting]
         if accepting:
             entries |= dict.fromkeys(accepting)
-            costs[reason.name] = _COSTS[reason.name]
+            costs[reason.name] = REASONS[reason.name].cost
     return Waivers(list(entries), costs)
 
 

@@ -28,12 +28,7 @@ CLEAN: Final = "clean"
 REVIEW: Final = "review"
 _JSON_FIELDS: Final = ("name", "message", "package", "file", "resource")
 _UNVERIFIED_BUILDS: Final = ("skipped", "broken")
-_ONLY_IF_STRICT: Final = (
-    ReasonName.MINOR_VERSION,
-    ReasonName.STRUCTURAL_CHANGE,
-    ReasonName.NOT_ROUTINE,
-    ReasonName.RELEASE_NOTES,
-)
+_ONLY_IF_STRICT: Final = {name for name in ReasonName if name.row.is_strict_only}
 
 
 class Reason(NamedTuple):

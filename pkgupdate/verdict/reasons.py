@@ -1,52 +1,163 @@
-"""The names of the reasons for a review. docs/verdict.md describes each, and `explain` reads it."""
+"""The table of reasons for a review. docs/verdict.md describes each, and `explain` reads it."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import dataclass
 from enum import StrEnum
-from typing import Final
+from typing import Final, Self
 
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.warnings import MergeWarning
 
 
+@dataclass(frozen=True)
+class _Row:
+    """name: as in JSON and in policies. words: they complete "Needs a review: …".
+
+    cost: what a team gives up by accepting the reason from now on.
+    remedy: what to do instead, if a policy cannot waive the reason by its name.
+    has_own_line: a text report does not show it as a heading, collision, warning, build or note.
+    """
+
+    name: str
+    words: str
+    cost: str = ""
+    remedy: str = ""
+    is_strict_only: bool = False
+    has_own_line: bool = False
+
+
 class ReasonName(StrEnum):
-    """Why an update needs a review. The values appear in JSON and in policies."""
+    """Why an update needs a review, in the order in which a report says it."""
 
-    COLLISION = "collision"
-    WARNING = "warning"
-    ERROR = "error"
-    NOT_CHECKED = "not-checked"
-    NEW_PRIVILEGES = "new-privileges"
-    MAJOR_VERSION = "major-version"
-    MINOR_VERSION = "minor-version"
-    STRUCTURAL_CHANGE = "structural-change"
-    NOT_ROUTINE = "not-routine"
-    RELEASE_NOTES = "release-notes"
-    DOWNGRADE = "downgrade"
-    HAND_UPGRADE = "hand-upgrade"
-    MOVED_TAG = "moved-tag"
-    GUESSED = "guessed"
-    NOT_APPLIED = "not-applied"
-    UNDEPLOYED = "undeployed"
-    HELD_IMAGE = "held-image"
-    TOOL_FILE = "tool-file"
-    UPSTREAM_POLICY = "upstream-policy"
-    REVERTED = "reverted"
-    OTHER_COMMITS = "other-commits"
+    row: _Row
+
+    def __new__(cls, row: _Row) -> Self:
+        """Make the member equal to its name."""
+        member = str.__new__(cls, row.name)
+        member._value_, member.row = row.name, row
+        return member
+
+    HAND_UPGRADE = _Row(
+        "hand-upgrade",
+        "an upgrade by hand to confirm",
+        "nobody confirms which release the files were upgraded to",
+    )
+    MAJOR_VERSION = _Row(
+        "major-version",
+        "a major release",
+        "a major release no longer needs a review for being major",
+    )
+    MINOR_VERSION = _Row(
+        "minor-version",
+        "a minor release",
+        "minor releases can merge with nobody reading their notes, although manifests do not "
+        "show a dropped flag or a required migration",
+        is_strict_only=True,
+    )
+    RELEASE_NOTES = _Row(
+        "release-notes",
+        "a warning in the release notes",
+        "a patch can merge although its notes ask you to act",
+        is_strict_only=True,
+        has_own_line=True,
+    )
+    DOWNGRADE = _Row("downgrade", "a lower version", "a lower version can merge without a review")
+    MOVED_TAG = _Row(
+        "moved-tag",
+        "a release that upstream rewrote",
+        "a release that upstream rewrote can merge without a review",
+    )
+    REVERTED = _Row(
+        "reverted",
+        "changes that you reverted before",
+        "a version that you reverted can merge again without a review",
+    )
+    COLLISION = _Row(
+        "collision",
+        "a collision with your edits",
+        "your value always stays, even if upstream changes it to fix a bug",
+        remedy="decide it in advance with a `protect` entry, a `rules` entry or a `customize` rule",
+    )
+    ERROR = _Row(
+        "error",
+        "a failed update",
+        remedy="fix its cause; `pkgupdate explain CODE` describes each error",
+    )
+    NEW_PRIVILEGES = _Row(
+        "new-privileges",
+        "new privileges",
+        "these resources can gain any privilege without a review",
+        has_own_line=True,
+    )
+    STRUCTURAL_CHANGE = _Row(
+        "structural-change",
+        "a structural change",
+        "these resources can be added, removed or renamed, or change their ports, without a review",
+        is_strict_only=True,
+        has_own_line=True,
+    )
+    NOT_ROUTINE = _Row(
+        "not-routine",
+        "a change that is not routine",
+        "a patch can change any setting of these resources without a review",
+        is_strict_only=True,
+        has_own_line=True,
+    )
+    UNDEPLOYED = _Row(
+        "undeployed",
+        "resources that are no longer deployed",
+        "your deployer may delete these resources without a review",
+        has_own_line=True,
+    )
+    HELD_IMAGE = _Row(
+        "held-image",
+        "an old image with new manifests",
+        "an old image can run with new manifests without a review",
+        has_own_line=True,
+    )
+    NOT_APPLIED = _Row(
+        "not-applied",
+        "a part of the release that is missing",
+        "updates can merge although a part of the release is missing",
+    )
+    NOT_CHECKED = _Row(
+        "not-checked",
+        "something that could not be checked",
+        "updates can merge although a build or a check did not run",
+    )
+    GUESSED = _Row(
+        "guessed", "a guess to confirm", "nobody confirms that a guessed source is the right one"
+    )
+    TOOL_FILE = _Row(
+        "tool-file",
+        "a file that steers your CI or deployer",
+        "upstream can change what steers your CI or deployer without a review",
+        has_own_line=True,
+    )
+    UPSTREAM_POLICY = _Row(
+        "upstream-policy",
+        "update settings that came from upstream",
+        "settings from upstream can make your updates more lenient",
+        has_own_line=True,
+    )
+    OTHER_COMMITS = _Row(
+        "other-commits",
+        "commits that the target branch lacks",
+        remedy="run the bot on a commit that the base branch has",
+    )
+    WARNING = _Row(
+        "warning",
+        "a warning",
+        "these checks no longer warn about these resources",
+        remedy="give the name that the report shows for it, as in `check: removed-api`",
+    )
 
 
-NOT_WAIVABLE: Final[Mapping[str, str]] = {
-    ReasonName.COLLISION: (
-        "decide it in advance with a `protect` entry, a `rules` entry or a `customize` rule"
-    ),
-    ReasonName.WARNING: "give the name that the report shows for it, as in `check: removed-api`",
-    ReasonName.ERROR: "fix its cause; `pkgupdate explain CODE` describes each error",
-    # No package's policy can vouch for them.
-    ReasonName.OTHER_COMMITS: "run the bot on a commit that the base branch has",
-}
-"""The reasons that a policy cannot waive, and what to do instead."""
-WAIVABLE: Final = tuple(name.value for name in ReasonName if name not in NOT_WAIVABLE)
+REASONS: Final[Mapping[str, _Row]] = {name.value: name.row for name in ReasonName}
+NOT_WAIVABLE: Final = {name: row.remedy for name, row in REASONS.items() if row.remedy}
+WAIVABLE: Final = tuple(name for name in REASONS if name not in NOT_WAIVABLE)
 """The names that a policy's `warnings` list can waive."""
 
 

@@ -1,11 +1,12 @@
 """The waivers in a report: pasted into the named file, they make the same update clean."""
 
+import json
 import re
+from importlib.resources import files
 
 import pytest
 
-from pkgupdate.report import waivers
-from pkgupdate.verdict.reasons import WAIVABLE
+from pkgupdate.verdict.reasons import REASONS, WAIVABLE
 from tests.support.command_fixtures import isolated_home, run  # noqa: F401
 from tests.support.forks import POLICY, Fork, config_map
 
@@ -84,4 +85,12 @@ def test_all_waivers_are_one_folded_block_for_the_existing_file(tmp_path, run, m
 
 
 def test_every_waivable_reason_says_what_the_team_gives_up():
-    assert set(WAIVABLE) <= set(waivers._COSTS)
+    assert all(REASONS[name].cost for name in WAIVABLE)
+
+
+@pytest.mark.parametrize("kind", ["ReportList", "UpdatePlan", "UpdateReport"])
+def test_the_published_schemas_have_every_reason(kind):
+    schema = json.loads((files("pkgupdate.report.schemas") / f"{kind}.json").read_text())
+    verdict = schema.get("$defs", {}).get("verdict") or schema["properties"]["verdict"]
+    reason = verdict["properties"]["reasons"]["items"]
+    assert set(reason["properties"]["name"]["enum"]) == set(REASONS)
