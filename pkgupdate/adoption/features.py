@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, lru_cache
 
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.encoding import decode
@@ -109,9 +109,10 @@ def resource_keys_in(content: bytes) -> set[Key]:
     return set(filter(all, map(kind_and_name, split_documents(content))))
 
 
-def resource_keys_in_text(text: str) -> set[Key]:
+@lru_cache(maxsize=4096)  # each step of a scan asks, and clusters have equal files
+def resource_keys_in_text(text: str) -> frozenset[Key]:
     """Return the kinds and names of the resources in a decoded file."""
-    return resource_keys_in(text.encode("utf-8", "surrogateescape"))
+    return frozenset(resource_keys_in(text.encode("utf-8", "surrogateescape")))
 
 
 def deployed_resource_keys(content: bytes) -> set[Key]:

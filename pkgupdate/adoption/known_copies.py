@@ -7,12 +7,18 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set
 from typing import Final
 
-from pkgupdate import profiles
 from pkgupdate.adoption.features import resource_keys_in_text
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION, Source
 from pkgupdate.adoption.proposals import Evidence, Proposal
 from pkgupdate.adoption.rendered_file import output_of_file
-from pkgupdate.adoption.well_known import Recognition, RenderedChart, recognize, rendered_chart
+from pkgupdate.adoption.repeats import is_repeat, separate_copies
+from pkgupdate.adoption.well_known import (
+    Recognition,
+    RenderedChart,
+    bundles_with,
+    recognize,
+    rendered_chart,
+)
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.kustomization import Kustomization
 from pkgupdate.package.model.manifests import split_manifests
@@ -21,6 +27,7 @@ from pkgupdate.references.image_fields import container_images
 from pkgupdate.util.regex import regex
 
 _ACCOUNT: Final = regex(r"serviceAccount(?:Name)?: *[\"']?([\w.-]+)")
+_PART_OF: Final = regex(r"app\.kubernetes\.io/part-of: *[\"']?([\w.-]+)")
 
 
 def patch_files(paths: Iterable[str], read: Callable[[str], str]) -> set[str]:
@@ -37,10 +44,10 @@ def known_copies(
     manifests: Set[str], read: Callable[[str], str], packages: Collection[str]
 ) -> Iterator[Proposal]:
     """Yield a proposal for each add-on. packages: the folders that follow an upstream already."""
-    undeployed = set(profiles.names("upstreams", "undeployed_folder"))
-    manifests = {path for path in manifests if undeployed.isdisjoint(path.split("/"))}
     layout = _Layout(manifests, read)
-    by_folder = _join_parts(_recognize_by_folder(manifests, read), layout)
+    by_folder = _recognize_by_folder(manifests, read)
+    _join_bundles(by_folder, layout, read)
+    by_folder = _join_parts(by_folder, layout)
     for folder, add_ons in by_folder.items():
         recognitions = [copy for add_on in add_ons for copy in _separate_copies(add_on, read)]
         has_others_below = any(folder in ancestors(other) for other in by_folder)
@@ -73,9 +80,9 @@ def _separate_copies(recognition: Recognition, read: Callable[[str], str]) -> li
     own = [copy for copy in copies if copy.upstream == recognition.upstream]
     if len(own) != len(recognition.files):
         return [recognition]
-    are_whole = len(recognition.resources) > 1 and all(
-        copy.resources == recognition.resources for copy in own
-    )
+    has_same_traces = all(copy.resources == recognition.resources for copy in own)
+    are_repeats = len(separate_copies(recognition.files, read)) == len(own)
+    are_whole = are_repeats or (has_same_traces and len(recognition.resources) > 1)
     # Different releases of one workload are not deployed together.
     versions = {copy.version for copy in own if copy.version}
     common = set.intersection(*(copy.resources for copy in own))
@@ -112,6 +119,33 @@ def _is_one_file_among_others(recognition: Recognition, folder: str, layout: _La
         return False
     others = layout.below(folder) - recognition.files
     return layout.has_workload(others) and not layout.has_account_of(recognition, others)
+
+
+def _join_bundles(
+    by_folder: dict[str, list[Recognition]], layout: _Layout, read: Callable[[str], str]
+) -> None:
+    """Replace the components of a bundle that is split over sibling folders with the bundle.
+
+    kube-prometheus' kube-state-metrics differs from the manifests of that project. A bundle with
+    a program of its own is left out: the Gateway API beside Contour is mostly a separate copy.
+    """
+    for parent in sorted(set(map(posixpath.dirname, by_folder)), reverse=True):
+        folders = [folder for folder in by_folder if posixpath.dirname(folder) == parent]
+        parts = [(folder, part) for folder in folders for part in by_folder[folder]]
+        rows = [row for _, part in parts for row in bundles_with(part.upstream) if not row.images]
+        texts = {path: read(path) for path in layout.below(parent)} if rows else {}
+        for bundle in recognize(texts):
+            is_split = posixpath.commonpath(list(map(posixpath.dirname, bundle.files))) == parent
+            is_single = len(separate_copies(bundle.files, read)) == 1
+            if bundle.upstream not in rows or not (is_split and is_single):
+                continue
+            for folder, part in parts:
+                if part.upstream.name in (bundle.upstream.name, *bundle.upstream.includes):
+                    bundle.files |= part.files
+                    by_folder[folder].remove(part)
+                    if not by_folder[folder]:
+                        del by_folder[folder]
+            by_folder.setdefault(parent, []).append(bundle)
 
 
 def _join_parts(
@@ -159,7 +193,7 @@ def _recognize_by_folder(
             name = recognition.upstream.name
             around = (each for outer in ancestors(folder) for each in by_folder.get(outer, ()))
             owners = [o for o in around if name in (o.upstream.name, *o.upstream.includes)]
-            if owners:
+            if owners and not is_repeat(map(read, owners[0].files), map(read, recognition.files)):
                 owners[0].files |= recognition.files
             else:
                 by_folder.setdefault(folder, []).append(recognition)
@@ -187,6 +221,12 @@ def _proposal(path: str, recognition: Recognition, read: Callable[[str], str]) -
     doubts: tuple[str, ...] = ()
     if not recognition.is_sure:
         doubts += ("only the image fits; the manifests may be your own",)
+    labels = {label for file in files for label in _PART_OF.findall(read(file))}
+    if bundle := next((row for row in bundles_with(upstream) if row.name in labels), None):
+        doubt = f"it is labelled as a part of {bundle.name}; if you copied more, adopt it together"
+        return Proposal(
+            path, Source("repository", f"{bundle.source}.git"), evidence, files, (doubt,)
+        )
     doubts += (upstream.note,) if upstream.note else ()
     has_variants = bool(variants and recognition.version)
     may_be_in_git = source.kind == "download" and upstream.paths and not doubts

@@ -23,6 +23,7 @@ class Proposal(NamedTuple):
     doubts: what a person has to settle first. has_variants: `adopt` chooses the address.
     competes: no package can track it together with another copy in its folder.
     repository: for a download, the Git repository in which earlier releases had the manifests.
+    is_guess: the evidence is too weak to be worth a download, until a person asks for it.
     """
 
     path: str
@@ -33,3 +34,4 @@ class Proposal(NamedTuple):
     has_variants: bool = False
     competes: bool = False
     repository: str = ""
+    is_guess: bool = False

@@ -9,14 +9,14 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from itertools import pairwise, takewhile
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.adoption.clones import copies_from_clones
-from pkgupdate.adoption.features import is_manifest
+from pkgupdate.adoption.features import is_manifest, resource_keys_in_text
 from pkgupdate.adoption.known_copies import known_copies, patch_files
 from pkgupdate.adoption.mentions import (
     UNKNOWN_VERSION,
@@ -25,8 +25,10 @@ from pkgupdate.adoption.mentions import (
     sources_in,
 )
 from pkgupdate.adoption.origins import bare_file_name
+from pkgupdate.adoption.probable import Traits
 from pkgupdate.adoption.proposals import Evidence, Proposal
 from pkgupdate.adoption.rendered_file import source_comments
+from pkgupdate.adoption.repeats import separate_copies
 from pkgupdate.adoption.scripts import Command, read_commands
 from pkgupdate.adoption.support import (
     file_name,
@@ -36,6 +38,7 @@ from pkgupdate.adoption.support import (
     supporting_files,
 )
 from pkgupdate.adoption.vendir import vendir_sources
+from pkgupdate.adoption.vendored_charts import vendored_charts
 from pkgupdate.adoption.well_known import known_upstreams, rendered_chart
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors, is_below
@@ -62,13 +65,14 @@ class ScanResult(NamedTuple):
     """The proposals, and the folders of manifests that have none.
 
     charts: the chart that each such folder or subfolder was rendered from, if any.
-    unclaimed: the manifests that are in no proposal.
+    unclaimed: the manifests that are in no proposal. traits: those of each deployed manifest.
     """
 
     proposals: list[Proposal]
     unknown: list[str]
     charts: dict[str, str]
-    unclaimed: Set[str] = frozenset()
+    unclaimed: Set[str]
+    traits: Mapping[str, Traits]
 
 
 class Scan:
@@ -93,10 +97,15 @@ class Scan:
         self._packages, self._own_addresses = packages, own_addresses
         self._paths, self._read, self._first_commits = sorted(paths), read, first_commits
         self._charts = _chart_folders(self._paths)
+        self._candidates = set(candidates)
         self._manifests = set()
-        for path in filter(is_manifest, candidates):
+        for path in filter(is_manifest, self._candidates):
             if not self._is_part_of_chart(path) and _RESOURCE.search(read(path)):
                 self._manifests.add(path)
+        undeployed = set(profiles.names("upstreams", "undeployed_folder"))
+        self._deployed = {p for p in self._manifests if undeployed.isdisjoint(p.split("/"))}
+        self._deployed -= patch_files(self._paths, read)
+        self._known = list(known_copies(self._deployed, read, packages))
         self._below: dict[str, set[str]] = defaultdict(set)
         for path in self._manifests:
             for folder in (path, *ancestors(path), ""):
@@ -125,24 +134,61 @@ class Scan:
             # A README may link to the team's own manifests, which must not hide the copies in them.
             foreign = (p for p in find(unclaimed) if not p.source.is_in(self._own_addresses))
             candidates = [p for p in foreign if unclaimed & self._covered_by(p)]
-            for proposal in _join_paths_of_one_repository(candidates):
-                # A script may name two sources for one file, and a link may be tied already.
+            if find == self._from_links:  # a link may be tied to a file already
+                tied = {proposal.evidence for proposal in proposals}
+                candidates = [p for p in candidates if p.evidence not in tied]
+            for proposal in self._one_for_each_copy(candidates):
+                # A script may name two sources for one file.
                 is_repeated = any(
                     (earlier.path, earlier.files) == (proposal.path, proposal.files)
-                    or (find == self._from_links and earlier.evidence == proposal.evidence)
                     for earlier in proposals
                 )
                 if proposal.path not in self._packages and not is_repeated:
-                    proposals.append(self._with_chart_version(proposal))
+                    proposals.append(self._with_version(proposal))
             for proposal in proposals:
                 unclaimed -= self._below[proposal.path]
+        proposals = list(self._with_charts(proposals))
         # The patches beside a download are the team's own, so they need no upstream.
         left = unclaimed.difference(*(self._below[self._component_of(p)] for p in proposals))
         with_copy = {posixpath.dirname(p.path) for p in proposals if p.path in self._manifests}
         unknown = {posixpath.dirname(path) for path in left} - {*self._packages, *with_copy}
         outermost = [f for f in unknown if unknown.isdisjoint(ancestors(f))]
         proposals.sort(key=lambda proposal: proposal.path)
-        return ScanResult(proposals, sorted(outermost), self._rendered_charts(left), unclaimed)
+        charts = self._rendered_charts(left)
+        return ScanResult(proposals, sorted(outermost), charts, unclaimed, self._traits(proposals))
+
+    def _traits(self, proposals: Sequence[Proposal]) -> dict[str, Traits]:
+        origins = {file: p.evidence[0].text for p in (*proposals, *self._known) for file in p.files}
+        traits = {}
+        for path in self._deployed:
+            kinds = {kind for kind, _ in resource_keys_in_text(self._read(path))}
+            traits[path] = Traits(kinds, origins.get(path, ""))
+        return traits
+
+    def _one_for_each_copy(self, proposals: Sequence[Proposal]) -> Iterator[Proposal]:
+        """A script may write a file once for each cluster. A copied folder may have variants."""
+        written = Counter(p.source for p in proposals if names_file(p.source) for _ in p.files)
+        repeated = {file for p in proposals if written[p.source] > 1 for file in p.files}
+        for proposal in _join_paths_of_one_repository(proposals):
+            copies = separate_copies(proposal.files & repeated, self._read)
+            if len(copies) == 1:
+                yield proposal
+                continue
+            for files in copies:
+                yield proposal._replace(path=_common_path(files), files=files, competes=True)
+
+    def _with_charts(self, proposals: Sequence[Proposal]) -> Iterator[Proposal]:
+        """Add the vendored charts. Their CRDs must not be updated apart from their templates."""
+        doubt = "these CRDs are in a chart; if you copied all of it, adopt the chart instead"
+        for proposal in proposals:
+            is_crds = any(is_below(f"{proposal.path}/", f"{chart}/crds") for chart in self._charts)
+            yield proposal._replace(doubts=(*proposal.doubts, doubt)) if is_crds else proposal
+        claimed = {file for proposal in proposals for file in self._covered_by(proposal)}
+        for chart in vendored_charts(self._candidates, self._read, self._own_addresses):
+            is_proposed = any(is_below(f"{chart.path}/", p.path) and not p.files for p in proposals)
+            has_more = chart.path in self._charts or self._below[chart.path] - claimed
+            if has_more and not is_proposed:
+                yield chart
 
     def _rendered_charts(self, manifests: Set[str]) -> dict[str, str]:
         charts = {}
@@ -154,13 +200,15 @@ class Scan:
 
     def _from_content(self, left: Set[str]) -> Iterator[Proposal]:
         """Recognize claimed files too: the rest of their add-on is no second copy."""
-        manifests = self._manifests - patch_files(self._paths, self._read)
-        for copy in known_copies(manifests, self._read, self._packages):
+        for copy in self._known:
+            free = copy.files & left
+            claimed_folders = set(map(posixpath.dirname, copy.files - left))
+            is_apart = free and claimed_folders.isdisjoint(map(posixpath.dirname, free))
             if copy.files <= left:
                 yield copy
-            elif container_images(map(self._read, copy.files & left)):
+            elif is_apart or container_images(map(self._read, free)):
                 # Only a part, such as Rook's toolbox, has an address of its own.
-                rest = manifests & left & self._below[copy.path]
+                rest = self._deployed & left & self._below[copy.path]
                 others = known_copies(rest, self._read, self._packages)
                 yield from (other for other in others if other.files <= copy.files)
 
@@ -185,7 +233,8 @@ class Scan:
         own_folders = profiles.names("upstreams", "chart_folder")
         for chart in self._charts.intersection(ancestors(path)):
             first, _, rest = path.removeprefix(f"{chart}/").partition("/")
-            if first in own_folders or not rest:
+            is_crd = first == "crds" and "CustomResourceDefinition" in self._read(path)
+            if (first in own_folders and not is_crd) or not rest:
                 return True
         return False
 
@@ -352,8 +401,15 @@ class Scan:
             options.append((name, value))
         return source._replace(options=tuple(options))
 
-    def _with_chart_version(self, proposal: Proposal) -> Proposal:
-        """Take a version that the command lacks from the label that most charts write."""
+    def _with_version(self, proposal: Proposal) -> Proposal:
+        """Take a version that the command lacks from the images, or from a chart's label."""
+        release = f"/releases/download/{UNKNOWN_VERSION}/"
+        is_open = release in proposal.evidence[0].text
+        if is_open and container_images(map(self._read, proposal.files)):
+            # Given `latest`, `adopt` looks for the release that the images name.
+            address = proposal.source.address.replace(release, "/releases/latest/download/")
+            if UNKNOWN_VERSION not in address:
+                return proposal._replace(source=proposal.source._replace(address=address))
         chart, _, version = proposal.source.address.rpartition("@")
         if proposal.source.kind != "chart" or version != UNKNOWN_VERSION:
             return proposal

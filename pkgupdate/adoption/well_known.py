@@ -139,6 +139,12 @@ def known_upstreams() -> list[KnownUpstream]:
     return [KnownUpstream(**row) for row in profiles.rows("upstreams", "upstream")]
 
 
+def bundles_with(part: KnownUpstream) -> list[KnownUpstream]:
+    """Return the other projects whose manifests include an add-on."""
+    rows = (row for row in known_upstreams() if row.source != part.source)
+    return [row for row in rows if part.name in row.includes]
+
+
 def recognize(texts: Mapping[str, str]) -> list[Recognition]:
     """Return the add-ons in some manifests, without those that another of them bundles.
 

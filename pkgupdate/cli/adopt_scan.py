@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import posixpath
 import shlex
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Any, Final
 
@@ -50,7 +52,9 @@ def scan_lines(report: ScanReport, *, has_adopted: bool = False) -> Iterator[str
         return
     yield from (printable(f"Not read: {path}: {why}") for path, why in report.unread.items())
     yield from without_upstream_lines(report)
-    if not (report.unread or report.unknown or report.suggestions or has_adopted):
+    if not (
+        report.unread or report.unknown or report.suggestions or report.untracked or has_adopted
+    ):
         yield "No untracked manifests were found."
         yield from _whole_folder_lines(report.whole_folders)
     if report.suggestions and has_adopted:
@@ -71,8 +75,26 @@ def _whole_folder_lines(folders: Sequence[str]) -> Iterator[str]:
         yield console.wrap_for_terminal(printable(text))
 
 
+def _probable_lines(report: ScanReport) -> Iterator[str]:
+    reasons = report.probable_copies()
+    if not reasons:
+        return
+    by_folder = defaultdict(list)
+    for path in reasons:
+        by_folder[posixpath.dirname(path)].append(path)
+    yield console.style("Probably copies, and not tracked", "title")
+    for folder, paths in by_folder.items():
+        names = abbreviate_names([*map(posixpath.basename, paths)], everybody=console.is_verbose())
+        place = f"{folder or '.'} ({names})" if len(paths) > 1 else paths[0]
+        why = "; ".join(dict.fromkeys(reasons[path] for path in paths))
+        yield console.wrap_for_terminal(printable(f"  {place}: {why}"))
+    yield "  To track one: pkgupdate adopt PATH ADDRESS"
+    yield "  To dismiss one, give it the Git attribute pkgupdate-ignore."
+
+
 def without_upstream_lines(report: ScanReport) -> Iterator[str]:
     """Name the folders for which the scan has no command."""
+    yield from _probable_lines(report)
     if report.charts:
         charts = [f"{folder} ({chart})" for folder, chart in report.charts.items()]
         names = abbreviate_names(charts, everybody=console.is_verbose(), most=_MAX_UNKNOWN)
@@ -101,5 +123,6 @@ def scan_json(report: ScanReport) -> dict[str, Any]:
         "proposals": proposals,
         "unknown": report.unknown,
         "charts": report.charts,
+        "probable": report.probable_copies(),
         "unread": dict(report.unread),
     }

@@ -73,7 +73,7 @@ def _package_row(package: TrackedPackage) -> tuple[str, str, str]:
 def _first(package: TrackedPackage) -> str:
     choice, lock = package.choice, package.followed.lock
     if package.obstacle:
-        return f"none: {package.obstacle}"
+        return f"unknown: {package.obstacle}"
     if choice is None:
         return f"unknown: {package.error.what}" if package.error else "unknown"
     if choice.is_waiting or (lock and choice.target.commit.startswith(lock.commit)):

@@ -12,6 +12,8 @@ from typing import Any, Final
 
 import yaml
 
+from pkgupdate.document.parse import parse_tree
+from pkgupdate.errors import DocumentError
 from pkgupdate.git.process import Git
 from pkgupdate.references.fields import nested_values
 from pkgupdate.util.lines import plain_lines
@@ -78,8 +80,9 @@ def parse_ci_file(text: str) -> dict[Any, Any] | None:
     if len(text) > _MAX_BYTES:
         return None
     try:
+        parse_tree(text.removeprefix("\ufeff"))  # PyYAML has no limits for aliases
         documents = list(yaml.load_all(text, _Loader))
-    except (yaml.YAMLError, RecursionError, ValueError):
+    except (DocumentError, yaml.YAMLError, RecursionError, ValueError):
         return None
     data = (documents[-1] if documents else None) or {}
     return data if isinstance(data, dict) else None

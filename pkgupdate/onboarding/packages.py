@@ -10,15 +10,14 @@ from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from pkgupdate.errors import PkgUpdateError, UpstreamError
-from pkgupdate.inspect.status import require_path_or_successor
+from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, read_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.repositories import Repositories, for_each_upstream, public_repo
 from pkgupdate.planning.tracking.package import LocalPackage
-from pkgupdate.planning.tracking.selected_files import files_for_next_version, selected_files
+from pkgupdate.planning.tracking.selected_files import selected_files
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import RunOptions, UpdateRequest
 from pkgupdate.planning.versions.answers import VersionChoice
@@ -45,7 +44,7 @@ class ArchivedUpstream(NamedTuple):
 class TrackedPackage:
     """A package with an upstream. choice: its first update, unless there is an `error`.
 
-    obstacle: why that update would fail.
+    obstacle: why that update may fail.
     """
 
     folder: str
@@ -163,27 +162,16 @@ def _last_release(upstream: Upstream, followed: Followed) -> str:
 
 
 def _obstacle(upstream: Upstream, kptfile: Kptfile, target: ResolvedRef) -> str:
-    """Say if a version no longer has the package's files, and which release had them last."""
+    """Say if a version lacks the package's files. Tracing them can take minutes of history."""
     lock = kptfile.lock
     if kptfile.stores_base or lock is None or target.commit.startswith(lock.commit):
         return ""
-    paths = [normalize_directory(lock.directory)]
-    upstream.cache_history_trees([target.commit])
-    try:
-        if kptfile.source_type == GIT_FILES:
-            paths = [file.path for file in selected_files(kptfile.tracking)]
-            if files_for_next_version(upstream, kptfile, target.commit, {}):
-                return ""
-        else:
-            require_path_or_successor(upstream, kptfile, target)
+    paths = [normalize_directory(kptfile.require_upstream().directory)]
+    if kptfile.source_type == GIT_FILES:
+        paths = [file.path for file in selected_files(kptfile.tracking)]
+    commit = target.commit
+    upstream.fetch_trees([commit])
+    for path in paths:
+        if upstream.content_id(commit, path) or upstream.release_path(commit, path, lock.commit):
             return ""
-    except UpstreamError as error:
-        if error.code != "directory-missing":
-            raise
-    upstream.cache_all_history()
-    refs = upstream.refs()
-    missing = next((p for p in paths if not upstream.content_id(target.commit, p)), paths[0])
-    releases = [v.tag for v in package_versions(refs, missing, lock.ref) if not v.is_prerelease]
-    having = (tag for tag in reversed(releases) if upstream.content_id(refs.tags[tag], missing))
-    last = next(having, "")
-    return f"{target.ref} no longer has {missing}" + f"; {last} had it last" * bool(last)
+    return f"{target.ref} no longer has {paths[0]}; `update` looks for where it moved"

@@ -82,7 +82,9 @@ class Upstream(CommitGraph):
         if is_neither_branch_nor_tag(ref) and (commit := self._remote_commit(ref)):
             return ResolvedRef(commit, ref, "branch")
         refs = self.refs() if not (self._offline and is_short_id(ref)) else NO_REFS
-        if found := resolve_name(ref, directory, refs):
+        # A moving tag with the name `latest` must not take a package off its releases.
+        asks_for_release = ref == LATEST and fetched and parse_version(fetched.ref)
+        if not asks_for_release and (found := resolve_name(ref, directory, refs)):
             return found
         if is_constraint(ref):
             return resolve_constraint(

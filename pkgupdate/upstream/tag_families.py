@@ -7,7 +7,7 @@ well-known add-on, `profiles/upstreams.toml` names the family.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Set
+from collections.abc import Iterable, Mapping, Sequence, Set
 from functools import cmp_to_key
 from typing import Any, Final, Protocol
 
@@ -80,10 +80,12 @@ def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> 
     """
     refs = upstream.refs()
     usual, others = package_versions(refs, directory, ""), _prefixed_versions(refs)
-    if not others or (usual and usual[0].family):
+    if usual and usual[0].family:
         return ""
-    known = _known_families(upstream.repo, directory)
-    if tag := _tag_of_only_family([version for version in others if version.family in known]):
+    known = _known_families(upstream.repo, directory) - {""}
+    versions = filter(None, map(parse_version, refs.tags))
+    tag = _tag_of_only_family([version for version in versions if version.family in known])
+    if tag or not others:
         return tag
     upstream.cache_commits([commit], directory)
     entries = upstream.tree(commit, directory).values()
@@ -91,6 +93,42 @@ def family_tag_of_commit(upstream: _Repository, commit: str, directory: str) -> 
     numbers = image_versions(upstream.read_one(file.oid) for file in files[:_MAX_READ])
     named = tag_named_by_images(refs, directory, numbers)
     return named if named or usual else _only_family_in_history(upstream, commit, others)
+
+
+def tags_with_content(upstream: _Repository, commit: str, paths: Sequence[str]) -> list[str]:
+    """Return each family's first release that has some paths as a commit does. Needs the history.
+
+    Every tag contains the whole repository, so those that release another part do not count.
+    """
+    refs, path = upstream.refs(), paths[0]
+    usual = package_versions(refs, path, "")
+    if usual and usual[0].family and upstream.content_id(refs.tags[usual[-1].tag], path):
+        return []
+    families = {version.family for version in filter(None, map(parse_version, refs.tags))}
+    known = _known_families(upstream.repo, path)
+    other_folders = _folder_names(upstream, commit) - set(path.split("/"))
+    content, tags = [upstream.content_id(commit, each) for each in paths], []
+    for family in sorted(families):
+        name = family[:-1].rpartition("/")[2].removesuffix("-blueprint")
+        is_plausible = mentions_chart(path) if mentions_chart(family) else not known
+        if family not in known and (name in other_folders or not is_plausible):
+            continue
+        for version in versions_with_tag_prefix(refs.tags, family):
+            released = [upstream.content_id(refs.tags[version.tag], each) for each in paths]
+            if released == content and not version.is_prerelease:
+                tags.append(version.tag)
+                break
+    return tags
+
+
+def mentions_chart(name: str) -> bool:
+    """Return whether a tag, path or address is probably that of a Helm chart."""
+    return bool(_CHART.search(name))
+
+
+def _folder_names(upstream: _Repository, commit: str) -> set[str]:
+    folders = upstream.run_query("ls-tree", "-r", "-d", "-z", "--name-only", commit).split("\0")
+    return {folder.rpartition("/")[2] for folder in folders}
 
 
 def successor_tag(upstream: _Repository, tag: str, directory: str) -> str:
@@ -203,8 +241,7 @@ def _only_family_in_history(upstream: _Repository, commit: str, versions: Iterab
     ancestors, tags = set(upstream.run_query("rev-list", commit).split()), upstream.refs().tags
     earlier = [version for version in versions if tags[version.tag] in ancestors]
     # In a catalog, `db-v1.0.0` releases the folder `db`, and says nothing about the others.
-    folders = upstream.run_query("ls-tree", "-r", "-d", "-z", "--name-only", commit).split("\0")
-    names = {folder.rpartition("/")[2] for folder in folders}
+    names = _folder_names(upstream, commit)
     if any(v.family[:-1].removesuffix("-blueprint") in names for v in earlier):
         return ""
     return _tag_of_only_family(earlier)

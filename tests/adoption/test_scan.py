@@ -110,7 +110,7 @@ CASES = {
             "shop/get": f'#!/bin/sh\nv="${{1:-v3}}"\ncurl -L {RELEASE}/$v/shop.yaml >/tmp/x\n'
             "yq 'select(.a)' /tmp/x > cluster/a.yaml\nyq 'select(.b)' /tmp/x > apps/b.yaml\n"
         },
-        {"shop/cluster/a.yaml": WEB, "shop/apps/b.yaml": WEB},
+        {"shop/cluster/a.yaml": WEB, "shop/apps/b.yaml": resource("other")},
         [f"shop {RELEASE}/v3/shop.yaml"],
     ),
     "files of one folder": (

@@ -6,6 +6,7 @@ import json
 import shlex
 from collections.abc import Iterator
 from enum import StrEnum
+from functools import partial
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -25,6 +26,7 @@ from pkgupdate.inspect.differences import (
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.operations.adopt.copy import Adoption
 from pkgupdate.operations.adopt.package import adopt_package
+from pkgupdate.operations.adopt.repeated import plan_each_copy
 from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.source_input import source_address
 from pkgupdate.planning.update_options import UpdateRequest
@@ -108,21 +110,26 @@ def adopt(
             hint="pkgupdate adopt DIR REPO.git/PATH, or find copies with: pkgupdate adopt --scan",
         )
     console.show_task(f"searching for the base of {path}")
-    found = adopt_package(
-        path,
-        source_address(address, chart, given) or address,
-        run_options(context),
-        package_settings(context, path),
-        UpdateRequest(original=original, source=given, remember=remember),
-        dry_run=dry_run,
+    plan = partial(
+        adopt_package,
+        address=source_address(address, chart, given) or address,
+        run=run_options(context),
+        settings=package_settings(context, path),
+        request=UpdateRequest(original=original, source=given, remember=remember),
+        dry_run=True,
         whole_folder=whole_folder,
     )
+    adoptions = plan_each_copy(path, plan)
+    for adoption in () if dry_run else adoptions:
+        apply_changes(adoption.root, adoption.changes)
     if form is AdoptFormat.JSON:
-        console.print_result(json.dumps(_report_json(found, dry_run, remember), indent=2) + "\n")
+        first, *others = (_report_json(adoption, dry_run, remember) for adoption in adoptions)
+        console.print_result(json.dumps(first | {"others": others}, indent=2) + "\n")
     elif console.is_quiet():
-        console.print_result(f"{found.base}\n")
+        console.print_result("".join(f"{adoption.base}\n" for adoption in adoptions))
     else:
-        console.print_result("\n".join(_report_lines(found, dry_run, remember)) + "\n")
+        reports = ("\n".join(_report_lines(adoption, dry_run, remember)) for adoption in adoptions)
+        console.print_result("\n\n".join(reports) + "\n")
 
 
 def _print_scan(

@@ -99,7 +99,9 @@ def read_pipeline(files: CiFiles, main_text: str) -> Pipeline:
         seen.add(path)
         parsed = None if text is None else parse_ci_file(text)
         if parsed is None or len(seen) > _MAX_INCLUDES:
-            raise UnclearPipeline(f"{path} is missing, or is not a pipeline that can be read")
+            raise UnclearPipeline(
+                f"{path} is missing, is too large, refers to itself or is not a pipeline"
+            )
         own = {str(key): value for key, value in parsed.items()}
         conditional.update(own if has_rules else ())
         merged: dict[str, Any] = {}

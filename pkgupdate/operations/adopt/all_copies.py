@@ -42,10 +42,12 @@ def adopt_sure_copies(
 
     apply: writes an adoption's changes, so that the next one in its folder can add to them.
     """
-    adopted, left = [], []
+    adopted: list[tuple[Suggestion, Adoption]] = []
+    left = []
     # Inner folders come first, so that an outer package leaves them out.
     for suggestion in sorted(report.suggestions, key=lambda each: -each.path.count("/")):
-        outcome = _try_adoption(suggestion, plan_adoption)
+        repeated = _try_base_of_equal_copy(suggestion, adopted, plan_adoption)
+        outcome = repeated or _try_adoption(suggestion, plan_adoption)
         if isinstance(outcome, Suggestion) and (from_git := _try_git(outcome, plan_adoption)):
             suggestion, outcome = from_git
         if isinstance(outcome, Adoption):
@@ -60,7 +62,10 @@ def adopt_sure_copies(
     tracked = {package_folder(a.root) / name for _, a in adopted for name in a.files}
     left = [suggestion for suggestion in left if Path(suggestion.path) not in tracked]
     adopted.sort(key=lambda pair: pair[0].path)
-    return adopted, report._replace(suggestions=sorted(left, key=lambda each: each.path))
+    left.sort(key=lambda suggestion: suggestion.path)
+    tracked |= {package_folder(a.root) / name for _, a in adopted for name in a.followed}
+    untracked = {p: traits for p, traits in report.untracked.items() if Path(p) not in tracked}
+    return adopted, report._replace(suggestions=left, untracked=untracked)
 
 
 def plan_suggestion(
@@ -77,11 +82,31 @@ def plan_suggestion(
         address = source_address(None, suggestion.address, given)
     elif not suggestion.has_variants:
         address = suggestion.address
-    request = UpdateRequest(source=given, remember=remember)
+    request = UpdateRequest(original=suggestion.original, source=given, remember=remember)
     path, sharing, siblings = Path(suggestion.path), suggestion.sharing, suggestion.siblings
     return adopt_package(
         path, address, run, settings, request, dry_run=True, sharing=sharing, siblings=siblings
     )
+
+
+def _try_base_of_equal_copy(
+    suggestion: Suggestion, adopted: Sequence[tuple[Suggestion, Adoption]], plan: PlanAdoption
+) -> Adoption | None:
+    """Skip the search for a base that was found for the same content already."""
+
+    def question(copy: Suggestion) -> object:
+        return copy.address, copy.options, sorted(copy.files.values())
+
+    def answer(adoption: Adoption) -> object:
+        texts, is_pinned = adoption.followed.values(), adoption.update_command.endswith("@latest")
+        return adoption.base.path, sorted(texts), len(adoption.local_changes), is_pinned
+
+    equal = next((a for other, a in adopted if question(other) == question(suggestion)), None)
+    if equal is None:
+        return None
+    outcome = _try_adoption(suggestion._replace(original=equal.base.tag or equal.base.commit), plan)
+    # A given base is not checked, and the package may take files that the scan did not compare.
+    return outcome if isinstance(outcome, Adoption) and answer(outcome) == answer(equal) else None
 
 
 def _unclaimed_siblings(suggestion: Suggestion, adoption: Adoption) -> dict[str, Address]:
@@ -121,7 +146,7 @@ def _sibling_suggestions(suggestion: Suggestion, adoption: Adoption) -> list[Sug
 
 def _try_adoption(suggestion: Suggestion, plan_adoption: PlanAdoption) -> Adoption | Suggestion:
     """Plan an adoption, or return the suggestion with the reason why a person has to decide."""
-    if suggestion.is_refused or UNKNOWN_VERSION in suggestion.address:
+    if suggestion.is_refused or suggestion.is_guess or UNKNOWN_VERSION in suggestion.address:
         return suggestion
     try:  # also if the scan has a doubt, so that no command is offered that would be refused
         adoption = plan_adoption(suggestion)

@@ -79,6 +79,10 @@ class Adoption:
     """The base explains little of the copy only because the team added much to it."""
     siblings: dict[str, Address] = field(default_factory=dict, kw_only=True)
     """The untracked files beside a single one that are from the same upstream folder."""
+    followed: dict[str, str] = field(default_factory=dict, kw_only=True, repr=False)
+    """The text of each adopted manifest that updates will reach."""
+    copies: list[Path] = field(default_factory=list, kw_only=True)
+    """The subfolders that each hold the whole copy, if there are several."""
 
     @property
     def is_in_doubt(self) -> bool:

@@ -12,6 +12,7 @@ from typing import Final
 from pkgupdate.adoption.base import BaseFinder, Candidate, Coverage, FileBase, FoundBase
 from pkgupdate.adoption.features import FeatureReader
 from pkgupdate.adoption.locate import MIN_LEAD, NEARLY, PathMatch, PathSearch
+from pkgupdate.adoption.revisions import read_revision
 from pkgupdate.adoption.scoring import Scorer
 from pkgupdate.adoption.well_known import Recognition
 from pkgupdate.document.encoding import decode_lenient
@@ -56,7 +57,9 @@ from pkgupdate.upstream.address import (
 )
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.repository import Upstream
+from pkgupdate.upstream.tag_families import tags_with_content
 from pkgupdate.upstream.versioned_paths import path_for_release
+from pkgupdate.upstream.versions import parse_version
 
 MIN_EXPLAINED_BY_NAME: Final = 0.4
 """The same share for a copy whose resources have upstream's kinds and names."""
@@ -204,6 +207,10 @@ def _search_at(
             notes.append(f"found the copy at {address.directory}")
     finder = BaseFinder(upstream, address, copy.contents, original, progress)
     found = finder.find_base(copy.last_commit_time(), coverage)
+    is_pasted = bool(text and from_web_url(text)) and f"@{address.ref}" not in (text or "")
+    asks_for_branch = address.ref in upstream.refs().branches and not is_pasted
+    if not (original or asks_for_branch or copy.is_addition):
+        _name_base_by_other_tags(copy, upstream, address, found)
     base, source = found.candidates[0], address._replace(ref="").redacted()
     is_extended = _extends_named_release(copy, upstream, found)
     doubts = (
@@ -214,19 +221,8 @@ def _search_at(
     if copy.is_addition:
         files = _add_files(copy, upstream, found, notes)
     else:
-        is_pasted = bool(text and from_web_url(text)) and f"@{address.ref}" not in (text or "")
         ref = _ref_to_follow(upstream, address, found, is_pasted=is_pasted)
-        if is_pasted and address.ref in upstream.refs().branches and ref != address.ref:
-            notes.append(
-                f"pinned to {ref}, although the URL shows the branch {address.ref}; "
-                f"to follow the branch, update to @{address.ref}"
-            )
-        is_branch = ref in upstream.refs().branches and ref != base.tag
-        if is_branch and (is_pasted or ref != address.ref):
-            notes.append(
-                f"follows the branch {ref}, since no release is newer than the base; to follow "
-                f"releases once there is one, run: pkgupdate update {quote(str(copy.path))}@latest"
-            )
+        notes += _notes_on_ref(copy, upstream, address.ref, ref, base, is_pasted=is_pasted)
         joining = joining_files(copy, upstream, found, coverage)
         address = address._replace(ref=ref)
         files = _write_upstream_and_lock(copy, upstream, address, found, joining, notes)
@@ -247,6 +243,7 @@ def _search_at(
         )
     fits_as_well = partial(_has_as_few_differences, copy, upstream, base)
     rivals = [path for path in rivals if not _is_absent(upstream, base.commit, path)]
+    rivals = [path for path in rivals if not _is_same_variant(upstream, found, path)]
     if rivals := [path for path in rivals if may_explain(base.commit, path) and fits_as_well(path)]:
         doubts.append(
             f"{' or '.join(rivals)} fits about as well as {base.path}; if the local changes "
@@ -260,6 +257,70 @@ def _search_at(
     adoption.is_extended = is_extended
     adoption.upstream_paths = _upstream_paths(found)
     return adoption
+
+
+def _notes_on_ref(
+    copy: LocalCopy, upstream: Upstream, given: str, ref: str, base: Candidate, *, is_pasted: bool
+) -> Iterator[str]:
+    if is_pasted and given in upstream.refs().branches and ref != given:
+        yield (
+            f"pinned to {ref}, although the URL shows the branch {given}; "
+            f"to follow the branch, update to @{given}"
+        )
+    is_branch = ref in upstream.refs().branches and ref != base.tag
+    if is_branch and (is_pasted or ref != given):
+        yield (
+            f"follows the branch {ref}, since no release is newer than the base; to follow "
+            f"releases once there is one, run: pkgupdate update {quote(str(copy.path))}@latest"
+        )
+
+
+def _name_base_by_other_tags(
+    copy: LocalCopy, upstream: Upstream, address: Address, found: FoundBase
+) -> None:
+    """Move an untagged base to a tag such as `k8s/1.2.3` that has its content.
+
+    Raises `base-not-found` if several families of tags do.
+    """
+    base = found.candidates[0]
+    # The scan writes a script's `helm-v$VERSION` as `helm-HEAD`.
+    family = address.ref.removeprefix("refs/tags/").rpartition("HEAD")[0]
+    if (base.tag or found.named) and base.tag.startswith(family):
+        return
+    tags = tags_with_content(upstream, base.commit, [p.path for p in found.parts] or [base.path])
+    tags = [tag for tag in tags if tag.startswith(family)]
+    if len(tags) > 1:
+        command = (
+            f"pkgupdate adopt {quote(str(copy.path))} {quote(address._replace(ref='').redacted())}"
+        )
+        raise PackageError(
+            "base-not-found",
+            printable(f"{copy.path} fits releases of several series: {', '.join(tags)}"),
+            hint=printable(f"choose the one to follow: {command} --original TAG"),
+        )
+    for tag in tags:
+        (commit,) = upstream.commits_by_id([upstream.refs().tags[tag]])
+        release = base._replace(commit=commit.commit, date=commit.date, tag=tag, nearest_tag=tag)
+        found.candidates[0] = release
+        found.parts = [p._replace(base=release) if p.base == base else p for p in found.parts]
+
+
+def _without_versions(path: str) -> str:
+    versions = ((part, parse_version(part)) for part in path.split("/"))
+    return "/".join(part for part, version in versions if not version or version.family)
+
+
+def _is_same_variant(upstream: Upstream, found: FoundBase, rival: str) -> bool:
+    """Return whether `deploy` and `deploy/VERSION` leave nothing to choose."""
+    base = found.candidates[0]
+    if _without_versions(rival) != _without_versions(base.path):
+        return False
+    is_other_release = rival != _without_versions(rival) and base.tag.lstrip("v") not in rival
+    if is_other_release and base.tag in found.named:
+        return True
+    ours, theirs = (read_revision(upstream, base.commit, path).blobs for path in (base.path, rival))
+    copied = [upstream.content_id(base.commit, part.path) for part in found.parts] or ours.values()
+    return set(copied) <= set(theirs.values())
 
 
 def _is_deleted_in_newest(upstream: Upstream, kptfile: Kptfile) -> bool:
@@ -375,6 +436,10 @@ def _locate_upstream_path(
             "to follow the whole repository, add --whole-folder",
         )
     tied = [each for each in others if each.fit > best.fit - MIN_LEAD]
+    paths_tied = [each.path for each in (best, *tied)]
+    current, *different = set(map(_without_versions, paths_tied))
+    if tied and not (variants or different) and current in paths_tied:
+        return address._replace(directory=current), [p for p in paths_tied if p != current]
     if tied and not variants:  # of equal variants, the table has the usual one first
         paths = (address._replace(directory=each.path, ref="").redacted() for each in (best, *tied))
         raise PackageError(

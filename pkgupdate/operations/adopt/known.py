@@ -17,7 +17,7 @@ from pkgupdate.upstream.remote import same_repo
 
 def known_addresses(copy: LocalCopy, original: str | None) -> tuple[list[str], str]:
     """Return the addresses of the copy's variants, and a note. Raises UsageError `usage`."""
-    texts, command = _manifest_texts(copy), f"pkgupdate adopt {quote(str(copy.path))}"
+    texts, command = manifest_texts(copy), f"pkgupdate adopt {quote(str(copy.path))}"
     found = recognize(texts)
     known = found[0].upstream if len(found) == 1 else None
     own_texts = [texts[path] for path in sorted(found[0].files)] if known else texts.values()
@@ -52,11 +52,12 @@ def known_addresses(copy: LocalCopy, original: str | None) -> tuple[list[str], s
 
 def recognize_in_repository(copy: LocalCopy, repo: str) -> list[Recognition]:
     """Return the well-known add-ons in the copy that a repository publishes."""
-    found = recognize(_manifest_texts(copy))
+    found = recognize(manifest_texts(copy))
     return [each for each in found if same_repo(each.upstream.source, repo)]
 
 
-def _manifest_texts(copy: LocalCopy) -> dict[str, str]:
+def manifest_texts(copy: LocalCopy) -> dict[str, str]:
+    """Return the copy's manifests, without kustomize patches."""
     texts = {name: decode(content) or "" for name, content in copy.contents.items()}
     patches = patch_files(texts, texts.__getitem__)
     return {name: text for name, text in texts.items() if is_manifest(name) and name not in patches}

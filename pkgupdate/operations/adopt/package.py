@@ -21,6 +21,7 @@ from pkgupdate.operations.adopt.from_git import adopt_from_git, git_address
 from pkgupdate.operations.adopt.from_snapshot import adopt_snapshot
 from pkgupdate.operations.adopt.known import known_addresses
 from pkgupdate.operations.adopt.owner import Sharing, new_address, possible_owner
+from pkgupdate.operations.adopt.repeated import note_repeats
 from pkgupdate.operations.adopt.siblings import note_siblings
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.resource_index import file_documents
@@ -109,6 +110,7 @@ def _plan_adoption(
             doubts = list(_unmatched_workloads(adoption))
             adoption.doubts += doubts
             adoption.notes += doubts
+    note_repeats(copy, adoption)
     return adoption
 
 

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION
+from pkgupdate.adoption.probable import Traits, probable_copies
 from pkgupdate.adoption.proposals import Evidence, Proposal
 from pkgupdate.adoption.scan import Scan
 from pkgupdate.document.encoding import decode, decoding_problem
@@ -35,9 +36,10 @@ class Suggestion(NamedTuple):
     options: those of a chart, as the command has them.
     has_variants: the command has no address, since `adopt` chooses among an add-on's variants.
     is_refused: the command cannot work as it is, and is not offered.
-    repository: see `Proposal`.
+    repository, is_guess: see `Proposal`.
     unclaimed: the names of the manifests beside a file that no suggestion has.
     siblings: those of them to adopt with it.
+    files: the text of each manifest that the evidence is about. original: the base, if known.
     """
 
     path: str
@@ -53,6 +55,14 @@ class Suggestion(NamedTuple):
     repository: str = ""
     unclaimed: Set[str] = frozenset()
     siblings: Sequence[str] = ()
+    is_guess: bool = False
+    files: Mapping[str, str] = {}
+    original: str | None = None
+
+    def covers(self, file: str) -> bool:
+        """Return whether a reader would take a file for a part of this copy."""
+        is_near = not self.files or posixpath.dirname(file) in map(posixpath.dirname, self.files)
+        return is_near and Path(file).is_relative_to(self.path)
 
 
 class ScanReport(NamedTuple):
@@ -60,6 +70,7 @@ class ScanReport(NamedTuple):
 
     unread: why each manifest could not be scanned.
     whole_folders: the packages in which no copy was looked for, since they have a whole folder.
+    untracked: the deployed manifests that get no updates.
     """
 
     suggestions: list[Suggestion]
@@ -67,6 +78,12 @@ class ScanReport(NamedTuple):
     charts: dict[str, str]
     unread: Mapping[str, str] = {}
     whole_folders: Sequence[str] = ()
+    untracked: Mapping[str, Traits] = {}
+
+    def probable_copies(self) -> dict[str, str]:
+        """Return the files that look copied and are in no suggestion, each with the reason."""
+        offered = {path for s in self.suggestions for path in filter(s.covers, self.untracked)}
+        return probable_copies({p: t for p, t in self.untracked.items() if p not in offered})
 
 
 def scan_for_copies(folder: Path) -> ScanReport:
@@ -118,12 +135,14 @@ def scan_for_copies(folder: Path) -> ScanReport:
     for proposal in proposals:
         suggestion = _suggest(proposal, top, _sharing(proposal, proposals, paths))
         beside = _names_beside(proposal.path, result.unclaimed) if proposal.path in paths else ()
-        suggestions.append(suggestion._replace(unclaimed=frozenset(beside)))
+        files = {_from_here(top, path): read(path) for path in proposal.files}
+        suggestions.append(suggestion._replace(unclaimed=frozenset(beside), files=files))
     charts = {_from_here(top, path): chart for path, chart in result.charts.items()}
     unknown = [_from_here(top, path) for path in result.unknown]
     reasons = ((path, _why_unread(disk, path, read)) for path in sorted(_yaml_files(candidates)))
     unread = {_from_here(top, path): reason for path, reason in reasons if reason}
-    return ScanReport(suggestions, unknown, charts, unread, sorted(whole_folders))
+    untracked = {_from_here(top, path): traits for path, traits in result.traits.items()}
+    return ScanReport(suggestions, unknown, charts, unread, sorted(whole_folders), untracked)
 
 
 def _names_beside(file: str, paths: Iterable[str]) -> Iterator[str]:
@@ -250,6 +269,7 @@ def _suggest(proposal: Proposal, top: Path, sharing: Sharing) -> Suggestion:
         proposal.has_variants,
         sharing=sharing,
         repository=proposal.repository,
+        is_guess=proposal.is_guess,
     )
 
 

@@ -1,0 +1,45 @@
+"""Propose the source that a `Chart.yaml` names, for the chart or for its `crds`."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Callable, Iterator, Sequence, Set
+from typing import Final
+
+from pkgupdate.adoption.mentions import Source, source_of_url
+from pkgupdate.adoption.proposals import Evidence, Proposal
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.sources import ancestors
+from pkgupdate.references.fields import field_values
+from pkgupdate.upstream.tag_families import mentions_chart
+from pkgupdate.util.regex import regex
+
+_CLONE_URL: Final = regex(r"https://\w[\w.-]*(?::\d{1,4})?(?:/\w[\w.-]*)+\.git")
+
+
+def vendored_charts(
+    paths: Set[str], read: Callable[[str], str], own_addresses: Sequence[str]
+) -> Iterator[Proposal]:
+    """A team's own chart also links to the program that it deploys, so each is only a guess."""
+    folders = {folder for path in paths for folder in ancestors(path)}
+    charts = {posixpath.dirname(path) for path in paths if path.endswith("/Chart.yaml")}
+    for chart in sorted(charts):
+        file, crds = f"{chart}/Chart.yaml", f"{chart}/crds"
+        documents = split_manifests("", read(file))
+        urls = (url for d in documents for url in field_values(d.data, "sources.*", "home"))
+        sources = [source for source in map(_git_source, map(str, urls)) if source]
+        is_own = any(source.is_in(own_addresses) for source in sources)
+        path = chart if f"{chart}/templates" in folders and not is_own else crds
+        sources = [source for source in sources if not source.is_in(own_addresses)]
+        if sources and path in folders and charts.isdisjoint(ancestors(chart)):
+            source = max(sources, key=lambda source: mentions_chart(source.address))
+            doubt = "Chart.yaml names this source; adopt it unless you wrote it yourself"
+            if path == chart and crds in folders:
+                doubt += f". If you copied only the CRDs, adopt {crds}"
+            evidence = (Evidence(file, source.address),)
+            yield Proposal(path, source, evidence, doubts=(doubt,), is_guess=True)
+
+
+def _git_source(url: str) -> Source | None:
+    source = Source("repository", url) if _CLONE_URL.fullmatch(url) else source_of_url(url)
+    return source if source and source.git else None
