@@ -16,7 +16,8 @@ inputs:
     default: ""
   pull-requests:
     description: >-
-      none, one (for the branch) or each (one per package, from the branch BRANCH-PACKAGE).
+      none, one (for the branch), each (one per package, from the branch BRANCH-PACKAGE) or release
+      (one per release and stage).
     default: none
   on-conflict:
     description: How to settle collisions (rules, upstream, local or fail). By default, as the policy says.

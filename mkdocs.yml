@@ -39,6 +39,7 @@ nav:
   - Adopt a copy: adopt.md
   - Customise by rule: customize.md
   - Unattended updates: unattended.md
+  - Staging and production: stages.md
   - Working with the bot: everyday.md
   - Upgraded by hand: by-hand.md
   - What a package owns: ownership.md

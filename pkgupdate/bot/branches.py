@@ -19,9 +19,9 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.planning.tracking.team_repository import FETCH_FLAGS, history_lock
 from pkgupdate.secrets.printable import printable
 from pkgupdate.upstream.refs import parse_head
-from pkgupdate.util.locks import locked_file
 from pkgupdate.util.package_site import site_of_kptfile, site_on_disk
 from pkgupdate.util.regex import regex
 from pkgupdate.util.subjects import prefix_of
@@ -32,10 +32,8 @@ BRANCH_HINT: Final = (
 )
 _MAX_COMMITS: Final = 100
 """How far a proof of ownership is searched for."""
-_FETCH_FLAGS: Final = ("--quiet", "--no-tags", "--no-recurse-submodules")
 _ALL_COMMITS: Final = "--unshallow"
 _HISTORY_STEPS: Final = ("--deepen=50", "--deepen=500", _ALL_COMMITS)
-_HISTORY_SECONDS: Final = 1800
 _SIMILARITY: Final = "--find-renames=80%"
 """The Kptfiles of different packages have much in common, so Git's default is too low."""
 _AUTHOR: Final = {"user.name": "pkgupdate", "user.email": "pkgupdate@users.noreply.github.com"}
@@ -65,7 +63,7 @@ def _fetch_history(ref: str, extent: str = _ALL_COMMITS) -> bool:
     """Fetch earlier commits; return False if the checkout has all of them already."""
     is_shallow = _git("rev-parse", "--is-shallow-repository") == "true"
     if is_shallow:
-        _ask_origin("fetch", *_FETCH_FLAGS, extent, "origin", ref)
+        _ask_origin("fetch", *FETCH_FLAGS, extent, "origin", ref)
     return is_shallow
 
 
@@ -146,9 +144,8 @@ class JobCheckout:
         return f"refs/heads/{self.base}" if self.base else "HEAD"
 
     def fetch_history(self) -> None:
-        """Complete a shallow checkout. Packages are planned concurrently, hence the lock."""
-        lock = Path(_git("rev-parse", "--git-path", "pkgupdate-history.lock"))
-        with locked_file(lock, _HISTORY_SECONDS):
+        """Complete a shallow checkout."""
+        with history_lock(Path(_git("rev-parse", "--git-dir"))):
             _fetch_history(self._base_ref)
 
     def former_addresses(self, folder: str) -> list[str]:
@@ -262,7 +259,7 @@ class RemoteBranch:
         self._commits = _CheckoutCommits(self._ref)
         self.commit = ""
         if _ask_origin("ls-remote", "origin", self._ref):
-            _ask_origin("fetch", *_FETCH_FLAGS, "origin", self._ref)
+            _ask_origin("fetch", *FETCH_FLAGS, "origin", self._ref)
             self.commit = _git("rev-parse", "FETCH_HEAD")
 
     def is_equivalent_to(self, commit: str) -> bool:
@@ -301,6 +298,12 @@ class RemoteBranch:
             lock = read_kptfile(Git().run_checked("show", f"{self.commit}:./{path}").stdout).lock
             return lock.ref if lock else ""
         return ""
+
+    def changes_lock(self, folder: str) -> bool:
+        """Return whether it edits a package's Kptfile."""
+        fork_point = self.commit and self._commits.merge_base(self._start, self.commit)
+        path = posixpath.normpath(site_on_disk(Path(folder)).path(KPTFILE))
+        return bool(fork_point) and path in _changed_paths(fork_point, self.commit)
 
     @cached_property
     def owner(self) -> Owner:

@@ -10,25 +10,37 @@ from __future__ import annotations
 import re
 import shlex
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cache
 from typing import Final, NamedTuple
 
 from pkgupdate.bot.branches import exists_on_origin
-from pkgupdate.bot.dashboard_entries import Entry, Need, entry_for, entry_for_stuck_merge
+from pkgupdate.bot.dashboard_entries import (
+    Entry,
+    Need,
+    entry_for,
+    entry_for_stuck_merge,
+    entry_for_update,
+)
 from pkgupdate.bot.description import BODY_LIMIT, shorten
 from pkgupdate.bot.hosts.host import Host, Issue
 from pkgupdate.bot.records import key_of
+from pkgupdate.bot.stage_table import stage_table
 from pkgupdate.bot.summary import Outcome, version_text
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.operations.adopt.scan import Suggestion
 from pkgupdate.package.model.ownership import IGNORE_ATTRIBUTE
+from pkgupdate.report.copy_names import CopyNames
 from pkgupdate.report.markdown import escape, escape_prose, inline_code, table_lines
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
 
 _STATE: Final = re.compile(
     r"^<!-- pkgupdate-dashboard: v=1 job=(\w+) since=([\w:,]*) -->\s*$", re.MULTILINE
 )
 _LOG_LINK: Final = re.compile(r"\[log\]\(<[^>]*>\)")
+_MAX_NAMED: Final = 3
 _HOUR: Final = 3600
 _DUE_AT_ONCE: Final = dict.fromkeys((Need.FIX, Need.UPSTREAM, Need.RELEASE_HOLD, Need.REVIEW), 0)
 _DUE_AFTER: Final = _DUE_AT_ONCE | {Need.MERGE: 47 * _HOUR, Need.QUIET_BRANCH: 30 * 24 * _HOUR}
@@ -102,21 +114,21 @@ class Dashboard(NamedTuple):
         return None, {}
 
     def _rows(self, outcomes: Sequence[Outcome], known: Mapping[str, int]) -> Iterator[_Row]:
-        now = int(time.time())
+        now, explain_stuck_merge = int(time.time()), cache(self._explain_stuck_merge)
         for outcome in outcomes:
             entry = entry_for(outcome)
             # The last run may have had a runner whose clock is ahead of this one's.
             since = min(known.get(_key(outcome, entry.need), now), now)
             is_due = entry.need in _DUE_AFTER and now - since >= _DUE_AFTER[entry.need]
             if is_due and entry.need is Need.MERGE:
-                entry = self._explain_stuck_merge(outcome)
+                entry = explain_stuck_merge(outcome.url)
             yield _Row(outcome, entry, since, is_due)
 
-    def _explain_stuck_merge(self, outcome: Outcome) -> Entry:
+    def _explain_stuck_merge(self, url: str) -> Entry:
         cause = "it is clean, but not merged"
         try:
             for request in self.host.open_requests():
-                if request.url == outcome.url:
+                if request.url == url:
                     return entry_for_stuck_merge(self.host.read_checks(request))
         except PkgUpdateError as error:  # a token need not be allowed to read checks
             cause += f"; {error.what}"
@@ -165,11 +177,12 @@ def _render(
     if due:
         head = ("package", "since", "why", "next step")
         lines = ["### Needs a person", ""]
-        lines += [*table_lines(head, (_due_cells(row, log_url) for row in due)), ""]
+        lines += [*table_lines(head, (_due_cells(own, log_url) for own in _joined(due))), ""]
+    lines += stage_table(row.outcome for row in rows)
     lines += [_last_run_line(), ""]
     for title, needs in _FOLDS.items():
         if folded := [row for row in rows if not row.is_due and row.entry.need in needs]:
-            lines += _fold(f"{title} ({len(folded)})", list(map(_folded_line, folded)))
+            lines += _fold(f"{title} ({len(folded)})", list(map(_folded_line, _joined(folded))))
     if untracked:
         lines += _fold(f"Not tracked ({len(untracked)})", list(_untracked_lines(untracked)))
     if notes:
@@ -203,20 +216,43 @@ def _fold(summary: str, lines: Sequence[str]) -> list[str]:
     return [f"<details><summary>{summary}</summary>", "", *lines, "", "</details>", ""]
 
 
-def _due_cells(row: _Row, log_url: str) -> tuple[str, ...]:
-    link = _request_link(row.outcome) or (f"[log](<{log_url}>)" if log_url else "")
-    package = "<br>".join(filter(None, (_package(row.outcome), link)))
-    date = _date(row.since)
-    return package, date, escape_prose(row.entry.cause), escape_prose(row.entry.next_step)
+def _joined(rows: Iterable[_Row]) -> list[list[_Row]]:
+    """Group the packages of one pull request, and the copies that are in the same state."""
+    groups: dict[object, list[_Row]] = defaultdict(list)
+    for row in rows:
+        outcome = row.outcome
+        state = outcome.addon or outcome.folder, outcome.stage, version_text(outcome), row.entry
+        groups[outcome.url or (state if outcome.stage else outcome)].append(row)
+    return list(groups.values())
 
 
-def _folded_line(row: _Row) -> str:
-    parts = (_package(row.outcome), _request_link(row.outcome), escape_prose(row.entry.cause))
+def _due_cells(rows: Sequence[_Row], log_url: str) -> tuple[str, ...]:
+    link = _request_link(rows[0].outcome) or (f"[log](<{log_url}>)" if log_url else "")
+    package = "<br>".join(filter(None, (_packages(rows), link)))
+    entry, date = _entry(rows), _date(min(row.since for row in rows))
+    return package, date, escape_prose(entry.cause), escape_prose(entry.next_step)
+
+
+def _folded_line(rows: Sequence[_Row]) -> str:
+    parts = (_packages(rows), _request_link(rows[0].outcome), escape_prose(rows[0].entry.cause))
     return f"- {' · '.join(filter(None, parts))}"
 
 
-def _package(outcome: Outcome) -> str:
-    return f"{inline_code(outcome.folder)} {escape(version_text(outcome))}".rstrip()
+def _entry(rows: Sequence[_Row]) -> Entry:
+    first, *others = rows
+    if first.entry.need is not Need.REVIEW:
+        return first.entry
+    return entry_for_update(first.outcome, [row.outcome for row in others])
+
+
+def _packages(rows: Sequence[_Row]) -> str:
+    outcomes = [row.outcome for row in rows]
+    versions = set(map(version_text, outcomes))
+    if len(outcomes) > 1 and len(versions) == 1:
+        names = CopyNames([outcome.folder for outcome in outcomes]).of_all(_MAX_NAMED)
+        return f"{names} {escape(versions.pop())}"
+    texts = [f"{inline_code(o.folder)} {escape(version_text(o))}".rstrip() for o in outcomes]
+    return abbreviate_names(texts, most=_MAX_NAMED)
 
 
 def _request_link(outcome: Outcome) -> str:

@@ -7,13 +7,13 @@ from enum import StrEnum
 from fnmatch import fnmatchcase
 from typing import Final, NamedTuple
 
+from pkgupdate.bot.description import verdict_of
 from pkgupdate.bot.hosts.host import Checks
 from pkgupdate.bot.records import RETRY
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
 from pkgupdate.planning.versions.copy_notes import update_command
 from pkgupdate.report.reason_words import plain_words
-from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.sources.host_tokens import GITHUB_COM_TOKEN
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import UNREAD_NOTES_CAUSE
@@ -65,7 +65,7 @@ def entry_for(outcome: Outcome) -> Entry:
         case UpdateState.MERGING:
             return Entry(Need.MERGE, "it merges when its checks pass")
         case UpdateState.IN_REVIEW | UpdateState.PUSHED | UpdateState.AVAILABLE:
-            return _entry_for_update(outcome)
+            return entry_for_update(outcome)
         case UpdateState.DECLINED:
             return _entry_for_decline(outcome)
         case UpdateState.HELD_BACK:
@@ -74,17 +74,18 @@ def entry_for(outcome: Outcome) -> Entry:
             return Entry(Need.NOTHING)
 
 
-def _entry_for_update(outcome: Outcome) -> Entry:
+def entry_for_update(outcome: Outcome, others: Sequence[Outcome] = ()) -> Entry:
+    """Describe an update that waits for a person. others: those that share its pull request."""
     if outcome.report is None:  # its parent's update moves it, and has a row of its own
         return Entry(Need.TIME, outcome.reason)
     if outcome.hint:
         return Entry(Need.RELEASE_HOLD, outcome.reason, outcome.hint)
-    verdict = decide_verdict(outcome.report)
+    verdict = verdict_of([o.report for o in (outcome, *others) if o.report])
     cause = (
         f"it needs a review: {plain_words(verdict.reasons)}" if verdict.reasons else "it is clean"
     )
     unread = [reason.text for reason in verdict.reasons if reason.cause == UNREAD_NOTES_CAUSE]
-    cause = "; ".join(filter(None, (cause, *unread, outcome.reason)))
+    cause = "; ".join(filter(None, (cause, *unread[:_LISTED], outcome.reason)))
     if unread and len(unread) == len(verdict.reasons):
         return Entry(Need.REVIEW, cause, _UNREAD_NOTES_STEP)
     broken = next((_BROKEN[r.check] for r in verdict.reasons if r.check in _BROKEN), "")
@@ -93,7 +94,8 @@ def _entry_for_update(outcome: Outcome) -> Entry:
         step = f"{merge} the pull request, or close it to decline"
         package = outcome.report.packages[0]
         if package.steps > 1:
-            step += f"; to jump, run `{update_command(outcome.folder, package.newest)}`"
+            jump = update_command("PKG" if others else outcome.folder, package.newest)
+            step += f"; to jump, run `{jump}`"
         return Entry(Need.REVIEW, cause, step)
     if outcome.state is UpdateState.PUSHED:
         return Entry(Need.REVIEW, cause, f"{merge} the update branch")
@@ -117,7 +119,8 @@ def _entry_for_decline(outcome: Outcome) -> Entry:
 def _entry_without_update(outcome: Outcome) -> Entry:
     if outcome.hint:
         return Entry(Need.UPSTREAM, outcome.held_back, outcome.hint)
-    if outcome.choice and outcome.choice.is_waiting and outcome.choice.target.kind == "branch":
+    choice = None if outcome.depth else outcome.choice  # a follower can take an earlier commit
+    if choice and choice.is_waiting and choice.target.kind == "branch":
         step = "this branch changes too often for the minimum age: follow a tag, or lower the age"
         return Entry(Need.QUIET_BRANCH, outcome.held_back, step)
     return Entry(Need.TIME, outcome.held_back)

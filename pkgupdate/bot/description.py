@@ -9,6 +9,7 @@ from typing import Final
 from pkgupdate.bot.hosts.host import PullRequest
 from pkgupdate.git.commit import known_titles
 from pkgupdate.report.markdown import escape_prose, render_markdown, render_verdict
+from pkgupdate.report.release import render_release
 from pkgupdate.report.report import Report
 from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.util.subjects import without_prefix
@@ -34,14 +35,20 @@ def verdict_of(reports: Sequence[Report]) -> UpdateVerdict:
     return combine_verdicts((report.directory, decide_verdict(report)) for report in reports)
 
 
-def describe(reports: Sequence[Report], full_report_url: str = "") -> str:
+def describe(
+    reports: Sequence[Report], full_report_url: str = "", *, is_release: bool = False
+) -> str:
     """Return the reports as Markdown that fits into a pull request."""
-    is_one_of_several = len(reports) > 1  # otherwise the title says what the heading would
-    text = "\n".join(render_markdown(r, has_heading=is_one_of_several) for r in reports)
-    if is_one_of_several:
-        text = f"{render_verdict(verdict_of(reports))}\n\n{text}"
-    packages = sum(len(report.packages) for report in reports)
-    return shorten(text, BODY_LIMIT - _RESERVED - _KEY_ROOM * packages, full_report_url)
+    limit = BODY_LIMIT - _RESERVED - _KEY_ROOM * sum(len(report.packages) for report in reports)
+    if len(reports) == 1:  # the title says what the heading would
+        text = render_markdown(reports[0], has_heading=False)
+    elif is_release:
+        text = render_release(reports, limit)
+    else:
+        text = f"{render_verdict(verdict_of(reports))}\n\n" + "\n".join(
+            map(render_markdown, reports)
+        )
+    return shorten(text, limit, full_report_url)
 
 
 def with_paragraph(text: str, paragraph: str) -> str:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from functools import cached_property
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -13,8 +12,9 @@ from pkgupdate.bot.branches import JobCheckout, Owner, RemoteBranch
 from pkgupdate.bot.ci_files import unreviewed_ci_error
 from pkgupdate.bot.dashboard import Dashboard
 from pkgupdate.bot.faults import error_without_message
+from pkgupdate.bot.grouping import has_one_branch, missing_members
 from pkgupdate.bot.hosts.host import PullRequest
-from pkgupdate.bot.job_requests import PATCH_SUFFIX, JobRequests, UpdateBranch
+from pkgupdate.bot.job_requests import JobRequests, UpdateBranch
 from pkgupdate.bot.records import declining_request, with_revert_noted
 from pkgupdate.bot.runner import host_of_job, job_url
 from pkgupdate.bot.selection import Selection
@@ -23,12 +23,15 @@ from pkgupdate.bot.summary import Outcome
 from pkgupdate.bot.updating import JobUpdates
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.commit import commit_title
+from pkgupdate.git.host_markup import neutralize_prose
 from pkgupdate.operations.adopt.scan import scan_for_copies
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.report.markdown import escape_prose
 from pkgupdate.report.report import Report, with_reason
+from pkgupdate.report.title import release_title
 from pkgupdate.settings.config import load_config
+from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.subjects import with_prefix
 from pkgupdate.verdict.reasons import ReasonName
 
@@ -41,7 +44,7 @@ _DEFAULT_VERDICT: Final = (
 
 
 class JobOptions(NamedTuple):
-    """The inputs of the action. requests: `none`, `one` or `each`. minimum_age: in seconds."""
+    """The inputs of the action. requests: see `GROUP_KEYS`. minimum_age: in seconds."""
 
     packages: Sequence[str] = ()
     versions: str = ""
@@ -109,7 +112,11 @@ class Job:
         with self._pausing_on_error():
             run = RunOptions.load().for_pull_requests()
         return Repositories(
-            run._replace(spares_history=True, fetch_history=self._checkout.fetch_history)
+            run._replace(
+                spares_history=True,
+                fetch_history=self._checkout.fetch_history,
+                merge_time=self._requests.merge_time if self._requests else None,
+            )
         )
 
     def _update_packages(self, repositories: Repositories) -> list[Outcome]:
@@ -122,16 +129,22 @@ class Job:
             self.notes.append(_DEFAULT_VERDICT)
         if not self._options.branch:
             for outcome in outcomes:
-                self._update(updates, outcome, (), ())
+                self._update(updates, outcome, ())
+        elif self._requests:
+            with self._pausing_on_error():
+                assigned = self._requests.assign_branches(self._options.requests, outcomes)
+            for branch in assigned:
+                self._commit_updates(updates, branch)
+            for branch in assigned:
+                if branch.is_release and branch.updated:
+                    _note_missing_members(branch.updated, outcomes)
+            self._requests.reconcile(assigned, outcomes, versions)
+            self.notes += self._requests.notes
         else:
-            groups = self._branch_groups(outcomes)
-            for group in groups:
-                self._commit_updates(updates, group)
-            if self._requests:
-                self._requests.reconcile(groups, versions)
-                self.notes += self._requests.notes
-            else:
-                self._push_without_request(groups[0][0])
+            wanted = [outcome for outcome in outcomes if outcome.is_wanted]
+            branch = UpdateBranch(self._options.branch, outcomes, wanted)
+            self._commit_updates(updates, branch)
+            self._push_without_request(branch)
         for folder, error in without_target:
             self._on_error(folder, error)
         _follow_parents(outcomes)
@@ -140,7 +153,7 @@ class Job:
 
     def _choose_targets(self, repositories: Repositories) -> tuple[list[Outcome], frozenset[str]]:
         options = self._options
-        may_step = options.requests == "each"
+        may_step = not has_one_branch(options.requests)
         flags = {"range": options.versions or None, "minimum_release_age": options.minimum_age}
         with self._pausing_on_error():
             selection = Selection(
@@ -161,65 +174,25 @@ class Job:
                 self._requests.pause_all(error)
             raise
 
-    def _branch_groups(self, outcomes: Sequence[Outcome]) -> list[list[UpdateBranch]]:
-        """Return the branches, grouped by the packages that they share."""
-        if self._options.requests != "each":
-            return [[UpdateBranch(self._options.branch, outcomes)]]
-        groups: dict[str, list[UpdateBranch]] = {}
-        for outcome in outcomes:
-            name = self._own_branch(outcome.folder)
-            if outcome.is_patch:
-                groups[name].append(UpdateBranch(name + PATCH_SUFFIX, [outcome]))
-            else:
-                groups[name] = [UpdateBranch(name, [outcome])]
-        return list(groups.values())
-
-    @cached_property
-    def _package_folders(self) -> Sequence[str]:
-        return branches.package_folders(self._checkout.start)
-
-    def _own_branch(self, folder: str) -> str:
-        suffix = branches.branch_suffix(folder, self._package_folders)
-        return f"{self._options.branch}-{suffix}"
-
-    def _history_in_other_mode(self, outcome: Outcome) -> list[PullRequest]:
-        """A decline or a revert outlives a change of `--requests`."""
-        if not self._requests:
-            return []
-        is_each = self._options.requests == "each"
-        name = self._options.branch if is_each else self._own_branch(outcome.folder)
-        return self._requests.finished_requests(name)
-
-    def _history_before_moves(self, former: Sequence[str]) -> list[PullRequest]:
-        """A decline or a revert also outlives a move, which gives the package a new branch."""
-        if not self._requests:
-            return []
-        names = [self._own_branch(folder) + end for folder in former for end in ("", PATCH_SUFFIX)]
-        return [request for name in names for request in self._requests.finished_requests(name)]
-
-    def _commit_updates(self, updates: JobUpdates, group: Sequence[UpdateBranch]) -> None:
-        for branch in group:
-            wanted = [outcome for outcome in branch.outcomes if outcome.is_wanted]
-            if not wanted and self._options.requests == "each":
-                continue
-            try:
-                self._checkout.start_branch(branch.name)
-                history = self._requests.history(group[0].name) if self._requests else []
-                for outcome in wanted:
-                    requests = [*history, *self._history_in_other_mode(outcome)]
-                    earlier = [o.report for o in wanted if o.report]
-                    self._update(updates, outcome, requests, earlier)
-                wanted = [o for o in wanted if o.state is UpdateState.AVAILABLE]
-                if wanted:
-                    self._seal(branch, wanted)
-            except PkgUpdateError as error:
-                self._fail(branch.name, wanted, error)
+    def _commit_updates(self, updates: JobUpdates, branch: UpdateBranch) -> None:
+        wanted = branch.wanted
+        # Later steps of the job expect its only branch to be checked out.
+        is_only = has_one_branch(self._options.requests) and branch.name == self._options.branch
+        if not (wanted or is_only):
+            return
+        try:
+            self._checkout.start_branch(branch.name)
+            for outcome in wanted:
+                self._update(updates, outcome, [o.report for o in wanted if o.report])
+            if wanted := [o for o in wanted if o.state is UpdateState.AVAILABLE]:
+                self._seal(branch, wanted)
+        except PkgUpdateError as error:
+            self._fail(branch.name, wanted, error)
 
     def _update(
         self,
         updates: JobUpdates,
         outcome: Outcome,
-        history: Sequence[PullRequest],
         earlier: Sequence[Report],
     ) -> None:
         """Commit a package's update to the current branch, unless it fails or was declined."""
@@ -231,18 +204,21 @@ class Job:
             _, report, error, _ = updates.update(outcome, earlier)
         except Exception as unexpected:  # a bug in one package must not stop the others
             report, error = None, error_without_message(unexpected)
-        former: Sequence[str] = ()
+        history: Sequence[PullRequest] = ()
         if report and report.changes:
-            former = self._checkout.former_addresses(outcome.folder) if self._requests else ()
-            history = [*history, *self._history_before_moves(former)]
-            outcome.report = self._with_job_facts(with_revert_noted(history, report, former))
+            if self._requests:
+                outcome.former = self._checkout.former_addresses(outcome.folder)
+                history = self._requests.names.history(outcome)
+            outcome.report = self._with_job_facts(
+                with_revert_noted(history, report, outcome.former)
+            )
             if commit and not error:
                 error = unreviewed_ci_error(report)
         if error:
             self._fail(outcome.folder, [outcome], error)
         elif outcome.report is None:
             outcome.state = UpdateState.HELD_BACK if outcome.held_back else UpdateState.CURRENT
-        elif declining := declining_request(history, outcome.report, former):
+        elif declining := declining_request(history, outcome.report, outcome.former):
             outcome.state, outcome.url = UpdateState.DECLINED, declining.url
             outcome.reason = "its pull request was closed"
         else:
@@ -257,8 +233,12 @@ class Job:
 
     def _seal(self, branch: UpdateBranch, updated: list[Outcome]) -> None:
         branch.updated = updated
-        reports = branch.reports
-        if len(reports) > 1:
+        reports, addon = branch.reports, updated[0].addon
+        if len(reports) > 1 and branch.is_release and addon:
+            stages = abbreviate_names(sorted({outcome.stage for outcome in updated} - {""}), most=3)
+            title = release_title(reports, addon.name, stages)
+            branch.title = neutralize_prose(with_prefix(reports[0].subject_prefix, title))
+        elif len(reports) > 1:
             branch.title = with_prefix(reports[0].subject_prefix, f"Update {len(reports)} packages")
         elif reports[0].steps:
             branch.title = commit_title(reports)
@@ -292,6 +272,16 @@ class Job:
             self._record_failure(subject, error)
         for outcome in outcomes:
             outcome.fail(error)
+
+
+def _note_missing_members(updated: Sequence[Outcome], outcomes: Sequence[Outcome]) -> None:
+    """An operator must not merge itself without its CRDs."""
+    for member in missing_members(updated, outcomes):
+        why = member.reason or "it waits in a pull request that has a reviewer's commit"
+        message = f"`{member.folder}` does not get this release: {why}"
+        for outcome in updated:
+            assert outcome.report
+            outcome.report = with_reason(outcome.report, ReasonName.PARTIAL_RELEASE, message)
 
 
 def _has_default_verdict(outcome: Outcome) -> bool:

@@ -5,12 +5,16 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence, Set
 from dataclasses import dataclass, field
+from functools import cached_property
 from itertools import chain
 from typing import Final
 
 from pkgupdate.bot import branches
+from pkgupdate.bot.assignment import Assignment
+from pkgupdate.bot.branch_names import BranchNames
 from pkgupdate.bot.branches import JobCheckout, Owner, RemoteBranch
 from pkgupdate.bot.description import describe, is_titled_like, verdict_of, with_paragraph
+from pkgupdate.bot.grouping import RELEASE, has_one_branch
 from pkgupdate.bot.hosts.host import LABELS, Description, Host, PullRequest
 from pkgupdate.bot.publish import Published, publish
 from pkgupdate.bot.reconcile import (
@@ -29,6 +33,7 @@ from pkgupdate.bot.records import (
     Status,
     folder_key,
     key_of,
+    merge_time,
     read_record,
     record_of,
 )
@@ -36,14 +41,13 @@ from pkgupdate.bot.runner import job_url
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.planning.versions.answers import Arrival
 from pkgupdate.planning.versions.version_range import minor_version
 from pkgupdate.report.markdown import escape_prose
 from pkgupdate.report.report import Report, short_ref
 from pkgupdate.secrets.printable import printable
 from pkgupdate.verdict.decide import CLEAN, REVIEW
 
-PATCH_SUFFIX: Final = ".patch"
-"""Ends the branch of a patch while a minor step waits. No package's suffix has a dot."""
 _NOT_OUR_BRANCH: Final = ("branch-foreign", "branch-is-target")
 _HOW_TO_LIFT: Final = {
     Hold.DRAFT: "mark it as ready",
@@ -55,10 +59,16 @@ _HOW_TO_LIFT: Final = {
 
 @dataclass
 class UpdateBranch:
-    """An update branch with its packages. commit, title: set if any of them has an update."""
+    """An update branch.
+
+    outcomes: the packages that its pull request may be about. wanted: those to update on it.
+    is_release: they take one release. commit, title: set if any of them was `updated`.
+    """
 
     name: str
     outcomes: Sequence[Outcome] = ()
+    wanted: Sequence[Outcome] = ()
+    is_release: bool = False
     commit: str = ""
     title: str = ""
     updated: list[Outcome] = field(default_factory=list)
@@ -102,19 +112,39 @@ class JobRequests:
         self._host, self._checkout, self._fail = host, checkout, fail
         self._name, self._merge_method = name, merge_method
         self._remotes: dict[str, RemoteBranch] = {}
-        self._finished: dict[str, list[PullRequest]] = {}
+        self.names = BranchNames(host, name, checkout.start)
         self.notes: list[str] = []
 
-    def history(self, name: str) -> list[PullRequest]:
-        """Return the pull requests of a branch. A version can move to or from its patch branch."""
-        names = [name] if name == self._name else [name, name + PATCH_SUFFIX]
-        return [request for branch in names for request in self._host.find(branch)]
+    def merge_time(self, arrival: Arrival) -> int:
+        """See `RunOptions`."""
+        return merge_time(self._merged, arrival)
 
-    def finished_requests(self, name: str) -> list[PullRequest]:
-        """Return the closed and merged pull requests of a branch that this run does not use."""
-        if name not in self._finished:
-            self._finished[name] = [r for r in self._host.find(name) if r.state != "open"]
-        return self._finished[name]
+    @cached_property
+    def _merged(self) -> list[PullRequest]:
+        merged = self._host.merged_requests(self._name)
+        return [request for request in merged if self._checkout.base in ("", request.base)]
+
+    def assign_branches(self, mode: str, outcomes: Sequence[Outcome]) -> list[UpdateBranch]:
+        """Return the branches to update, and those on which a pull request may be left."""
+        assignment = Assignment(self.names, self._checkout, mode)
+        for outcome in outcomes:
+            try:
+                if outcome.is_wanted and outcome.is_moving:
+                    assignment.read_requests(outcome)
+            except PkgUpdateError as error:
+                self._fail(outcome.folder, [outcome], error)
+        assignment.assign([outcome for outcome in outcomes if outcome.is_wanted])
+        members: dict[str, list[Outcome]] = defaultdict(list)
+        for name, own in chain(assignment.earlier.items(), assignment.updates.items()):
+            members[name] += own
+        for outcome in outcomes:
+            members[assignment.usual_branch(outcome)].append(outcome)
+        if has_one_branch(mode):
+            members[self._name] = members.pop(self._name, [])  # the last one stays checked out
+        return [
+            UpdateBranch(name, [*dict.fromkeys(own)], assignment.updates[name], mode == RELEASE)
+            for name, own in members.items()
+        ]
 
     def pause_all(self, cause: PkgUpdateError) -> None:
         """Pause all, since a run that cannot read its settings would enable no auto-merge."""
@@ -129,24 +159,30 @@ class JobRequests:
             if result.error:
                 self._fail(self._name, (), result.error)
 
-    def reconcile(self, groups: list[list[UpdateBranch]], versions: Set[str]) -> None:
+    def reconcile(
+        self, assigned: Sequence[UpdateBranch], outcomes: Sequence[Outcome], versions: Set[str]
+    ) -> None:
         """Push the branches, bring the host in line with them, and complete their outcomes.
 
-        groups: the branches of each package. versions: as in `Pause`.
+        versions: as in `Pause`.
         """
         # The updates took time, so this reads again what people have done.
         by_branch: dict[str, list[PullRequest]] = defaultdict(list)
-        for request in self._open_requests(groups):
+        for request in self._open_requests(outcomes):
             by_branch[request.branch].append(request)
-        selected = {folder_key(o.folder) for group in groups for o in group[0].outcomes}
-        existing = set(map(folder_key, branches.package_folders(self._checkout.start)))
+        selected = {folder_key(outcome.folder) for outcome in outcomes}
+        existing = set(map(folder_key, self.names.package_folders))
         ours = [
             r for own in by_branch.values() for r in own if self._is_ours(r, existing - selected)
         ]
-        _add_leftover_branches(groups, filter(self._is_from_this_job, ours))
         our_branches = {request.branch for request in ours}
-        in_use = {branch.name for group in groups if group[0].outcomes for branch in group}
-        leftovers = [r for r in ours if r.branch not in in_use and self._is_from_this_job(r)]
+        by_name = {branch.name: branch for branch in assigned}
+        for request in filter(self._is_from_this_job, ours):
+            # It may be of a deleted package, of a patch, of a release or of another mode.
+            recorded = _recorded_packages(request, outcomes)
+            by_name.setdefault(request.branch, UpdateBranch(request.branch, recorded))
+        earlier = [(r, by_name[r.branch]) for r in ours if r.branch in by_name]
+        groups = _linked_branches(b for b in by_name.values() if b.commit or b.name in our_branches)
 
         wanted = []
         for group in groups:
@@ -157,14 +193,10 @@ class JobRequests:
                         by_branch[branch.name] = self._host.find(branch.name)
                         self._require_update_branch(branch.name, by_branch[branch.name])
                         goals[branch.name] = self._goal(
-                            branch, by_branch[branch.name], leftovers, _sibling_note(branch, group)
+                            branch, by_branch[branch.name], earlier, _sibling_note(branch, group)
                         )
-                    elif branch.name in our_branches:
-                        outcomes = branch.outcomes or group[0].outcomes
-                        if self._is_update_branch(branch.name, by_branch[branch.name]):
-                            goals[branch.name] = self._goal_without_update(
-                                branch, outcomes, versions
-                            )
+                    elif self._is_update_branch(branch.name, by_branch[branch.name]):
+                        goals[branch.name] = self._goal_without_update(branch, versions)
                 except PkgUpdateError as error:
                     self._fail(branch.name, branch.updated, error)
                     if error.code not in _NOT_OUR_BRANCH:  # else its pull requests are not ours
@@ -174,7 +206,7 @@ class JobRequests:
         for group, goals, result in zip(groups, wanted, results, strict=True):
             self._report(group, goals, result)
 
-    def _open_requests(self, groups: Sequence[Sequence[UpdateBranch]]) -> list[PullRequest]:
+    def _open_requests(self, outcomes: Sequence[Outcome]) -> list[PullRequest]:
         try:
             return self._host.open_requests()
         except PkgUpdateError as error:  # a long listing can time out where short ones do not
@@ -182,7 +214,9 @@ class JobRequests:
                 f"Pull requests of deleted packages were not checked: {error.what}: {error.why}"
             )
             self.notes.append(escape_prose(problem))
-        return [r for group in groups for r in self.history(group[0].name) if r.state == "open"]
+        self.names.requests_of.cache_clear()
+        requests = dict.fromkeys(r for outcome in outcomes for r in self.names.history(outcome))
+        return [request for request in requests if request.state == "open"]
 
     def _is_ours(self, request: PullRequest, unselected: Set[str]) -> bool:
         """Return whether this step may pause or close a pull request from one of its branches."""
@@ -233,7 +267,7 @@ class JobRequests:
         self,
         branch: UpdateBranch,
         history: Sequence[PullRequest],
-        leftovers: Sequence[PullRequest],
+        earlier: Sequence[tuple[PullRequest, UpdateBranch]],
         note: str,
     ) -> Propose | LeaveToPerson:
         still_open = [request for request in history if request.state == "open"]
@@ -248,23 +282,40 @@ class JobRequests:
         reports = branch.reports
         base = "" if self._checkout.base == branch.name else self._checkout.base
         record = record_of(reports, key_of(self._name))
-        # `--requests` has changed, or the package has moved, in which case only its title remains.
-        replaced = [
-            request
-            for request in leftovers
-            if is_titled_like(request, branch.title, reports)
-            or set(read_record(request).packages) & set(record.packages)
-        ]
-        is_replaced_held = any(is_held(self._host.read_auto_merge(r)) for r in replaced)
-        was_held = not still_open and any(_was_closed_while_held(r, record) for r in history)
+        text = describe(reports, job_url(), is_release=branch.is_release)
         return Propose(
             remote.commit if stays else branch.commit,
             not stays,
-            Description(base, branch.title, with_paragraph(describe(reports, job_url()), note)),
+            Description(base, branch.title, with_paragraph(text, note)),
             record,
             verdict_of(reports).status == CLEAN,
             self._merge_method,
-            is_replaced_held or was_held,
+            self._inherits_hold(branch, record, still_open, earlier),
+        )
+
+    def _inherits_hold(
+        self,
+        branch: UpdateBranch,
+        record: Record,
+        still_open: Sequence[PullRequest],
+        earlier: Sequence[tuple[PullRequest, UpdateBranch]],
+    ) -> bool:
+        """Return whether a package comes to a branch from a pull request that someone held."""
+        # A pull request without a record is about whatever its branch is for.
+        present = {key for r in still_open for key in read_record(r).packages or record.packages}
+        members = zip(branch.updated, record.packages, record.versions, strict=True)
+        arriving = {outcome: version for outcome, key, version in members if key not in present}
+        for request, other in earlier:
+            leaving = {outcome.folder for outcome in _recorded_packages(request, arriving)}
+            leaving -= {outcome.folder for outcome in other.updated}
+            # Of a package whose move Git does not show, only the title remains.
+            has_moved = not other.outcomes and is_titled_like(request, branch.title, branch.reports)
+            if (leaving or has_moved) and is_held(self._host.read_auto_merge(request)):
+                return True
+        return any(
+            _was_closed_while_held(request, version)
+            for outcome, version in arriving.items()
+            for request in self.names.history(outcome)
         )
 
     def _leave_to_person(self, name: str, outcomes: Sequence[Outcome]) -> LeaveToPerson:
@@ -278,21 +329,21 @@ class JobRequests:
             is_later_minor=bool(steps) and all(present and own > present for present, own in steps),
         )
 
-    def _goal_without_update(
-        self, branch: UpdateBranch, outcomes: Sequence[Outcome], versions: Set[str]
-    ) -> Goal:
+    def _goal_without_update(self, branch: UpdateBranch, versions: Set[str]) -> Goal:
+        outcomes = branch.outcomes
         if self._remote(branch.name).owner is not Owner.BOT:
             return self._leave_to_person(branch.name, outcomes)
         if not outcomes:
             return Drop("its package no longer exists, or now uses a different branch")
+        # Only the branch's own update can replace it, and not a patch beside that.
+        deciding = [outcome for outcome in outcomes if not outcome.is_patch] or outcomes
+        if any(outcome.state is UpdateState.AVAILABLE for outcome in branch.wanted or deciding):
+            return Drop("a different pull request replaces it")
         for outcome in outcomes:
             if outcome.state not in (UpdateState.CURRENT, UpdateState.AVAILABLE):
                 why = outcome.reason or outcome.held_back
                 return Pause(f"{outcome.folder}: {outcome.state}: {why}", versions)
-        is_replaced = any(outcome.state is UpdateState.AVAILABLE for outcome in outcomes)
-        return Drop(
-            "a different pull request replaces it" if is_replaced else "the package is up to date"
-        )
+        return Drop("the package is up to date")
 
     def _report(
         self, group: Sequence[UpdateBranch], goals: dict[str, Goal], result: Published
@@ -327,11 +378,13 @@ class JobRequests:
 
 def _sibling_note(branch: UpdateBranch, group: Sequence[UpdateBranch]) -> str:
     """Say how a patch and the waiting update of the same package affect each other."""
-    sibling = next((other for other in group if other is not branch and other.commit), None)
-    if sibling is None:
+    folders = {outcome.folder for outcome in branch.updated}
+    others = (outcome for other in group if other is not branch for outcome in other.updated)
+    sibling = next((outcome for outcome in others if outcome.folder in folders), None)
+    if not (sibling and sibling.report):
         return ""
-    version = escape_prose(short_ref(sibling.reports[0].packages[0].to_ref))
-    if branch.name.endswith(PATCH_SUFFIX):
+    version = escape_prose(short_ref(sibling.report.packages[0].to_ref))
+    if not sibling.is_patch:
         return (
             f"{version} waits in a separate pull request. "
             "Merging this patch puts that one in conflict until the next run."
@@ -354,23 +407,24 @@ def _has_record(request: PullRequest) -> bool:
     return bool(read_record(request).versions)
 
 
-def _was_closed_while_held(request: PullRequest, wanted: Record) -> bool:
+def _was_closed_while_held(request: PullRequest, version: str) -> bool:
     """We close a request if its tag is gone, and the tag can come back."""
     record = read_record(request)
-    is_same_update = record.versions == wanted.versions
-    return record.status is Status.OBSOLETE and bool(record.holds) and is_same_update
+    return record.status is Status.OBSOLETE and bool(record.holds) and version in record.versions
 
 
-def _add_leftover_branches(
-    groups: list[list[UpdateBranch]], requests: Iterable[PullRequest]
-) -> None:
-    """Add branches that this run does not use: of a deleted package, a patch, or another mode."""
-    used = {branch.name: group for group in groups for branch in group}
-    for request in requests:
-        if request.branch not in used:
-            group = used.get(request.branch.removesuffix(PATCH_SUFFIX))
-            if group is None:
-                group = []
-                groups.append(group)
-            group.append(UpdateBranch(request.branch))
-            used[request.branch] = group
+def _recorded_packages(request: PullRequest, outcomes: Iterable[Outcome]) -> list[Outcome]:
+    recorded = set(read_record(request).packages)
+    return [o for o in outcomes if not recorded.isdisjoint(map(folder_key, (o.folder, *o.former)))]
+
+
+def _linked_branches(update_branches: Iterable[UpdateBranch]) -> list[list[UpdateBranch]]:
+    """Group the branches that share a package: none may close before its successor exists."""
+    groups: list[tuple[set[str], list[UpdateBranch]]] = []
+    for branch in update_branches:
+        folders = {outcome.folder for outcome in branch.outcomes}
+        linked = [group for group in groups if group[0] & folders]
+        groups = [group for group in groups if not group[0] & folders]
+        members = [member for _, earlier in linked for member in earlier]
+        groups.append((folders.union(*(own for own, _ in linked)), [*members, branch]))
+    return [members for _, members in groups]

@@ -21,7 +21,9 @@ from typing import Final, NamedTuple
 from pkgupdate.bot.hosts.host import LABELS, PullRequest
 from pkgupdate.git.commit import known_titles
 from pkgupdate.planning.record import PackageRecord
+from pkgupdate.planning.versions.answers import Arrival
 from pkgupdate.report.report import Report, with_reason
+from pkgupdate.report.title import RELEASE_TITLE
 from pkgupdate.upstream.versions import higher_version
 from pkgupdate.util.subjects import without_prefix
 from pkgupdate.verdict.decide import CLEAN, REVIEW
@@ -181,6 +183,13 @@ def declining_request(
     return None
 
 
+def merge_time(merged: Iterable[PullRequest], arrival: Arrival) -> int:
+    """Return when the last pull request for a package's version was merged; 0 if none was."""
+    key = key_of(arrival.address, arrival.ref)
+    own = (r for r in merged if r.commit == arrival.commit or key in read_record(r).versions)
+    return max((request.merged_at for request in own), default=0)
+
+
 def with_revert_noted(
     requests: Iterable[PullRequest], report: Report, former: Sequence[str] = ()
 ) -> Report:
@@ -205,8 +214,11 @@ def _went_further(request: PullRequest, report: Report) -> bool:
     if _proposes(request, report):
         return True
     # The record has only hashes, which cannot be ordered.
-    merged, present = request.title.rpartition(" to ")[2], report.packages[0].from_ref
-    is_same_package = read_record(request).packages == (folder_key(report.directory),)
+    release = RELEASE_TITLE.search(request.title)
+    merged = release["version"] if release else request.title.rpartition(" to ")[2]
+    present, packages = report.packages[0].from_ref, read_record(request).packages
+    has_one_version = bool(release) or len(packages) == 1
+    is_same_package = has_one_version and folder_key(report.directory) in packages
     return is_same_package and merged != present and higher_version(merged, present) == merged
 
 
@@ -221,6 +233,9 @@ def _has_same_start(request: PullRequest, report: Report) -> bool:
 def _proposes(request: PullRequest, report: Report) -> bool:
     record, subpackages = read_record(request), _moved_subpackages(report)
     if not record.versions:  # someone rewrote the description
+        release = RELEASE_TITLE.search(request.title)
+        if release and request.state == "closed":  # whichever copies it had, a person said no
+            return release["version"] == report.packages[0].to_ref
         return _moves(report.packages[0]) and without_prefix(request.title) in known_titles(report)
     if _update_key(report, subpackages) in record.versions:
         return True

@@ -10,6 +10,7 @@ import secrets
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 
+from pkgupdate.bot.grouping import GROUP_KEYS
 from pkgupdate.bot.hosts.host import merge_method
 from pkgupdate.bot.job import Job, JobOptions
 from pkgupdate.bot.runner import write_results
@@ -70,8 +71,8 @@ def job_options(
 ) -> JobOptions:
     """Check the options as they were typed. Raises UsageError `usage`."""
     requests = requests.lower()
-    if requests not in ("none", "one", "each"):
-        raise UsageError("usage", "--requests is not valid", hint="use none, one or each")
+    if requests not in GROUP_KEYS:
+        raise UsageError("usage", "--requests is not valid", hint="use none, one, each or release")
     try:
         method = merge_method(auto_merge)
     except ValueError as error:

@@ -20,6 +20,7 @@ from pkgupdate.package.model.ownership import package_address
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.planning.packages import find_packages
 from pkgupdate.planning.repositories import Repositories, for_each_upstream
+from pkgupdate.planning.versions.addons import addon_of
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import VersionRequest, choose_version, has_edited_ref
 from pkgupdate.planning.versions.locks import abandoned_family_note
@@ -40,7 +41,7 @@ class Selection:
 
     wanted: `FOLDER`, or `FOLDER@REF` to set the ref of every package in it; empty for all.
     flags: the settings that the job's options give, as for `load_config`.
-    may_step: each package has its own pull request, so a strict one can take small steps.
+    may_step: each release has its own pull request, so a strict one can take small steps.
     fetch_history: see `RunOptions`.
     """
 
@@ -53,6 +54,7 @@ class Selection:
         fetch_history: Callable[[], object] | None = None,
     ) -> None:
         self._may_step = may_step
+        self._stages_of_leaders: dict[str, str] = {}
         self._refs: dict[str, str] = {}
         paths = []
         for path, ref in map(split_at_ref_separator, wanted):
@@ -124,6 +126,8 @@ class Selection:
             if status.package and not status.lock:
                 continue  # the update fetches it, or reports why it cannot
             try:
+                if status.upstream_section:
+                    outcome.addon = addon_of(status.upstream_section.repo, version)
                 if status.error:
                     raise status.error
                 if status.upstream_section:
@@ -131,6 +135,9 @@ class Selection:
             except PkgUpdateError as error:
                 outcome.fail(error)
         for_each_upstream(groups, partial(self._choose_in_upstream, repositories))
+        for outcome in outcomes:
+            if not outcome.stage and (package := self._statuses[outcome.folder].package):
+                outcome.stage = self._stages_of_leaders.get(package.site.address, "")
         return outcomes
 
     def _choose_in_upstream(
@@ -138,17 +145,25 @@ class Selection:
     ) -> None:
         for outcome in outcomes:
             try:
-                self._statuses[outcome.folder].examine_copy(repositories)
-                self._choose_version(outcome, upstream)
+                self._choose_version(outcome, upstream, repositories)
             except PkgUpdateError as error:
                 if isinstance(error, UpstreamError) and error.code == "version-unknown":
                     outcome.hold_back(f"{error.what}; {error.hint}", "correct the ref in the job")
                 else:
                     outcome.fail(error)
 
-    def _choose_version(self, outcome: Outcome, upstream: Upstream) -> None:
+    def _choose_version(
+        self, outcome: Outcome, upstream: Upstream, repositories: Repositories
+    ) -> None:
         status = self._statuses[outcome.folder]
-        package = status.followed
+        assert status.package
+        package = status.followed.with_leaders(status.package, status.settings, repositories.run)
+        outcome.depth = 0
+        if leaders := package.leaders:
+            outcome.stage, outcome.depth = leaders.stage, leaders.depth
+            self._stages_of_leaders |= {leader.address: leader.stage for leader in leaders.packages}
+        status.examine_copy(repositories)
+        package = package._replace(copy=status.copy)
         is_named = outcome.folder in self._refs
         follows_only_edits = status.settings.range == KPTFILE_REF and not is_named
         if follows_only_edits and not has_edited_ref(upstream, package):
@@ -162,9 +177,11 @@ class Selection:
         if choice.is_waiting and not choice.waiting and (mismatch := status.mismatch):
             outcome.hold_back(mismatch.problem, mismatch.remedy)
         elif choice.is_waiting:
-            outcome.hold_back(choice.held_back, "" if choice.waiting else _NAME_A_VERSION)
+            outcome.hold_back(
+                choice.held_back, choice.remedy if choice.waiting else _NAME_A_VERSION
+            )
         elif is_at_target and choice.held_back:
-            outcome.hint = _NAME_A_VERSION if choice.target.kind == "commit" else ""
+            outcome.hint = _NAME_A_VERSION if choice.target.kind == "commit" else choice.remedy
         elif is_at_target and (why := _why_newer_may_exist(upstream, status, choice)):
             outcome.held_back, outcome.hint = why, _NAME_A_VERSION
 

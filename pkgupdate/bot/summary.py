@@ -9,6 +9,7 @@ from typing import Final
 
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
+from pkgupdate.planning.versions.addons import Addon
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.report.display import count
 from pkgupdate.report.markdown import escape, escape_prose, inline_code, table_lines
@@ -29,7 +30,7 @@ _MOST_URGENT_FIRST: Final = (
 )
 
 
-@dataclass
+@dataclass(eq=False)
 class Outcome:
     """One package.
 
@@ -41,6 +42,9 @@ class Outcome:
     is_left_to_kptfile: its range is `kptfile`, and nobody has edited its ref.
     is_moving: the choice is another version than the locked one.
     on_branch: the version on its branch, if that is left to a person and so was not replaced.
+    is_with_reviewer: it stays out of its group, because a person has added to its pull request.
+    stage: the name of its stage, if it follows or leads. depth: the number of stages before that.
+    former: the addresses from which it was moved. Known only if it has an update.
     """
 
     folder: str
@@ -59,6 +63,11 @@ class Outcome:
     is_left_to_kptfile: bool = False
     is_moving: bool = False
     on_branch: str = ""
+    is_with_reviewer: bool = False
+    addon: Addon | None = None
+    stage: str = ""
+    depth: int | None = None
+    former: Sequence[str] = ()
 
     def hold_back(self, why: str, hint: str = "") -> None:
         """Leave the package as it is, although it may not be up to date."""

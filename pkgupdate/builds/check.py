@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
+from dataclasses import replace
 from functools import cache, cached_property, partial
 from typing import Final, NamedTuple
 
@@ -74,14 +75,15 @@ def check_builds(
     if builds_all:
         deployed, unused = deployed + unused, []
     affected = list(filter(check.is_affected, deployed))
+    findings.note_shared_base(affected)
     if affected and not (is_enabled and check.builder.command):
         why = "neither kustomize nor kubectl is on PATH" if is_enabled else "`build` is off"
         findings.note_nothing_built(why)
-        return findings.report([])
+        return replace(findings.report([]), users=users)
     builds = check.build_and_compare(affected)
     if is_enabled:
         findings.note_unused(list(filter(check.is_affected, unused)))
-    report = findings.report(builds)
+    report = replace(findings.report(builds), users=users, outputs=check.outputs)
     if (built := check.complete_output(affected)) is not None:
         report.undeployed_images = undeployed_images(update, built)
     return report
@@ -109,6 +111,7 @@ class _BuildCheck:
         self._update, self._targets = update, targets
         self._policy, self._findings = policy, findings
         self.builder = Builder()
+        self.outputs: list[Sequence[Manifest]] = []
         self._pool = ThreadPoolExecutor(min(os.cpu_count() or 1, 8))
         self._jobs: dict[Target, _Jobs] = {}
 
@@ -288,6 +291,8 @@ class _BuildCheck:
             deployers = partial(self._deployments.of_build, target.folder)
             crds = self._changed_crds
             warnings += comparison.resource_warnings(base, crds, self._policy, deployers)
+        if comparison.changed_resource_count:
+            self.outputs.append(after.built)
         self._findings.add_about_build(warnings, target)
         self._findings.add_review_reasons(self._review_reasons(target, comparison), target)
         for text in unknown_tags(comparison) if self._targets.is_customized(target) else ():

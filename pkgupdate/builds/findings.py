@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
 from pkgupdate.builds.comparison import HIDDEN_CHANGE
+from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.targets import Target
 from pkgupdate.field_paths import Path
@@ -15,6 +16,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.references.files import relative_path
 from pkgupdate.references.importance import important_first
+from pkgupdate.references.index import Manifest
 from pkgupdate.secrets.printable import printable
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -22,6 +24,7 @@ from pkgupdate.verdict.rules import VerdictRules
 
 _MAX_NAMED: Final = 3
 """How many builds or fields a note names."""
+_MAX_CLUSTERS: Final = 10
 _CONFIRMED_BY: Final = {
     "stale-override": ("stale-override", "build-failed"),
     "immutable-field": ("immutable-field",),
@@ -34,6 +37,7 @@ class BuildReport:
     """The result of all builds. `warnings` includes those about the files that remain relevant.
 
     inputs: the files that builds read, if the output of all of them was compared.
+    outputs: what each changed build deploys after the update.
     """
 
     warnings: list[MergeWarning]
@@ -42,6 +46,8 @@ class BuildReport:
     review_reasons: list[MergeWarning] = field(default_factory=list)
     inputs: set[str] = field(default_factory=set)
     undeployed_images: tuple[str, ...] = ()
+    users: Users | None = None
+    outputs: Sequence[Sequence[Manifest]] = ()
 
 
 class _Subject(NamedTuple):
@@ -120,6 +126,15 @@ class Findings:
     def note_nothing_built(self, why: str) -> None:
         """Record that no build ran, although the update affects some."""
         self.add_note(Note.NOTHING_BUILT, f"builds were skipped: {why}")
+
+    def note_shared_base(self, deployed: Sequence[Target]) -> None:
+        """Name the clusters that get the update at once: the builds that no other one includes."""
+        changed = [target for target in deployed if target.is_outside and target.has_changed_inputs]
+        bases = {base for target in changed for base in target.after.folders - {target.folder}}
+        names = sorted(f"`{target.name}`" for target in changed if target.folder not in bases)
+        if len(names) > 1:
+            listed = abbreviate_names(names, most=_MAX_CLUSTERS)
+            self.add_note(Note.SHARED_BASE, f"this changes {len(names)} builds at once: {listed}")
 
     def note_unused(self, targets: Sequence[Target]) -> None:
         """Say which kustomizations were left out on purpose."""

@@ -108,7 +108,7 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
     ),
     "bot": (
         ("bot", "report the updates of all packages"),
-        ("bot --branch updates --requests each --auto-merge squash", "in a scheduled job"),
+        ("bot --branch updates --requests release --auto-merge squash", "in a scheduled job"),
     ),
     "fleet update": (
         ("fleet update --dry-run", "which branches would be pushed"),

@@ -254,8 +254,13 @@ class _InventoryReader(FieldReader):
         if not name:
             return ""
         path = self.path.parent / name
-        if read_policy(path) is None:
+        policy = read_policy(path)
+        if policy is None:
             raise self.error("policy-shape", f"there is no file {path}", found["policy"])
+        if policy.follows:
+            what = "a group's policy cannot set `follows`, since it is in none of the repositories"
+            hint = "set it in each repository, or give the group `waves`"
+            raise PolicyError("bad-follows", what, where=policy.follows[0].where, hint=hint)
         return settings_text(path.read_bytes(), str(path))
 
     def _read_selector(self, found: Mapping[str, nodes.Node]) -> Selector:

@@ -20,15 +20,14 @@ from pkgupdate.bot.seal import RequestPurpose
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.hosted import reconcile_without_pushing
+from pkgupdate.fleet.merge_times import MergeTimes
 from pkgupdate.fleet.orders import Batch, Detail, Needs, Order
 from pkgupdate.fleet.outcome import PackageOutcome, new_outcome
 from pkgupdate.fleet.requests import (
     BRANCHES,
-    LANDED,
     PENDING,
     branch_prefix,
     gerrit_change_id,
-    has_valid_checksum,
     requests_with_purpose,
     reserve_branch_name,
     update_branch_ref,
@@ -98,8 +97,7 @@ class Rollout:
     """The first package with these details."""
     _names: dict[tuple[str, str], set[str]] = field(default_factory=dict)
     """The branch names in use, by repository."""
-    _is_dry: bool = True
-    _seen: dict[str, int] = field(default_factory=dict)
+    _merge_times: MergeTimes = field(default_factory=lambda: MergeTimes(may_record=False))
     """When this run first saw each sealed commit on its target branch."""
 
     def __post_init__(self) -> None:
@@ -143,7 +141,7 @@ class Rollout:
 
     def update_packages(self, engine: Engine, *, dry_run: bool) -> Iterator[PackageOutcome]:
         """Yield outcomes as updates complete. A dry run includes waves that have to wait."""
-        self._is_dry = dry_run
+        self._merge_times = MergeTimes(may_record=not dry_run)
         if not dry_run:  # first, because the host does not wait for the updates
             self._reconcile_unwanted(self.outcomes, with_orphans=True)
         for wave in sorted({self.packages[number].wave for number in self._orders}):
@@ -400,22 +398,12 @@ class Rollout:
         return None
 
     def _merge_time(self, package: Package) -> int:
-        """Return when a package's update reached the target branch.
-
-        A fast-forward keeps the commit's date, so it counts from when a run first saw it.
-        """
+        """Return when a package's update reached the target branch."""
         survey, path = package.survey, package.fork.site.path(KPTFILE)
         try:
             with open_member_repository(survey.member, self.repositories.run) as repository:
                 commit, date = repository.last_change(survey.tip, path)
-                if not has_valid_checksum(repository, commit):
-                    return date
-                if commit not in (seen := {**self._seen, **survey.landed}):
-                    now = int(time.time())
-                    note = RefChange(f"{LANDED}{now}-{commit}", commit, None)
-                    is_refused = not self._is_dry and repository.push([note])
-                    seen[commit] = self._seen[commit] = date if is_refused else now
-                return seen[commit]
+                return self._merge_times.of(repository, survey, commit, date)
         except PkgUpdateError:  # the time is unknown, so the next wave waits
             return sys.maxsize
 

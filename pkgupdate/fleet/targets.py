@@ -6,22 +6,24 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches_directory
 from pkgupdate.fleet.member_repository import source_at_commit
+from pkgupdate.fleet.merge_times import MergeTimes
 from pkgupdate.fleet.survey import Fork, Survey, open_member_repository, parent_directories
 from pkgupdate.kptfile.kptfile import normalized_source
 from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.tracking.selected_files import is_earlier_commit
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update_options import UpdateRequest
-from pkgupdate.planning.versions.answers import AS_LOCKED, VersionChoice
+from pkgupdate.planning.versions.answers import AS_LOCKED, Arrival, VersionChoice
 from pkgupdate.planning.versions.choice import VersionRequest, choose_version
 from pkgupdate.planning.versions.copy_state import disagrees_with_lock, examine_copy
 from pkgupdate.settings.config import VersionSettings, load_config
-from pkgupdate.settings.policy_file import SettingsFile, parse_policy
+from pkgupdate.settings.policy_file import SettingsFile, followed_paths, parse_policy
 from pkgupdate.upstream.address import normalize_directory
 from pkgupdate.upstream.gateway import run_concurrently
 from pkgupdate.upstream.refs import ResolvedRef, is_commit_id
@@ -97,11 +99,17 @@ def group_settings(
     group: PackageGroup, flags: Mapping[str, object], nearer: Sequence[bytes] = ()
 ) -> Config:
     """Return a group's settings. nearer: the policies of a package, which take precedence."""
-    policies: list[SettingsFile] = []
-    with suppress(PkgUpdateError):  # the update reports it
-        policies += map(parse_policy, nearer)
+    policies = [*_readable_policies(tuple(nearer))]
     policies += [parse_policy(group.policy)] if group.policy else []
     return load_config(None, flags, policies=policies)
+
+
+@lru_cache(maxsize=1024)
+def _readable_policies(contents: tuple[bytes, ...]) -> Sequence[SettingsFile]:
+    policies: list[SettingsFile] = []
+    with suppress(PkgUpdateError):  # the update reports it
+        policies += map(parse_policy, contents)
+    return policies
 
 
 def find_fleet_packages(
@@ -111,11 +119,12 @@ def find_fleet_packages(
     flags: Mapping[str, object],
     *,
     holds_back: bool = True,
+    is_dry_run: bool = True,
 ) -> list[Package]:
     """Return each package once, in inventory order, with group, wave and target.
 
     Failures are recorded in `Package.error`. An unreadable repository contributes the packages that
-    the inventory lists. holds_back: apply the minimum release age, which `status` must not.
+    the inventory lists. holds_back: apply the minimum age and `follows`, which `status` must not.
     """
     packages: dict[tuple[object, ...], Package] = {}
     for survey in surveys:
@@ -126,14 +135,20 @@ def find_fleet_packages(
     follows = {p.fork.follows.repo: None for p in chosen if p.fork.follows}
     _prefetch_refs(repositories, follows)
     choices: dict[tuple[object, ...], VersionChoice | PkgUpdateError] = {}
+    merge_times = MergeTimes(may_record=not is_dry_run)
     targeted = []
     for package in chosen:
         package = _with_copy_state(package, repositories)
         fork = package.fork
         if fork.followed and not package.error:
-            key = (fork.followed, package.group, fork.policies)
+            # Equal packages get the same version, unless that depends on where they are.
+            may_follow = followed_paths(_readable_policies(fork.policies))
+            own_place = (package.name, package.survey.tip) if may_follow else None
+            key = (fork.followed, package.group, fork.policies, own_place)
             if key not in choices:
-                choices[key] = _choose_version(package, repositories, flags, holds_back=holds_back)
+                choices[key] = _choose_version(
+                    package, repositories, flags, merge_times, holds_back=holds_back
+                )
             package = _with_choice(package, choices[key], repositories)
         targeted.append(package)
     return _assign_waves(_ignore_unrelated_commits(targeted, repositories))
@@ -203,7 +218,12 @@ def _assign_group(package: Package, groups: Iterable[PackageGroup]) -> Package:
 
 
 def _choose_version(
-    package: Package, repositories: Repositories, flags: Mapping[str, object], *, holds_back: bool
+    package: Package,
+    repositories: Repositories,
+    flags: Mapping[str, object],
+    merge_times: MergeTimes,
+    *,
+    holds_back: bool,
 ) -> VersionChoice | PkgUpdateError:
     fork, group = package.fork, package.group or PackageGroup()
     assert fork.followed
@@ -221,7 +241,18 @@ def _choose_version(
         followed = fork.followed
         if not holds_back:  # a copy that has left its Kptfile is still behind
             followed = followed._replace(copy=followed.copy._replace(missing=None))
-        return choose_version(upstream, followed, settings, request)
+        if not (holds_back and settings.follows):
+            return choose_version(upstream, followed, settings, request)
+        survey = package.survey
+        with open_member_repository(survey.member, repositories.run) as repository:
+
+            def merge_time(arrival: Arrival) -> int:
+                return merge_times.of(repository, survey, arrival.commit, arrival.time)
+
+            repository.cache_commits([survey.tip], f"/{fork.site.folder}")
+            run = repositories.run._replace(merge_time=merge_time)
+            followed = followed.with_leaders(fork.package(repository, survey.tip), settings, run)
+            return choose_version(upstream, followed, settings, request)
     except PkgUpdateError as error:
         return error
 

@@ -34,7 +34,6 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import fatal_warning_error
-from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.tree import FileKind
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.plan import Plan, plan_and_build
@@ -48,10 +47,8 @@ from pkgupdate.report.verdict import decide_verdict
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import (
     POLICY_FILES,
-    SettingsFile,
-    find_policy_file,
     parse_policy,
-    single_existing_path,
+    policy_files_in_repository,
 )
 from pkgupdate.upstream.downstream import CommitDraft, Downstream, FileEdit
 from pkgupdate.util.package_site import PackageSite, plain_name
@@ -241,6 +238,7 @@ def _prepare_stepwise_update(
         Pace(config["walk"]),
         upstreams,
         prereleases=settings.prereleases,
+        resolved=order.target,
     )
     state = StoppedWalk(order.target.ref, {}, "", "")
     walk = Walk(
@@ -287,18 +285,11 @@ def _load_package_config(
 
     `policies` maps the repository's policy files and Kptfiles to blob IDs.
     """
-    site = order.fork.site
-    place = site.folder
-    found: list[SettingsFile] = []
-    own_names = [site.path(name) for name in POLICY_FILES if site.file]
-    if path := single_existing_path(own_names, policies.__contains__):
-        found.append(parse_policy(repository.read_one(policies[path]), path))
-    for folder in dict.fromkeys((place, *ancestors(place), "")):
-        if path := find_policy_file(policies, folder):
-            below = place[len(folder) :].strip("/")
-            policy = parse_policy(repository.read_one(policies[path]), path)
-            is_own, has_owner = folder == site.address, path_in(folder, KPTFILE) in policies
-            found.append(policy if is_own else policy.inherited(below, has_owner=has_owner))
+
+    def read(path: str) -> bytes | None:
+        return repository.read_one(policies[path]) if path in policies else None
+
+    found = policy_files_in_repository(order.fork.site, read)
     if order.policy:
         found.append(parse_policy(order.policy, "the group's policy"))
     config = load_config(None, batch.flags, policies=found)

@@ -37,7 +37,7 @@ from pkgupdate.package.model.sources import FilteredTree, is_below
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.packages import convert_read_errors
+from pkgupdate.planning.packages import check_follows, convert_read_errors
 from pkgupdate.settings.config import Config, load_config
 from pkgupdate.settings.policy_file import package_roots
 from pkgupdate.util.package_site import PackageSite, site_on_disk
@@ -310,6 +310,7 @@ def _check_policy(root: Path, start: Path) -> list[PackageProblem]:
     """Report a policy that every update of the package would fail on."""
     try:
         load_config(root).policy()
+        check_follows(root)
     except PolicyError as error:
         if not error.where.file:  # about this machine, such as a missing library
             return []

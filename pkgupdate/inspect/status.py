@@ -283,6 +283,8 @@ class _StatusCollector:
         status.is_fixed = upstream.is_pinned_ref(ref, directory)
         if self._in_range:
             request = VersionRequest(default_range=LATEST, names_excluded=True)
+            assert status.package
+            package = package.with_leaders(status.package, status.settings, self._repositories.run)
             status.choice = choose_version(upstream, package, status.settings, request)
             status.newest = status.choice.target
             status.is_fixed &= not has_edited_ref(upstream, package)
@@ -335,6 +337,8 @@ class _StatusCollector:
             versions = cast("VersionList", self._repositories.open(follows.repo))
             fetched = status.followed.lock or lock
             status.commits_behind = versions.versions_between(fetched.ref, status.newest.ref)
+            if status.commits_behind is None and status.choice and status.choice.promotion:
+                status.commits_behind = 1  # only its leaders show that the version exists
             status.newest = None if status.commits_behind is None else status.newest
             return
         try:

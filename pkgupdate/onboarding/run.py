@@ -33,6 +33,7 @@ from pkgupdate.onboarding.packages import (
 )
 from pkgupdate.onboarding.renovate import RenovateAdvice, renovate_advice
 from pkgupdate.onboarding.requirement import choose_requirement, requirement_notes
+from pkgupdate.onboarding.stages import plan_stages
 from pkgupdate.onboarding.unfinished import UnfinishedSetup
 from pkgupdate.operations.adopt.all_copies import PlanAdoption, adopt_sure_copies
 from pkgupdate.operations.adopt.copy import Adoption
@@ -135,6 +136,9 @@ def set_up(options: SetupOptions) -> SetupResult:
     try:
         left = _adopt_copies(options, writer, uncommitted)
         packages = tracked_packages(writer.changes)
+        stages = plan_stages(packages, uncommitted)
+        for folder, change in stages.changes.items():
+            writer.apply(folder, [change])
         branch = find_default_branch(_TOP)
         jobs = plan_jobs(_TOP, host, requirement, _programs(packages), default_branch=branch)
         texts = ({} if has_policy else _new_policy(prefix)) | jobs.texts
@@ -143,9 +147,10 @@ def set_up(options: SetupOptions) -> SetupResult:
     except BaseException:
         writer.revert()
         raise
+    files = [*texts, *((root / change.path).as_posix() for root, change in stages.changes.items())]
     commit = ""
     if not options.is_dry_run:
-        commit = _commit(writer.changes, packages, list(texts), prefix) if options.commits else ""
+        commit = _commit(writer.changes, packages, files, prefix) if options.commits else ""
         unfinished.forget()
     written = [] if options.commits else sorted(_uncommitted_files() - uncommitted)
 
@@ -153,7 +158,7 @@ def set_up(options: SetupOptions) -> SetupResult:
     planned_flags = _policy_as_flags() if options.is_dry_run and not has_policy else {}
     choose_first_updates(packages, options.run, planned_flags)
     kptfiles = {package_path(Path(package.folder), KPTFILE).as_posix() for package in packages}
-    notes = [*jobs.notes, *(_policy_notes(prefix) if has_policy else ())]
+    notes = [*stages.notes, *jobs.notes, *(_policy_notes(prefix) if has_policy else ())]
     to_commit = sorted({*left_over, *(kptfiles & uncommitted)})
     notes += (f"commit {path}, so that the jobs see it" for path in to_commit)
     if jobs.texts or jobs.printed:
@@ -169,7 +174,7 @@ def set_up(options: SetupOptions) -> SetupResult:
     steps = remaining_steps(host, origin, is_offline=options.run.offline, check=jobs.check)
     renovate = renovate_advice(_TOP, packages)
     return SetupResult(
-        packages, left, list(texts), notes, problems, renovate, steps, commit, jobs.printed, written
+        packages, left, files, notes, problems, renovate, steps, commit, jobs.printed, written
     )
 
 

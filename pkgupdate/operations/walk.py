@@ -217,8 +217,7 @@ def _choose_target(
         kptfile, kptfile.require_lock(), lambda name: package_path(root, name).read_bytes()
     )
     copy = LocalPackage(root, fetch_history=opened.run.fetch_history)
-    strategy = settings.strategy or package.follows.strategy
-    package = examined_root(package, copy, strategy, request, opened)
+    package = examined_root(package, copy, settings, request, opened)
     if mismatch := describe_copy(package.copy, kptfile.require_lock(), str(root)):
         # Each of the commits up to the release that runs would be a step back.
         command = mismatch.command if mismatch.is_moved else f"{mismatch.command} --no-walk"

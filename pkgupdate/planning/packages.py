@@ -3,13 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pkgupdate.errors import Location, PackageError
+from pkgupdate.document.encoding import decode_lenient
+from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import Kptfile, initial_kptfile_content, read_kptfile
+from pkgupdate.kptfile.kptfile import (
+    TRACKING_PREFIX,
+    Kptfile,
+    initial_kptfile_content,
+    read_kptfile,
+    read_package_kptfile,
+)
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.package.model.ownership import Ownership, package_address
 from pkgupdate.package.model.subpackages import find_kptfile, package_dirs, without_directories
@@ -18,7 +25,8 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.tracking.views import customized_view, upstream_view
-from pkgupdate.settings.policy_file import package_roots
+from pkgupdate.planning.update_options import RunOptions
+from pkgupdate.settings.policy_file import followed_paths, package_roots, read_policy_files
 from pkgupdate.util.package_site import is_package, site_on_disk
 
 if TYPE_CHECKING:
@@ -37,18 +45,30 @@ def open_package(root: Path, fetch_history: Callable[[], object] | None = None) 
     return package
 
 
+def check_follows(root: Path) -> None:
+    """Raise PolicyError `bad-follows` if an update of the package at `root` would."""
+    if follows := followed_paths(read_policy_files(root)):
+        from pkgupdate.planning.versions.leaders import find_leaders
+
+        with suppress(PackageError, UpstreamError):  # no matter of the policy
+            find_leaders(LocalPackage(root), follows, RunOptions())
+
+
 def own_view(root: Path, folder: Tree | None = None) -> OwnView:
     """Return what the package at `root` owns, or all files of any other folder.
 
     folder: replaces the files on disk.
-    Raises PackageError `package-missing`.
+    Raises PackageError `package-missing`, `kptfile-broken`.
     """
     from pkgupdate.planning.tracking.own_view import OwnView, view_without_upstream
 
     if not (root.is_dir() or is_package(root)):
         raise PackageError("package-missing", f"there is no folder {root}")
     folder = folder or DiskTree(root)
-    if find_kptfile(folder) is None:  # whoever needs a broken Kptfile reports it
+    if find_kptfile(folder) is None:
+        entry = folder.entries.get(KPTFILE)
+        if entry and entry.kind.is_file and TRACKING_PREFIX in decode_lenient(folder.read(KPTFILE)):
+            read_package_kptfile(root)  # it may limit the package to some files, so this raises
         return OwnView(folder, Ownership.of(None, site_on_disk(root)))
     return view_without_upstream(LocalPackage(root).with_files(folder))
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -23,7 +23,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import package_dirs
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.record import PolicyLocation, UpdateRecord
+from pkgupdate.planning.record import PackageRecord, PolicyLocation, UpdateRecord
 from pkgupdate.planning.refusals import check_package, require_clean_work_tree
 from pkgupdate.planning.tracking.package import LocalPackage, Package
 from pkgupdate.planning.trees import Workspace
@@ -407,6 +407,9 @@ def plan_in_checkout(
 ) -> Plan:
     """Plan a tree as `plan_tree` does, and check the builds that use it at `request.root`."""
 
+    if request.root and not request.package:
+        request = request._replace(package=LocalPackage(request.root, lists_all=True))
+
     def check_builds(planned: PlannedFiles) -> BuildReport | None:
         from pkgupdate.planning.findings.deployment import check_deployment
 
@@ -437,12 +440,38 @@ def plan_and_build(
         return narrowed
 
     plan = plan_tree(tree, settings, request, repositories, narrow_and_record_trees)
-    if settings.build is None or partial or not _changes_content(plan):
+    if settings.build is None or partial:
         return plan
+    changes_content = _changes_content(plan)
+    builds = _add_builds(plan, tree, settings, originals, check_builds) if changes_content else None
+    package, step = request.package, plan.packages[0].record
+    if package and step.version_step and (builds or _may_have_pins(package, step)):
+        from pkgupdate.planning.versions.neighbours import neighbour_notes
+
+        changes = plan.changes if changes_content else []
+        plan.notes += neighbour_notes(package, step, changes, builds, plan.notes)
+    return plan
+
+
+def _may_have_pins(package: Package, step: PackageRecord) -> bool:
+    """Outside its builds, a package with workloads has pins only in its own folder."""
+    owner = package.ownership
+    if owner.listed and not all(map(owner.owns, package.folder.entries)):
+        return True
+    return not step.has_images and package.may_have_neighbours
+
+
+def _add_builds(
+    plan: Plan,
+    tree: Tree,
+    settings: PackageSettings,
+    originals: Mapping[str, Tree],
+    check_builds: Callable[[PlannedFiles], BuildReport | None],
+) -> BuildReport | None:
     from pkgupdate.planning.findings.deployment import PlannedFiles
     from pkgupdate.planning.findings.object_changes import as_kustomized
 
-    planned = PlannedFiles(tree, plan.changes, originals, plan.warnings, plan.packages[0].record)
+    planned = PlannedFiles(tree, plan.changes, originals, plan.warnings)
     if report := check_builds(planned):
         from pkgupdate.planning.findings.second_reasons import with_findings_of_builds
 
@@ -458,7 +487,7 @@ def plan_and_build(
         plan.found = replace(plan.found, builds=tuple(report.builds))
         plan.found = replace(plan.found, undeployed_images=report.undeployed_images)
         plan.found = replace(plan.found, objects=as_kustomized(plan.found.objects))
-    return plan
+    return report
 
 
 def lfs_notes(changes: list[FileChange]) -> Iterator[NamedNote]:

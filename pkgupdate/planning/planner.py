@@ -127,11 +127,14 @@ def choose_for_root(
 def examined_root(
     package: Followed,
     copy: Package,
-    strategy: str,
+    settings: PackageSettings,
     request: UpdateRequest,
     repositories: Repositories,
 ) -> Followed:
-    """Compare the root package with its lock, unless the front end has."""
+    """Compare the root package with its lock, and find its leaders, unless the front end has."""
+    if request.applies_limits and not request.choice:
+        package = package.with_leaders(copy, settings.versions, repositories.run)
+    strategy = settings.strategy or package.follows.strategy
     if request.choice or not _relies_on_lock(strategy, request):
         return package
     return package._replace(copy=examine_copy(copy, package.lock, repositories, request))
@@ -388,12 +391,11 @@ class Planner:
         package = Followed.from_kptfile(kptfile, lock, self.workspace.read)
         wanted = VersionRequest(ref, is_fetched_next=not kptfile.stores_base)
         if directory:
-            choice = self._choose_for_subpackage(upstream, package, wanted)
+            choice = self._choose_for_subpackage(directory, upstream, package, wanted)
         else:
             settings, request = self._settings, self._request
-            strategy = settings.strategy or package.follows.strategy
             package = examined_root(
-                package, self.package(""), strategy, request, self._repositories
+                package, self.package(""), settings, request, self._repositories
             )
             choice = choose_for_root(upstream, package, wanted, settings, request)
             if package.lock:
@@ -403,15 +405,21 @@ class Planner:
         return choice
 
     def _choose_for_subpackage(
-        self, upstream: Upstream, package: Followed, wanted: VersionRequest
+        self, directory: str, upstream: Upstream, package: Followed, wanted: VersionRequest
     ) -> VersionChoice:
-        """A branch or constraint waits for the minimum age; an exact version does not."""
+        """A branch or constraint waits for its leaders and the minimum age; a version does not."""
         settings = VersionSettings(prereleases=self._settings.prereleases)
         choice = choose_version(upstream, package, settings, wanted)
         age = self._settings.versions.minimum_age
         has_limits = self._request.applies_limits or self._request.choice is not None
-        if not (age and has_limits) or choice.is_named:
+        if not has_limits or choice.is_named:
             return choice
+        from pkgupdate.planning.versions.leaders import find_leaders
+
+        leaders = find_leaders(self.package(directory), (), self._repositories.run)
+        if not (age or leaders):
+            return choice
+        package = package._replace(leaders=leaders)
         return choose_version(upstream, package, settings._replace(minimum_age=age), wanted)
 
     def _fetch_upstream_versions(
@@ -476,6 +484,8 @@ class Planner:
             fetch_non_git_versions(local, kptfile, ref, self._settings, request, repositories),
             kptfile,
         )
+        if choice and not (request.source and request.source.accept_digest):
+            choice.require_leaders_download(snapshot.tracking.get("digest", ""))
         old, new = snapshot.old, snapshot.new
         versions = old.version, old.content_hash if old.files else "", new.version, new.content_hash
         record = PackageRecord("", kptfile.name, public_repo(new.source), "/", strategy, *versions)

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange, PackageMerge
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.tracking.package import Package
-    from pkgupdate.planning.versions.answers import VersionChoice
+    from pkgupdate.planning.versions.answers import Arrival, VersionChoice
     from pkgupdate.schema.entries import SchemaEntry
     from pkgupdate.settings.customization import Customization
     from pkgupdate.settings.policy_file import SettingsFile
@@ -54,6 +54,7 @@ class RunOptions(NamedTuple):
     look_up_releases: None looks for release notes only under the strict verdict.
     spares_history: list upstream's commits only if nothing else says what a step changed.
     fetch_history: completes the team's shallow clone, if finding a moved resource needs that.
+    merge_time: returns when a commit was merged, or 0. A fast-forward leaves no date in Git.
     """
 
     offline: bool = False
@@ -65,6 +66,7 @@ class RunOptions(NamedTuple):
     look_up_releases: bool | None = None
     spares_history: bool = False
     fetch_history: Callable[[], object] | None = None
+    merge_time: Callable[[Arrival], int] | None = None
 
     def for_pull_requests(self) -> RunOptions:
         """Return the options of the bot or a fleet, whose readers always need release notes."""

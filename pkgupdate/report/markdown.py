@@ -6,7 +6,7 @@ The order is: why it asks, what to do, what changes, and then everything else, f
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Final
+from typing import Final, NamedTuple
 
 from pkgupdate.report.effects import classify_changes
 from pkgupdate.report.markup import (
@@ -45,6 +45,7 @@ __all__ = [
     "render_details",
     "render_markdown",
     "render_verdict",
+    "report_sections",
     "revise_collisions_hint",
     "table_lines",
 ]
@@ -61,52 +62,79 @@ _MAX_UNFOLDED_WORDS: Final = 290
 """Upstream's first breaking changes may grow until the report has this many."""
 
 
+class Sections(NamedTuple):
+    """The parts of a report. actions: the items of "Before you merge"."""
+
+    opening: str
+    actions: Sequence[str]
+    changes: str = ""
+    folds: Sequence[str] = ()
+
+    @property
+    def text(self) -> str:
+        """All of them, as Markdown."""
+        return join_blocks([self.opening, render_actions(self.actions), self.changes, *self.folds])
+
+
 def render_markdown(report: Report, *, has_heading: bool = True) -> str:
     """Return the report as GitHub-flavoured Markdown. A pull request has a title instead."""
     heading = [render_heading(report)] if has_heading else []
-    counts = f"**{escape(counts_line(report))}**"
-    notes = "\n".join(f"> **Note:** {escape_prose(note)}" for note in report.notes)
     # Without a verdict, as after `get`, nothing else would give the outcome.
-    unfolded, folded = ([], [counts, notes]) if shows_verdict(report) else ([counts, notes], [])
-    details = _render_sections(report, _MAX_SIZE, folded, is_part=False)
+    unfolded = [] if shows_verdict(report) else _counts_and_notes(report)
+    details = report_sections(report).text
     return join_blocks([*heading, *unfolded, details, render_choices([report])]) + "\n"
+
+
+def report_sections(report: Report) -> Sections:
+    """Render all except the heading and the last fold."""
+    folded = _counts_and_notes(report) if shows_verdict(report) else []
+    return _render_sections(report, _MAX_SIZE, folded, is_part=False)
+
+
+def _counts_and_notes(report: Report) -> list[str]:
+    notes = "\n".join(f"> **Note:** {escape_prose(note)}" for note in report.notes)
+    return [f"**{escape(counts_line(report))}**", notes]
 
 
 def render_details(report: Report, most: int = _PART_SIZE) -> str:
     """Render the report without its heading, verdict and notes, in about `most` characters."""
-    return _render_sections(report, most, (), is_part=True)
+    return _render_sections(report, most, (), is_part=True).text
 
 
 def _render_sections(
     report: Report, most: int, introduction: Sequence[str], *, is_part: bool
-) -> str:
+) -> Sections:
     # The order of the merge depends on which resources were edited.
     entries = sorted(classify_changes(report), key=lambda entry: entry.name.text)
     images, other_entries = render_images(report, entries)
     opening = "<br>".join(filter(None, ("" if is_part else render_summary(report), images)))
     marked = NotRoutine() if is_part else match_not_routine(report, other_entries)
 
-    def render_top(spare_words: int, *, has_mentions: bool) -> str:
+    def render_top(spare_words: int, *, has_mentions: bool) -> Sections:
         if is_part:
             actions = own_actions(report, spare_words)
         else:
             actions = report_actions(report, spare_words, marked.reasons, has_mentions=has_mentions)
-        return join_blocks([opening, render_actions(actions)])
+        return Sections(opening, actions)
 
     top = render_top(0, has_mentions=True)
-    is_crowded = not is_part and count_words(top) > _MAX_TOP_WORDS and mentions_can_wait(report)
+    is_crowded = (
+        not is_part and count_words(top.text) > _MAX_TOP_WORDS and mentions_can_wait(report)
+    )
     late_mentions = "\n".join(notable_items(report)) if is_crowded else ""
     if late_mentions:
         top = render_top(0, has_mentions=False)
-    words = _UNFOLDED_WORDS - count_words(top)
+    words = _UNFOLDED_WORDS - count_words(top.text)
     changes = render_changes(report, other_entries, words, marked.decisions)
     if any(package.breaking_items for package in report.packages):
-        spare_words = _MAX_UNFOLDED_WORDS - count_words(top + late_mentions) - count_words(changes)
+        spare_words = (
+            _MAX_UNFOLDED_WORDS - count_words(top.text + late_mentions) - count_words(changes)
+        )
         top = render_top(spare_words, has_mentions=not late_mentions)
     changes = join_blocks([changes, late_mentions])
     collisions = render_collisions(report, most)
     commands, commits = render_delete_commands(report), render_commits(report)
-    room = most - len(top + changes + collisions + commands + commits)
+    room = most - len(top.text + changes + collisions + commands + commits)
     all_changes = render_all_changes(report, room, introduction)
     folds = [collisions, commands, all_changes, render_notes(report), commits]
-    return join_blocks([top, changes, *folds])
+    return top._replace(changes=changes, folds=folds)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Final
 
 from pkgupdate.upstream.refs import is_commit_id, is_short_id
@@ -50,7 +51,7 @@ PLAIN_WORDS: Final[dict[str, str]] = {
 """More precise words than those in the row of the reason, in the order of a report."""
 
 
-def plain_words(reasons: tuple[Reason, ...]) -> str:
+def plain_words(reasons: Sequence[Reason]) -> str:
     """``a minor release, new privileges, and a warning``."""
     known = (reason for reason in reasons if reason.name in REASONS)
     names = {(reason.name, _name_in_table(reason)) for reason in known}

@@ -12,6 +12,7 @@ from pkgupdate.util.regex import regex
 
 _HASH: Final = regex(r"\b([0-9a-f]{7})[0-9a-f]{33,}\b")
 """A commit id or a digest."""
+RELEASE_TITLE: Final = regex(r" to (?P<version>\S+)(?: in .+)? \(\d+ (?:copies|packages)\)$")
 
 
 def update_title(reports: Sequence[Report]) -> str:
@@ -27,6 +28,18 @@ def update_title(reports: Sequence[Report]) -> str:
     if report.directory in ("", "."):
         return abbreviate_hashes(title_by_name(report))
     return abbreviate_hashes(_title(report.directory, report.packages[0]))
+
+
+def release_title(reports: Sequence[Report], addon: str, stage: str) -> str:
+    """``Update gateway from v1.14.3 to v1.14.5 in production (3 copies)``."""
+    packages = [report.packages[0] for report in reports]
+    title = _title(addon, packages[0])
+    if len({package.from_ref for package in packages}) > 1:
+        title = title.replace(f" from {printable(packages[0].from_ref)} to ", " to ")
+    sources = {(package.repo, package.upstream_directory) for package in packages}
+    where = f" in {printable(stage)}" if stage else ""
+    noun = "copies" if len(sources) == 1 else "packages"
+    return abbreviate_hashes(f"{title}{where} ({len(packages)} {noun})")
 
 
 def title_by_name(report: Report) -> str:

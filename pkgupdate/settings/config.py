@@ -2,7 +2,7 @@
 
 Precedence, highest first: flags, the environment (`PKGUPDATE_…` and KPT_CACHE_DIR), the package's
 policy file, those of parent folders, the user's file, defaults. Protections, rules and list rules
-accumulate. `scope` and `branches` come from the first source that sets them.
+accumulate. `scope`, `branches` and `follows` come from the first source that sets them.
 """
 
 from __future__ import annotations
@@ -18,7 +18,9 @@ from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.settings.collision_handling import CollisionHandling, collision_handling
 from pkgupdate.settings.customization import Customization, inherited_rules
 from pkgupdate.settings.policy_file import (
+    FollowedPath,
     SettingsFile,
+    followed_paths,
     parse_target,
     read_policy_files,
     read_user_file,
@@ -119,6 +121,7 @@ class VersionSettings(NamedTuple):
     minimum_age: int = 0
     is_strict: bool = False
     shortened_age: ShortenedAge | None = None
+    follows: tuple[FollowedPath, ...] = ()
 
     @classmethod
     def from_config(cls, config: Config) -> VersionSettings:
@@ -127,7 +130,8 @@ class VersionSettings(NamedTuple):
         age = config["minimum_release_age"]
         overridden = config.overridden_value("minimum_release_age") or 0
         shortened = ShortenedAge(age, overridden) if overridden > age else None
-        return cls(config["range"] or "", config["prereleases"], age, is_strict, shortened)
+        follows = followed_paths(config.policies)
+        return cls(config["range"] or "", config["prereleases"], age, is_strict, shortened, follows)
 
 
 def load_config(

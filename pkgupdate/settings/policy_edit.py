@@ -1,8 +1,9 @@
-"""Add and remove protections in a policy file, preserving all other bytes."""
+"""Edit the protections or `follows` of a policy file, preserving all other bytes."""
 
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Final
 
@@ -52,9 +53,7 @@ def with_protection(text: str, folder: Path, target: Target, *, is_shared: bool 
     is_shared: other packages inherit the file, and must not get this entry.
     Raises DocumentError `edit-failed`.
     """
-    if Document(text, name=POLICY_FILE).data == NULL:
-        text += "\n" * (text[-1:] not in ("", "\n")) + _new_policy(folder)
-    document, root = _parse_policy_text(text)
+    document, root = _parse_policy_text(_with_header(text, lambda: _new_policy(folder)))
     item: dict[Value, Value] = {"resource": target.resource}
     if target.path:
         item["path"] = format_path(target.path)
@@ -71,6 +70,20 @@ def with_protection(text: str, folder: Path, target: Target, *, is_shared: bool 
         else:
             edit = SetValue(root, index, FromData([item]))
     return apply_edits(document, [edit])
+
+
+def with_follows(text: str, paths: Iterable[str]) -> str:
+    """Add `follows` to a valid policy that has none. Raises DocumentError `edit-failed`."""
+    document, root = _parse_policy_text(_with_header(text, lambda: NEW_POLICY))
+    listed: list[Value] = [*paths]
+    value = FromData(listed[0] if len(listed) == 1 else listed)
+    return apply_edits(document, [InsertEntry(root, len(root.entries) - 1, "follows", value)])
+
+
+def _with_header(text: str, header: Callable[[], str]) -> str:
+    if Document(text, name=POLICY_FILE).data == NULL:
+        text += "\n" * (text[-1:] not in ("", "\n")) + header()
+    return text
 
 
 def without_protection(

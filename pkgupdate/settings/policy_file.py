@@ -22,6 +22,7 @@ from pkgupdate.settings.table import BY_KEY, Where, did_you_mean, validate_setti
 from pkgupdate.util.limits import read_limited
 from pkgupdate.util.locks import open_file
 from pkgupdate.util.package_site import (
+    PackageSite,
     is_package,
     package_folder,
     package_path,
@@ -61,13 +62,20 @@ _SCHEMA_FIELDS = ("resource", "path", "type", "keys", "defaults")
 _LIST_TYPES = ("map", "set", "atomic")
 
 
+class FollowedPath(NamedTuple):
+    """An entry of `follows`, relative to the file that has it."""
+
+    text: str
+    where: Location
+
+
 class SettingsFile(NamedTuple):
     """A parsed settings file.
 
     values: by the setting's name. protected, scope: fields and resources. schema: how lists merge.
     branches: globs of the branches into which a merge updates the package.
     rules: conditions, each with an action for the matching values.
-    not_inherited: the protections with `inherit: false`.
+    not_inherited: the protections with `inherit: false`. follows: None if it is not set.
     """
 
     path: Path
@@ -81,6 +89,7 @@ class SettingsFile(NamedTuple):
     check_rows: tuple[Mapping[str, Any], ...] = ()
     customize: Customization = NO_CUSTOMIZATION
     not_inherited: frozenset[Target] = frozenset()
+    follows: tuple[FollowedPath, ...] | None = None
 
     @property
     def inherited_protections(self) -> tuple[Target, ...]:
@@ -212,6 +221,31 @@ def read_policy_files(package: Path) -> list[SettingsFile]:
             is_own = folder == package
             found.append(file if is_own else file.inherited(below, has_owner=is_package(folder)))
     return found
+
+
+def policy_files_in_repository(
+    site: PackageSite, read: Callable[[str], bytes | None]
+) -> list[SettingsFile]:
+    """Do what `read_policy_files` does, for any version of a repository.
+
+    read: returns the file at a path from the top, or None.
+    """
+    steps = site.folder.split("/") if site.folder else []
+    folders = [PackageSite("/".join(steps[:size])) for size in range(len(steps), -1, -1)]
+    files = []
+    for holder in dict.fromkeys((site, *folders)):
+        names = [holder.path(name) for name in POLICY_FILES]
+        if path := single_existing_path(names, lambda name: read(name) is not None):
+            file = parse_policy(read(path) or b"", path)
+            below = site.folder.removeprefix(holder.folder).strip("/")
+            has_owner = read(holder.path("Kptfile")) is not None
+            files.append(file if holder == site else file.inherited(below, has_owner=has_owner))
+    return files
+
+
+def followed_paths(policies: Sequence[SettingsFile]) -> tuple[FollowedPath, ...]:
+    """Return the `follows` of the nearest policy that sets it."""
+    return next((file.follows for file in policies if file.follows is not None), ())
 
 
 def applicable_policy_files(path: Path) -> Iterator[Path]:
@@ -369,6 +403,9 @@ class _PolicyReader(FieldReader):
             if key == "customize" and self.where == "policy":
                 file = file._replace(customize=read_customization(self, entry.value))
                 continue
+            if key == "follows" and self.where == "policy":
+                file = file._replace(follows=tuple(self._read_follows(entry.value)))
+                continue
             setting = BY_KEY.get(key)
             if setting is None or (setting.where == "user" and self.where == "policy"):
                 raise self.unknown_key_error(key, self._known_keys(), entry.value)
@@ -415,7 +452,7 @@ class _PolicyReader(FieldReader):
         if self.where == "user":
             return tuple(BY_KEY)
         keys = (key for key, setting in BY_KEY.items() if setting.where == "policy")
-        return (*_HEADER, *keys, *_LISTS, "customize")
+        return (*_HEADER, *keys, *_LISTS, "customize", "follows")
 
     def _read_target(self, node: nodes.Node, key: str, *other_fields: str) -> Target:
         fields = self.plain_fields(node, ("resource", "path", *other_fields))
@@ -443,6 +480,16 @@ class _PolicyReader(FieldReader):
                 hint=did_you_mean(str(then), words) if then else "when: path == 'spec.replicas'",
             )
         return compile_policy_rule(when, Then(then), name, self.location(node, name))
+
+    def _read_follows(self, node: nodes.Node) -> Iterator[FollowedPath]:
+        """An empty value is refused, since it would silently opt out."""
+        for item in self.list_items(node) if isinstance(self.plain_value(node), list) else [node]:
+            text = self.plain_value(item)
+            if not isinstance(text, str) or not text:
+                what = "`follows` must be a path, or a list of paths"
+                hint = "write `follows: ../staging`, or `follows: []` to follow nothing"
+                raise self.error("policy-shape", what, item, hint=hint)
+            yield FollowedPath(text, self.location(item))
 
     def _read_branch(self, node: nodes.Node) -> str:
         name = self.plain_value(node)

@@ -27,7 +27,8 @@ def lenient_settings(content: bytes, name: str) -> list[tuple[str, Any]]:
     data = to_plain(Document(settings_text(content, name), name=name).data)
     settings = []
     for key, value in data.items() if isinstance(data, dict) else ():
-        entries = value if isinstance(value, list) else [value]
+        # An empty `follows` overrides that of a parent folder.
+        entries = value if isinstance(value, list) and key != "follows" else [value]
         settings += [(str(key), entry) for entry in entries if not _is_stricter(key, entry)]
     return settings
 

@@ -9,12 +9,12 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
-from datetime import datetime
 from typing import Final, NamedTuple
 
 import yaml
 
 from pkgupdate.errors import UpstreamError
+from pkgupdate.util.durations import unix_time
 
 _ENTRY_DEPTH: Final = 4
 """An entry is a map in the list of a chart, in the map `entries`, in the document."""
@@ -38,7 +38,7 @@ def read_index(index: bytes) -> Mapping[str, ChartVersions]:
     try:
         for chart, fields in _json_entries(index) or _yaml_entries(index):
             if version := fields.get("version"):
-                created = _unix_time(fields.get("created", ""))
+                created = unix_time(fields.get("created", ""))
                 is_deprecated = fields.get("deprecated") == "true"
                 charts[chart][version] = IndexEntry(
                     created, fields.get("digest", ""), is_deprecated, fields.get("appVersion", "")
@@ -100,10 +100,3 @@ def _yaml_entries(index: bytes) -> Iterator[tuple[str, dict[str, str]]]:
             if len(path) == _ENTRY_DEPTH:
                 fields[key] = text
             key = None
-
-
-def _unix_time(text: str) -> int:
-    try:
-        return max(0, int(datetime.fromisoformat(text).timestamp()))
-    except (ValueError, OverflowError):  # Go writes a missing time as the year 1
-        return 0

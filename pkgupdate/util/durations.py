@@ -61,3 +61,13 @@ def _unit_seconds(unit: str) -> int:
     if unit.lower() not in _UNITS:
         raise ValueError(_EXPECTED)
     return _UNITS[unit.lower()]
+
+
+def unix_time(value: object) -> int:
+    """Convert an ISO 8601 time; 0 if it is missing, which Go writes as the year 1."""
+    from datetime import datetime
+
+    try:
+        return max(0, int(datetime.fromisoformat(str(value)).timestamp()))
+    except (ValueError, OverflowError):
+        return 0

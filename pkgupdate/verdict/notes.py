@@ -28,6 +28,12 @@ class Note(Enum):
     RELEASE_AGE_UNKNOWN = "release-age-unknown", ReasonName.NOT_CHECKED
     TAG_FAMILY_ABANDONED = "tag-family-abandoned", _INFORMATION
 
+    # Stages
+    SHARED_BASE = "shared-base", _INFORMATION
+    IN_LEADER = "in-leader", _INFORMATION
+    NOT_IN_LEADER = "not-in-leader", ReasonName.SKIPPED_STAGE
+    NO_LEADER = "no-leader", ReasonName.SKIPPED_STAGE
+
     # Whether the copy is what its lock says
     LOCK_IS_OUTDATED = "lock-is-outdated", _INFORMATION  # only where nothing is updated
     HAND_UPGRADE_RECORDED = "hand-upgrade-recorded", ReasonName.HAND_UPGRADE

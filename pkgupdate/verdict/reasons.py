@@ -44,6 +44,17 @@ class ReasonName(StrEnum):
         "an upgrade by hand to confirm",
         "nobody confirms which release the files were upgraded to",
     )
+    SKIPPED_STAGE = _Row(
+        "skipped-stage",
+        "a version that has not passed the earlier stage",
+        remedy="let that stage take the version first, or set `follows: []` for the package",
+    )
+    PARTIAL_RELEASE = _Row(
+        "partial-release",
+        "another package that does not get this release",
+        remedy="fix the package that the report names",
+        has_own_line=True,
+    )
     MAJOR_VERSION = _Row(
         "major-version",
         "a major release",

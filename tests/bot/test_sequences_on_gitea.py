@@ -4,6 +4,7 @@ import time
 import urllib.error
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
+from itertools import cycle, product
 
 import pytest
 
@@ -31,6 +32,11 @@ class OnGitea(World):
         super().__init__()
         self.runner, self.gitea, self.name = runner, gitea, name
         self._start_bot, self._monkeypatch = start_bot, monkeypatch
+        self.mode = "each"
+
+    def change_mode(self, pick, request):
+        self.mode = "each" if self.mode == "release" else "release"
+        self.run(pick, request)
 
     def ask(self, path, method=None, **data):
         return self.gitea.ask(f"{self.name}/{path}", method, **data)
@@ -45,14 +51,18 @@ class OnGitea(World):
     def open_requests(self):
         self.git("fetch", "-q", "origin")
         listed = self.ask("pulls?state=open&sort=oldest")
-        return [self._seen(d) for d in listed if d["head"]["label"] != self.strangers_branch]
+        return [self._seen(data) for data in listed if self._updates_p(data["head"]["label"])]
+
+    def _updates_p(self, branch):
+        """The rule is about one package, although a release has a second copy."""
+        return bool(self.git("diff", "--name-only", f"origin/main...origin/{branch}", "p/Kptfile"))
 
     @contextmanager
     def strangers_request(self):
-        names = ["up-p", "up-p.patch"]
+        names = ["up-up.1", "up-up.2"] if self.mode == "release" else ["up-p", "up-p.patch"]
         if self.name.startswith("fleet"):
             names = ["pkgupdate/p-v{}.{}.0".format(*self.newest), "pkgupdate/p-mine"]
-        in_use = {request.branch for request in self.open_requests()}
+        in_use = {data["head"]["label"] for data in self.ask("pulls?state=open")}
         self.strangers_branch = branch = next(name for name in names if name not in in_use)
         self.checkout("main")
         self.runner.edit({"../mine.txt": "mine"})
@@ -96,13 +106,13 @@ class OnGitea(World):
         if self.is_broken:
             assert "error[" in first and "strategy" in first
         elif self.present == self.newest:
-            assert "Up to date (1)" in folded
+            assert "`p`" in folded.partition("Up to date (")[2]
         elif self.is_held:
             assert "is outside the range patch" in folded
         elif self.strangers_branch == "up-p":
-            assert "has commits that pkgupdate did not make" in first or "Declined (1)" in folded
+            assert "has commits that pkgupdate did not make" in first or "Declined (" in folded
         elif not requests:
-            assert "Declined (1)" in folded or "reviewer's commit" in first
+            assert "Declined (" in folded or "reviewer's commit" in first
         elif requests[0].number in self.edited:
             assert "has a reviewer's commit" in first
         elif not self.is_clean:
@@ -183,10 +193,18 @@ class OnGitea(World):
         self.ask(f"pulls/{request.number}", "PATCH", state="closed")
 
 
-@pytest.mark.parametrize("seed", SEEDS)
-@pytest.mark.parametrize("bot", ["job", "fleet"])
+@pytest.mark.parametrize(
+    ("bot", "seed"),
+    [
+        *product(["each", "release", "fleet"], SEEDS),
+        *zip(cycle(["each-release", "release-each"]), SEEDS),
+    ],
+)
 def test_the_rule_holds_on_a_real_host(server, runner, tmp_path, monkeypatch, bot, seed):
     (gitea, token), name = server, f"{bot}-{seed}"
+    if "release" in bot:
+        runner.ok("get", f"{runner.address}@v1.0.0", "q")
+        runner.edit({})
     git(runner.local, "remote", "set-url", "origin", gitea.address(name))
     git(runner.local, "push", "-q", "origin", "main")
     gitea.wait_for_first_push(name)
@@ -208,12 +226,17 @@ def test_the_rule_holds_on_a_real_host(server, runner, tmp_path, monkeypatch, bo
     monkeypatch.setattr(engine, "_start_local_pool", lambda *_: (ThreadPoolExecutor(1), lambda: 1))
 
     def start_bot():
-        if bot == "job":
-            return main(["--branch=up", "--requests=each", "--auto-merge=squash", "--dashboard"])
+        if bot != "fleet":
+            mode = f"--requests={world.mode}"
+            return main(["--branch=up", mode, "--auto-merge=squash", "--dashboard"])
         result = runner.run("fleet", "update", "--fleet", inventory)
         print(result)  # pytest shows it if the status is wrong
         return result.code
 
     world = OnGitea(runner, gitea, name, start_bot, monkeypatch)
-    world.play(events(seed, 12))
+    world.mode, _, later_mode = bot.partition("-")
+    sequence = events(seed, 12)
+    if later_mode:
+        sequence.insert(len(sequence) // 2, ("change_mode", 0))
+    world.play(sequence)
     assert world.merging_runs

@@ -414,7 +414,8 @@ def test_builds_over_the_limit_are_skipped(site, monkeypatch):
     site.prepare(BASE, NEW_TAG, overlay() | overlay(folder="test"))
     monkeypatch.setattr(check, "MAX_BUILDS", 1)
     assert site.report()["notes"] == [
-        "builds were skipped: test (the limit of 1 builds is reached)"
+        "this changes 2 builds at once: `prod`, `test`",
+        "builds were skipped: test (the limit of 1 builds is reached)",
     ]
     kustomize._run_kustomize.cache_clear()
     monkeypatch.setattr(kustomize, "SECONDS_PER_BUILD", 0)

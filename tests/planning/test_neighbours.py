@@ -4,7 +4,7 @@ import pytest
 
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.planning.record import PackageRecord
-from pkgupdate.planning.versions.neighbours import neighbour_notes
+from pkgupdate.planning.versions.neighbours import url_notes
 
 RAW = "https://raw.githubusercontent.com/acme/gate/v1.4.0/deploy/crds.yaml"
 STEP = PackageRecord(
@@ -16,7 +16,7 @@ def notes(files, users=("gate",)):
     def read(path):
         return RepositoryFile(files[path].encode()) if path in files else None
 
-    return list(map(str, neighbour_notes(STEP, "gate", users, read)))
+    return list(map(str, url_notes(STEP, "gate", users, read)))
 
 
 @pytest.mark.parametrize(

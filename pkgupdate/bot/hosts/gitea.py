@@ -27,6 +27,7 @@ from pkgupdate.bot.hosts.host import (
 )
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.upstream.hosts import Prerequisite
+from pkgupdate.util.durations import unix_time
 
 _SCHEDULED: Final = "pull_scheduled_merge"
 _CANCELLED: Final = "pull_cancel_scheduled_merge"
@@ -242,4 +243,5 @@ def _read_request(data: Mapping[str, Any]) -> PullRequest:
         may_auto_merge=True,  # only the timeline says
         branch=data["head"]["label"],  # unlike `ref`, it still names a branch that was deleted
         is_draft=bool(data.get("draft")),
+        merged_at=unix_time(data.get("merged_at")),
     )

@@ -26,11 +26,12 @@ from pkgupdate.bot.hosts.host import (
 )
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.upstream.hosts import Prerequisite
+from pkgupdate.util.durations import unix_time
 from pkgupdate.util.regex import regex
 
 _FIELDS: Final = (
     "id,number,state,url,title,body,baseRefName,headRefName,headRefOid,labels,"
-    "isCrossRepository,isDraft,autoMergeRequest"
+    "isCrossRepository,isDraft,autoMergeRequest,mergedAt"
 )
 _MAX_LISTED: Final = "1000"
 _READ_AUTO_MERGE: Final = """query($id: ID!) { node(id: $id) { ... on PullRequest {
@@ -273,5 +274,6 @@ def _read_request(data: Mapping[str, Any]) -> PullRequest:
         must_be_rebased=data.get("mergeStateStatus") == "BEHIND",
         branch=data.get("headRefName", ""),
         is_draft=bool(data.get("isDraft")),
+        merged_at=unix_time(data.get("mergedAt")),
         node_id=data.get("id", ""),
     )

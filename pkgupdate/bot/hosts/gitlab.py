@@ -22,6 +22,7 @@ from pkgupdate.bot.hosts.host import (
 from pkgupdate.bot.hosts.rest import Api
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.upstream.hosts import SCHEDULE_VARIABLE, Prerequisite
+from pkgupdate.util.durations import unix_time
 
 _STATES: Final[dict[str, Literal["closed", "merged"]]] = {"closed": "closed", "merged": "merged"}
 _NOT_READY: Final = (405, 406, 409, 422)
@@ -235,4 +236,5 @@ def _read_request(data: Mapping[str, Any]) -> PullRequest:
         must_be_rebased=data.get("detailed_merge_status") == "need_rebase",
         branch=data.get("source_branch", ""),
         is_draft=bool(data.get("draft")),
+        merged_at=unix_time(data.get("merged_at")),
     )

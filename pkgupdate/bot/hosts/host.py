@@ -36,7 +36,7 @@ class PullRequest(NamedTuple):
     may_auto_merge: false only if the host says that auto-merge is off.
     must_be_rebased: the host merges it only after it has caught up with its target branch.
     was_cancelled: auto-merge was on, and someone turned it off. It may have been us.
-    cancellation: the id of that event.
+    cancellation: the id of that event. merged_at: a Unix time, or 0.
     node_id, is_queued: GitHub's global id, and whether it is in a merge queue.
     """
 
@@ -56,6 +56,7 @@ class PullRequest(NamedTuple):
     node_id: str = ""
     is_queued: bool = False
     cancellation: str = ""
+    merged_at: int = 0
 
 
 class Description(NamedTuple):

@@ -25,7 +25,8 @@ def bot(
     requests: Annotated[
         str,
         typer.Option(
-            metavar="none|one|each", help="The pull requests to open; each: one per package."
+            metavar="none|one|each|release",
+            help="Pull requests; each: one per package; release: one per release and stage.",
         ),
     ] = "none",
     versions: Annotated[

@@ -46,13 +46,16 @@ def show(
     """Show each setting and where its value comes from."""
     from pkgupdate.field_paths import format_path
     from pkgupdate.report.as_json import API_VERSION
-    from pkgupdate.settings.config import user_settings_path
-    from pkgupdate.settings.policy_file import policy_path
+    from pkgupdate.settings.config import Sourced, user_settings_path
+    from pkgupdate.settings.policy_file import followed_paths, policy_path
     from pkgupdate.settings.table import SETTINGS
 
     package = enclosing_package(package)
     config = load_settings(context, package)
     rows = [(s.key, config.values[s.name]) for s in SETTINGS]
+    if follows := followed_paths(config.policies):
+        paths = tuple(path.text for path in follows)
+        rows.append(("follows", Sourced(paths, follows[0].where.file)))
     scope_file = next((file for file in config.policies if file.scope), None)
     places = {
         name: [
@@ -103,8 +106,9 @@ def validate(
     ] = None,
 ) -> int:
     """Validate policy files, and report protections that match nothing."""
+    from pkgupdate.planning.packages import check_follows
     from pkgupdate.planning.policy.unused_protections import unmatched_protection_notes
-    from pkgupdate.settings.policy_file import applicable_policy_files, read_policy
+    from pkgupdate.settings.policy_file import applicable_policy_files, package_roots, read_policy
 
     places = [path if split_own_file(path.name) else package_address(path) for path in paths or ()]
     files = dict.fromkeys(
@@ -114,6 +118,8 @@ def validate(
     for file in files:
         try:
             policy = read_policy(file)
+            for root in package_roots(file.parent) if policy and policy.follows else ():
+                check_follows(root)
         except PkgUpdateError as error:
             code = error.exit_code
             console.print_message(render_error(error))
@@ -148,7 +154,7 @@ def _format_value(key: str, value: object) -> str:
     from pkgupdate.settings.table import BY_KEY
     from pkgupdate.util.durations import format_duration
 
-    if BY_KEY[key].kind == "age" and isinstance(value, int):
+    if isinstance(value, int) and BY_KEY[key].kind == "age":
         return format_duration(value)
     if isinstance(value, tuple):
         return ",".join(value) or "-"

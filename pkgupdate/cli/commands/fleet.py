@@ -233,7 +233,12 @@ def _run_fleet_update(
     detail: Detail | None = None,
 ) -> int:
     interrupted, code = "", 0
-    with _open_log_file(log) as lines, _open_fleet_run(context, fleet, engine, workers) as run:
+    with (
+        _open_log_file(log) as lines,
+        _open_fleet_run(
+            context, fleet, engine, workers, is_dry_run=dry_run, is_confirmed=yes
+        ) as run,
+    ):
         rollout = run.create_rollout(detail, commits=not dry_run)
         rollout.width = console.terminal_width(sys.stdout)
         known, outcomes = list(rollout.outcomes.values()), []
@@ -332,6 +337,8 @@ def _open_fleet_run(
     workers: int | None,
     *,
     holds_back: bool = True,
+    is_dry_run: bool = True,
+    is_confirmed: bool = False,
 ) -> Iterator[_FleetRun]:
     """Survey all repositories and resolve each package's target version."""
     inventory, flags = read_fleet(fleet), given_flags(context)
@@ -342,8 +349,10 @@ def _open_fleet_run(
     ):
         expect(len(inventory.members), "repositories")
         surveys = _survey_repositories(inventory.members, opened, flags, reviews=reviews)
+        is_large = sum(len(survey.forks) for survey in surveys) > _MAX_UNCONFIRMED
+        is_dry_run |= is_large and not is_confirmed
         packages = find_fleet_packages(
-            inventory, surveys, repositories, flags, holds_back=holds_back
+            inventory, surveys, repositories, flags, holds_back=holds_back, is_dry_run=is_dry_run
         )
         for line in unmatched_selector_notes(inventory, surveys, packages):
             console.print_note(f"note: {printable(line)}")

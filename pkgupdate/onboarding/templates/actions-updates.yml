@@ -17,7 +17,7 @@ jobs:
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with: # zizmor: ignore[artipacked]
           token: ${{ secrets.UPDATE_TOKEN }}
-      - run: pkgupdate bot --branch package-updates --requests each --auto-merge squash --dashboard
+      - run: pkgupdate bot --branch package-updates --requests release --auto-merge squash --dashboard
         env:
           GH_TOKEN: ${{ secrets.UPDATE_TOKEN }}
           GH_COM_TOKEN: ${{ secrets.GH_COM_TOKEN }}

@@ -27,4 +27,4 @@ update-packages:
     - export PATH="/tmp/tools/bin:$PATH"
     - env -u PUSH_TOKEN pip install --quiet "%{requirement}"
     - git remote set-url --push origin "$CI_SERVER_PROTOCOL://token:$PUSH_TOKEN@${CI_PROJECT_URL#*://}.git"
-    - pkgupdate bot --branch package-updates --requests each --auto-merge squash --dashboard
+    - pkgupdate bot --branch package-updates --requests release --auto-merge squash --dashboard

@@ -32,7 +32,6 @@ if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.checkout import Checkout
-    from pkgupdate.planning.record import PackageRecord
     from pkgupdate.planning.update_options import PackageSettings
 
 
@@ -46,7 +45,6 @@ class PlannedFiles(NamedTuple):
     changes: list[FileChange]
     originals: Mapping[str, Tree]
     warnings: list[MergeWarning]
-    package: PackageRecord | None = None
 
     def ownership(self, site: PackageSite) -> Ownership:
         """Return the package's files before and after the update."""
@@ -113,13 +111,12 @@ def check_in_repository(
     if not users.need_checking(package, changed, planned.warnings):
         return None
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
-    from pkgupdate.planning.versions.neighbours import neighbour_notes
 
     original = users.before
     for directory, tree in planned.originals.items():
         original = reader_with_tree(original, path_in(package, directory).rstrip("/"), tree)
     update = RepositoryUpdate(owner, original, users.before, users.after, planned.before, changed)
-    report = check_builds(
+    return check_builds(
         update,
         users,
         settings.policy,
@@ -128,9 +125,6 @@ def check_in_repository(
         builds_all=settings.build_all,
         is_strict=settings.is_strict,
     )
-    if planned.package:
-        report.notes += neighbour_notes(planned.package, package, users.folders, users.after)
-    return report
 
 
 def render_warnings(

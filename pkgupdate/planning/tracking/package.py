@@ -15,6 +15,7 @@ from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import refuse_part_of_parent
+from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.package_site import PackageSite
 
 if TYPE_CHECKING:
@@ -63,6 +64,11 @@ class Package:
         """The repository around the package, if there is one."""
         return self._open_repository()
 
+    @property
+    def may_have_neighbours(self) -> bool:
+        """Whether there may be manifests that it does not own."""
+        return True
+
     def ignored_files(self, names: Iterable[str]) -> set[str]:
         """Return those of the folder's files that have the Git attribute `pkgupdate-ignore`."""
         by_path = {self.site.path(name): name for name in names}
@@ -106,6 +112,15 @@ class LocalPackage(Package):
     def kptfile(self) -> Kptfile:
         """Raises as `read_package_kptfile`, which needs neither Git nor a scan of the folder."""
         return read_package_kptfile(self.root)
+
+    @property
+    def may_have_neighbours(self) -> bool:
+        """The checkout has listed the repository already, so this spares a search."""
+        from pkgupdate.builds.usage import all_listed_paths
+
+        owner, paths = self.ownership, all_listed_paths(self.checkout.ls_files_output)
+        manifests = (path for path in paths if path.endswith(YAML_SUFFIXES))
+        return not all(map(owner.owns_path, manifests))
 
     @property
     def name(self) -> str:

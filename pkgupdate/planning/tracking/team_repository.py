@@ -6,7 +6,7 @@ import os
 from abc import ABC, abstractmethod
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Callable, Collection, Iterable, Set
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from functools import cache, cached_property
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -19,11 +19,14 @@ from pkgupdate.package.tree import DiskTree
 from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.locks import locked_file
 
 NOW: Final = ""
 """The revision of the files as they are, with uncommitted edits."""
 _GREP: Final = ("grep", "-l", "-z", "-F", "-f", "-", "--no-color", "--no-recurse-submodules")
 _NOTHING_FOUND: Final = 1
+FETCH_FLAGS: Final = ("--quiet", "--no-tags", "--no-recurse-submodules")
+_HISTORY_SECONDS: Final = 1800
 
 
 class Revision(NamedTuple):
@@ -86,6 +89,12 @@ class TeamRepository(ABC):
         lines = (line.split() for line in log.split("\n") if line)
         return [Revision(commit, tuple(parents)) for commit, *parents in lines]
 
+    def last_change(self, path: str, start: str) -> tuple[Revision, int]:
+        """Return the commit or merge that last changed a file on a branch, and its Unix time."""
+        options = ("--first-parent", "--no-follow", "--no-show-signature", "--format=%ct %H %P")
+        time, commit, *parents = self._query("log", "-1", *options, start, "--", path).split()
+        return Revision(commit, tuple(parents)), int(time)
+
     def changed_paths(self, revision: Revision) -> list[str]:
         """List the files of its first parent that a revision edits or deletes."""
         if revision.id == NOW:
@@ -109,6 +118,10 @@ class TeamRepository(ABC):
         """Fetch the rest of a shallow history if that is allowed, and return whether it was."""
         return False
 
+    def fetch_ancestors(self, commit: str) -> bool:
+        """Fetch more of the history that ends at a commit. Return False if that has failed."""
+        return False
+
 
 class WorkTree(TeamRepository):
     """A repository on disk. fetch_history: see `RunOptions`."""
@@ -120,6 +133,7 @@ class WorkTree(TeamRepository):
         self._top, self._disk = top, DiskTree(top)
         self._git = Gateway(git_directory, work_tree=top)
         self._fetch_history = fetch_history
+        self._fetched_depth = 5
         self._is_sparse = (git_directory / "info/sparse-checkout").exists()
 
     @cached_property
@@ -171,6 +185,22 @@ class WorkTree(TeamRepository):
         self._query.cache_clear()
         return True
 
+    def fetch_ancestors(self, commit: str) -> bool:
+        """Each call fetches ten times as many commits, and moves no branch."""
+
+        def has_parents() -> bool:
+            self._query.cache_clear()
+            return bool(self._query("rev-parse", f"{commit}^@"))
+
+        self._fetched_depth *= 10
+        remotes = self._query("remote").split()
+        remote = remotes[0] if remotes and "origin" not in remotes else "origin"
+        with suppress(PkgUpdateError, OSError), history_lock(self._git.git_dir):
+            if not has_parents():  # another package may just have fetched them
+                depth = f"--deepen={self._fetched_depth}"
+                self._run("fetch", *FETCH_FLAGS, "--no-write-fetch-head", depth, remote, commit)
+        return has_parents()
+
     def _uncommitted_paths(self) -> list[str]:
         return _split(self._query("diff-index", "-z", "--name-only", "--no-renames", self.head))
 
@@ -198,6 +228,31 @@ class WorkTree(TeamRepository):
                 why=sanitize_program_output(failure.stderr, shows_object_ids=True),
                 hint="fix the problem that Git reports",
             ) from failure
+
+
+class PastCommit(WorkTree):
+    """A repository on disk, as it was at a commit."""
+
+    def __init__(self, top: Path, git_directory: Path, commit: str) -> None:
+        super().__init__(top, git_directory, None)
+        self.head = commit
+        self.paths = set(_split(self._query("ls-tree", "-r", "-z", "--name-only", commit)))
+
+    def read(self, path: str, revision: str = NOW) -> bytes | None:
+        """Read from that commit, unless another is given."""
+        return super().read(path, revision or self.head)
+
+    def search(self, words: Collection[str]) -> Iterable[str]:
+        """Leave the search to the caller."""
+        return self.paths
+
+    def _uncommitted_paths(self) -> list[str]:
+        return []
+
+
+def history_lock(git_directory: Path) -> AbstractContextManager[object]:
+    """Packages are planned concurrently, but Git deepens a clone only once at a time."""
+    return locked_file(git_directory / "pkgupdate-history.lock", _HISTORY_SECONDS)
 
 
 def _split(output: str) -> list[str]:

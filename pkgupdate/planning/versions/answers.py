@@ -47,6 +47,23 @@ class CopyState(NamedTuple):
 AS_LOCKED: Final = CopyState()
 
 
+class Arrival(NamedTuple):
+    """The commit that brought a version of the package at `address` to the current branch."""
+
+    address: str
+    ref: str
+    commit: str
+    time: int
+
+
+class Promotion(NamedTuple):
+    """What a follower's leaders did with a version. digest: that of the download they took."""
+
+    ref: str
+    note: NamedNote
+    digest: str = ""
+
+
 class VersionChoice(NamedTuple):
     """The version to update to, and why newer ones are not chosen.
 
@@ -70,6 +87,16 @@ class VersionChoice(NamedTuple):
     steps: int = 1
     """The number of pull requests up to `after_step`, including this one."""
     copy: CopyState = AS_LOCKED
+    promotions: tuple[Promotion, ...] = ()
+    remedy: str = ""
+    """What a person must do, if a follower would otherwise be `waiting` forever."""
+    newest: str = ""
+    """Upstream's highest version, whatever holds it back."""
+
+    @property
+    def promotion(self) -> Promotion | None:
+        """That of the target, if the package is a follower and moves."""
+        return next((p for p in self.promotions if p.ref == self.target.ref), None)
 
     @property
     def held_back(self) -> str:
@@ -85,6 +112,8 @@ class VersionChoice(NamedTuple):
     def notes(self) -> list[NamedNote]:
         """What the update records about the choice."""
         notes = [NamedNote(Note.VERSION_WAITS, self.waiting)] if self.waiting else []
+        if self.promotion:
+            notes.append(self.promotion.note)
         if self.has_unknown_age:
             notes.append(NamedNote(Note.RELEASE_AGE_UNKNOWN, _UNKNOWN_AGE))
         if self.target.passed_over:
@@ -100,8 +129,22 @@ class VersionChoice(NamedTuple):
         if self.patch is None:
             return None
         return VersionChoice(
-            self.patch, self.patch.ref, has_unknown_age=self.has_unknown_age, copy=self.copy
+            self.patch,
+            self.patch.ref,
+            has_unknown_age=self.has_unknown_age,
+            copy=self.copy,
+            promotions=self.promotions,
         )
+
+    def require_leaders_download(self, digest: str) -> None:
+        """Raise `digest-changed` if the leaders took other content under the same version."""
+        if self.promotion and self.promotion.digest not in ("", digest):
+            raise UpstreamError(
+                "digest-changed",
+                f"{printable(self.target.ref)} has changed since the stage before this one took it",
+                why=f"that stage has: {printable(self.promotion.digest)}\nfound: {digest}",
+                hint="if you expect this, update that stage with --accept-digest first",
+            )
 
     def require_named_version(self) -> None:
         """Raise `release-too-young`, since doing nothing would look like success."""

@@ -3,20 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import suppress
 from itertools import dropwhile
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.errors import PkgUpdateError, UpstreamError
-from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile.kptfile import CUSTOMIZED, Kptfile, LockSection, UpstreamSection
 from pkgupdate.planning.policy.upstream_age import enforced_minimum_age
 from pkgupdate.planning.tracking.selected_files import upstream_paths
 from pkgupdate.planning.versions.answers import AS_LOCKED, CopyState, VersionChoice
 from pkgupdate.planning.versions.copy_notes import describe_copy
 from pkgupdate.planning.versions.copy_state import is_at_commit, nearest_release
-from pkgupdate.planning.versions.locks import has_only_branch, is_downgrade, ref_to_record
-from pkgupdate.planning.versions.release_age import first_old_enough, has_release_date
+from pkgupdate.planning.versions.locks import (
+    fetched_lock,
+    has_only_branch,
+    is_downgrade,
+    ref_to_record,
+)
+from pkgupdate.planning.versions.release_age import ReleaseDates, first_old_enough
 from pkgupdate.planning.versions.version_range import (
     KPTFILE_REF,
     minor_version,
@@ -38,6 +41,10 @@ from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.versions import LATEST, higher_version, is_constraint, parse_version
 
 if TYPE_CHECKING:
+    from pkgupdate.planning.tracking.package import Package
+    from pkgupdate.planning.update_options import RunOptions
+    from pkgupdate.planning.versions.leaders import Leaders
+    from pkgupdate.planning.versions.promotion import LeaderReleases
     from pkgupdate.upstream.repository import Upstream
 
 
@@ -47,6 +54,7 @@ class Followed(NamedTuple):
     is_adopted: annotations track it, and not the Kptfile's `upstream` section.
     has_one_ref: one field is both ref and lock, so only the locked commit reveals an edit.
     paths: what it takes from a Git upstream. copy: the answer of `examine_copy`.
+    leaders: None unless its policy has `follows`.
     """
 
     follows: UpstreamSection
@@ -55,23 +63,27 @@ class Followed(NamedTuple):
     has_one_ref: bool = False
     paths: tuple[str, ...] = ()
     copy: CopyState = AS_LOCKED
+    leaders: Leaders | None = None
 
     @classmethod
     def from_kptfile(
         cls, kptfile: Kptfile, lock: LockSection | None, read_file: Callable[[str], bytes]
     ) -> Followed:
-        """read_file: reads from the package. Only its stored base knows a chart's old version."""
-        if lock and kptfile.stores_base:
-            from pkgupdate.sources.base_file import parse_base
-
-            with suppress(PkgUpdateError, OSError, KeyError):  # the update reports it
-                base = parse_base(read_file(BASE_FILE).decode("utf-8", "replace"))
-                lock = lock._replace(ref=base.version)
+        """read_file: reads from the package."""
+        lock = fetched_lock(kptfile, lock, read_file)
         is_adopted = bool(kptfile.tracking.keys() - {CUSTOMIZED})
         has_one_ref = "commit" in kptfile.tracking or kptfile.is_v1alpha1
         return cls(
             kptfile.require_upstream(), lock, is_adopted, has_one_ref, upstream_paths(kptfile)
         )
+
+    def with_leaders(self, copy: Package, settings: VersionSettings, run: RunOptions) -> Followed:
+        """Apply the setting `follows`. Raises PolicyError `bad-follows`."""
+        if not settings.follows:
+            return self
+        from pkgupdate.planning.versions.leaders import find_leaders
+
+        return self._replace(leaders=find_leaders(copy, settings.follows, run))
 
     @property
     def directory(self) -> str:
@@ -144,6 +156,13 @@ def _present_version(upstream: Upstream, package: Followed) -> str:
 def _choose_update(
     upstream: Upstream, package: Followed, settings: VersionSettings, request: VersionRequest
 ) -> VersionChoice:
+    releases = None
+    if package.leaders and package.lock:
+        from pkgupdate.planning.versions.promotion import LeaderReleases
+
+        releases = LeaderReleases(upstream, package.leaders, package.lock)
+        if is_constraint(request.ref or LATEST):
+            upstream = releases.listing_upstream()
     versions = settings.range or request.default_range
     resolve = _resolver(upstream, package, settings, request)
     own_ref = check_ref(package.follows.ref)
@@ -167,23 +186,14 @@ def _choose_update(
         if is_range and request.is_unattended and _is_downgrade(upstream, highest, lock):
             highest = ResolvedRef(lock.commit, lock.ref, highest.kind, highest.ref)
         candidates = _candidates(upstream, package, highest, wanted, settings.prereleases)
-        age = enforced_minimum_age(upstream, lock, settings)
-
-        def choose_among(candidates: list[ResolvedRef]) -> VersionChoice:
-            may_step = request.may_step and settings.is_strict and len(candidates) > 1
-            steps = _steps(upstream, package, candidates) if may_step else []
-            return _apply_waits(upstream, lock, choice, candidates, age, steps)
-
-        if choice.is_named or settings.prereleases:
-            choice = choose_among(candidates)
-        else:
-            is_needed = settings.is_strict or bool(age)
-            choice = _choose_unmarked(upstream, lock, candidates, choose_among, is_needed=is_needed)
+        choice = _choose_among(upstream, package, settings, request, choice, candidates, releases)
+        choice = choice._replace(newest=highest.ref)
         names_excluded = request.is_unattended or request.names_excluded
         if names_excluded and (newest := newest_outside(upstream, lock, highest, wanted)):
             is_own_ref = request.ref is None and not constraint and versions == KPTFILE_REF
             limit = f"the range {versions}" if constraint or is_own_ref else f"the ref {wanted}"
-            choice = choice._replace(out_of_range=printable(f"{newest} is outside {limit}"))
+            why = printable(f"{newest} is outside {limit}")
+            choice = choice._replace(out_of_range=why, newest=newest)
         has_relative_range = request.ref is None and versions not in (LATEST, KPTFILE_REF)
         if names_excluded and has_relative_range and highest.kind == "commit":
             choice = choice._replace(out_of_range=_why_commit_stays(upstream, package, versions))
@@ -191,6 +201,47 @@ def _choose_update(
         ref=ref_to_record(wanted, choice.target, own_ref),
         out_of_range=no_match or choice.out_of_range,
     )
+
+
+def _choose_among(
+    upstream: Upstream,
+    package: Followed,
+    settings: VersionSettings,
+    request: VersionRequest,
+    choice: VersionChoice,
+    allowed: list[ResolvedRef],
+    releases: LeaderReleases | None,
+) -> VersionChoice:
+    """Apply the leaders, the steps and the minimum age. allowed: the highest first."""
+    lock, highest = package.lock, allowed[0]
+    assert lock
+    age = enforced_minimum_age(upstream, lock, settings)
+    may_step = request.may_step and settings.is_strict
+    candidates, dates = allowed, ReleaseDates(upstream)
+    # Nobody has named the new commit of a branch, or of a tag such as `stable`.
+    is_moving_ref = highest.kind == "branch" or highest.ref == lock.ref
+    is_named = choice.is_named and not (is_moving_ref and request.ref is None)
+    has_leaders = package.leaders and package.leaders.packages
+    if releases and has_leaders and not (is_named or highest.commit.startswith(lock.commit)):
+        choice = choice._replace(is_named=False)
+        candidates, dates = releases.select(allowed, is_moving_ref=is_moving_ref), releases
+        if candidates and may_step and not is_moving_ref:
+            present = _present_version(upstream, package)
+            candidates = releases.with_steps(candidates, allowed, present)
+
+    def choose_among(candidates: list[ResolvedRef]) -> VersionChoice:
+        steps = _steps(upstream, package, candidates) if may_step and len(candidates) > 1 else []
+        return _apply_waits(dates, lock, choice, candidates, age, steps)
+
+    if not candidates:
+        locked = ResolvedRef(lock.commit, lock.ref, highest.kind)
+        chosen = choice._replace(target=locked, is_waiting=True)
+    elif choice.is_named or settings.prereleases:
+        chosen = choose_among(candidates)
+    else:
+        is_needed = settings.is_strict or bool(age)
+        chosen = _choose_unmarked(upstream, lock, candidates, choose_among, is_needed=is_needed)
+    return releases.explain(chosen, highest, age) if releases else chosen
 
 
 def _choose_unmarked(
@@ -329,7 +380,7 @@ def _steps(
 
 
 def _apply_waits(
-    upstream: Upstream,
+    dates: ReleaseDates,
     lock: LockSection,
     choice: VersionChoice,
     candidates: list[ResolvedRef],
@@ -340,7 +391,7 @@ def _apply_waits(
     highest = candidates[0]
     if highest.commit.startswith(lock.commit):
         return choice._replace(target=highest)
-    has_unknown_age = bool(minimum_age) and not has_release_date(upstream, highest)
+    has_unknown_age = bool(minimum_age) and not dates.has_date(highest)
     seconds = 0 if has_unknown_age else minimum_age
     after_step, step_note, patch = "", "", None
     if steps:
@@ -349,8 +400,8 @@ def _apply_waits(
             after_step = printable(highest.ref)
             step_note = f"{after_step} follows later, one minor version at a time"
         if patches := [c for c in candidates if minor_version(c.ref) == minor_version(lock.ref)]:
-            patch = first_old_enough(upstream, patches, seconds).target
-    target, age_note = first_old_enough(upstream, candidates, seconds)
+            patch = first_old_enough(dates, patches, seconds).target
+    target, age_note = first_old_enough(dates, candidates, seconds)
     is_first_step = bool(steps and target) and target != patch
     return choice._replace(
         target=target or ResolvedRef(lock.commit, lock.ref, highest.kind),

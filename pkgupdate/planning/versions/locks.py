@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pkgupdate.errors import UpstreamError
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.errors import PkgUpdateError, UpstreamError
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import (
     Kptfile,
     LockSection,
@@ -33,6 +35,19 @@ from pkgupdate.verdict.versions import is_exact_version, version_of
 if TYPE_CHECKING:
     from pkgupdate.upstream.refs import ResolvedRef
     from pkgupdate.upstream.repository import Upstream
+
+
+def fetched_lock(
+    kptfile: Kptfile, lock: LockSection | None, read_file: Callable[[str], bytes]
+) -> LockSection | None:
+    """Once someone has edited the version of a download, only its stored base has the old one."""
+    if lock and kptfile.stores_base:
+        from pkgupdate.sources.base_file import parse_base
+
+        with suppress(PkgUpdateError, OSError, KeyError):  # the update reports it
+            base = parse_base(read_file(BASE_FILE).decode("utf-8", "replace"))
+            return lock._replace(ref=base.version)
+    return lock
 
 
 def locks_a_name(kptfile: Kptfile) -> bool:

@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile.kptfile import GIT_FILE, GIT_FILES, Kptfile, LockSection
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.planning.tracking.selected_files import (
@@ -91,17 +90,7 @@ def next_version(
         )
         ignored = package.ignored_files(untracked)
         untracked = [name for name in untracked if name not in ignored]
-        notes = list(untracked_copy_notes(upstream, old, new, local, sides.local, untracked))
-        beside = [name for name in local.entries if is_kustomization(name) and "/" not in name]
-        untracked += (name for name in beside if name not in sides.local.entries)
-        if untracked:
-            from pkgupdate.planning.tracking.untracked_programs import untracked_program_notes
-
-            # The first note has the copies, and with them their images.
-            notes += untracked_program_notes(
-                upstream.repo, lock.ref, target.ref, local, untracked, has_images=not notes
-            )
-        version.notes += notes
+        version.notes += untracked_copy_notes(upstream, old, new, local, sides.local, untracked)
     return version
 
 

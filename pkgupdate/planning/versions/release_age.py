@@ -24,15 +24,34 @@ class AgedTarget(NamedTuple):
     waiting: str = ""
 
 
-def has_release_date(upstream: Upstream, version: ResolvedRef) -> bool:
-    """Return whether a version's age is known. That of a commit always is."""
-    from pkgupdate.sources.versions import VersionList
+class ReleaseDates:
+    """The dates from which the minimum age counts: those of upstream."""
 
-    return not isinstance(upstream, VersionList) or bool(upstream.release_time(version))
+    def __init__(self, upstream: Upstream) -> None:
+        self._upstream = upstream
+
+    def has_date(self, version: ResolvedRef) -> bool:
+        """Return whether a version's age is known. That of a commit always is."""
+        from pkgupdate.sources.versions import VersionList
+
+        return not isinstance(self._upstream, VersionList) or bool(self.time_of(version))
+
+    def time_of(self, version: ResolvedRef) -> float:
+        """Return the Unix time of a version."""
+        return self._upstream.release_time(version)
+
+    def describe_wait(self, version: ResolvedRef, ready: float) -> str:
+        """Say that a version is old enough at the time `ready`."""
+        return f"{version.ref} reaches the minimum release age on {format_time(ready)}"
+
+
+def format_time(seconds: float) -> str:
+    """``2024-03-01 12:00 UTC``."""
+    return time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(seconds))
 
 
 def first_old_enough(
-    upstream: Upstream, candidates: Sequence[ResolvedRef], seconds: int
+    dates: ReleaseDates, candidates: Sequence[ResolvedRef], seconds: int
 ) -> AgedTarget:
     """Return the highest version that is old enough, and was not replaced while it waited.
 
@@ -42,17 +61,16 @@ def first_old_enough(
         return AgedTarget(candidates[0])
     now, waiting = time.time(), ""
     replaced: ResolvedRef | None = None
-    successors: dict[tuple[int, ...], int] = {}
+    successors: dict[tuple[int, ...], float] = {}
     for version in candidates:
-        if not has_release_date(upstream, version):
+        if not dates.has_date(version):
             continue
-        released, line = upstream.release_time(version), minor_version(version.ref)
+        released, line = dates.time_of(version), minor_version(version.ref)
         ready = released + seconds
         was_replaced = bool(line) and successors.get(line, ready) < ready
         successors[line] = released
         if ready > now:
-            date = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(ready))
-            waiting = waiting or f"{version.ref} reaches the minimum release age on {date}"
+            waiting = waiting or dates.describe_wait(version, ready)
         elif not was_replaced:
             return AgedTarget(version, _with_skipped(waiting, replaced))
         elif released + _LONGEST_WAIT * seconds <= now:

@@ -39,7 +39,12 @@ def render_summary(report: Report) -> str:
     """Render the verdict, and a line for each package that moves."""
     verdict = [render_verdict(decide_verdict(report))] if shows_verdict(report) else []
     steps = [*_package_lines(report), *_catch_up_line(report)]
-    return "<br>".join([*verdict, *steps, *_raised_image_line(report)])
+    return "<br>".join([*verdict, *steps, *_raised_image_line(report), *_stage_lines(report)])
+
+
+def _stage_lines(report: Report) -> Iterator[str]:
+    notes = (note for note in report.notes if note.name in (Note.IN_LEADER, Note.SHARED_BASE))
+    return (escape_prose(as_sentence(note)) for note in notes)
 
 
 def _raised_image_line(report: Report) -> Iterator[str]:

@@ -1,0 +1,68 @@
+"""Decide which packages share a pull request. The modes of `--requests` differ only in this."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
+from typing import Final
+
+from pkgupdate.bot.states import UpdateState
+from pkgupdate.bot.summary import Outcome
+from pkgupdate.upstream.versions import parse_version
+
+EACH: Final = "each"
+RELEASE: Final = "release"
+
+
+def _package(outcome: Outcome) -> Hashable:
+    return outcome.folder, outcome.is_patch
+
+
+def _release(outcome: Outcome) -> Hashable:
+    """A follower has more stages before it than its leader, so the two never meet."""
+    choice = outcome.choice
+    if not (choice and outcome.addon and outcome.is_moving):
+        return _package(outcome)
+    # A release asset and its tag may differ by the `v`.
+    version = parse_version(choice.target.ref)
+    number = version.number if version else choice.target.commit
+    return outcome.addon.key, number, outcome.depth, choice.is_only_recorded
+
+
+GROUP_KEYS: Final[Mapping[str, Callable[[Outcome], Hashable]]] = {
+    "none": lambda _: (),
+    "one": lambda _: (),
+    EACH: _package,
+    RELEASE: _release,
+}
+
+
+def has_one_branch(mode: str) -> bool:
+    """Return whether all updates share a branch, so that none can take small steps."""
+    return mode not in (EACH, RELEASE)
+
+
+def group_updates(mode: str, outcomes: Iterable[Outcome]) -> list[list[Outcome]]:
+    """Group the packages that have an update."""
+    groups = defaultdict(list)
+    for outcome in outcomes:
+        groups[GROUP_KEYS[mode](outcome)].append(outcome)
+    return list(groups.values())
+
+
+def missing_members(updated: Sequence[Outcome], outcomes: Iterable[Outcome]) -> list[Outcome]:
+    """Return the packages that belong into a release's pull request, but cannot be in it."""
+    first = updated[0]
+    if not (first.addon and first.choice and first.is_moving):
+        return []
+    addon, target, present = first.addon.key, first.choice.target.ref, set(map(_package, updated))
+
+    def is_member(outcome: Outcome) -> bool:
+        if outcome.choice:
+            return _release(outcome) == _release(first)
+        # It failed before it got a version, and perhaps before its stage was known.
+        is_copy = outcome.addon is not None and outcome.addon.key == addon
+        return is_copy and outcome.depth in (first.depth, None) and outcome.version != target
+
+    stopped = (o for o in outcomes if o.state is UpdateState.FAILED or o.is_with_reviewer)
+    return [o for o in stopped if is_member(o) and _package(o) not in present]

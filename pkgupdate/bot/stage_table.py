@@ -1,0 +1,48 @@
+"""The dashboard's table of which version each stage has."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+
+from pkgupdate.bot.states import UpdateState
+from pkgupdate.bot.summary import Outcome
+from pkgupdate.report.markup import escape, escape_prose, table_lines
+from pkgupdate.report.report import short_ref
+from pkgupdate.util.listing import abbreviate_names
+
+
+def stage_table(outcomes: Iterable[Outcome]) -> list[str]:
+    """Return the lines of the table, with a row for each add-on; none if there are no stages."""
+    staged = sorted((o for o in outcomes if o.stage), key=lambda o: (o.depth or 0, o.stage))
+    by_addon = defaultdict(list)
+    for outcome in staged:
+        if outcome.addon:
+            by_addon[outcome.addon].append(outcome)
+    # Production is the second stage of one add-on, and the third of another.
+    depths = {outcome.stage: outcome.depth or 0 for outcome in staged}
+    stages = sorted(depths, key=depths.__getitem__)
+    rows = []
+    for addon, copies in by_addon.items():
+        newest = next((o.choice.newest for o in copies if o.choice and o.choice.newest), "")
+        cells = (_cell([o for o in copies if o.stage == stage]) for stage in stages)
+        rows.append((escape(addon.name), escape(short_ref(newest)), *cells))
+    head = ("add-on", "newest", *map(escape, stages))
+    return ["### Stages", "", *table_lines(head, sorted(rows)), ""] if rows else []
+
+
+def _cell(copies: Sequence[Outcome]) -> str:
+    versions = [*dict.fromkeys(escape(short_ref(outcome.version)) for outcome in copies)]
+    states = [*dict.fromkeys(state for outcome in copies for state in _state(outcome))]
+    return "; ".join(filter(None, (abbreviate_names(versions), abbreviate_names(states))))
+
+
+def _state(outcome: Outcome) -> Iterator[str]:
+    if outcome.state is UpdateState.FAILED:
+        yield "its update failed"
+    elif outcome.report:
+        version = escape(short_ref(outcome.on_branch or outcome.report.packages[0].to_ref))
+        state = f"[{outcome.state}](<{outcome.url}>)" if outcome.url else outcome.state
+        yield f"{version} is {state}"
+    elif outcome.held_back:
+        yield escape_prose(outcome.held_back.partition("; ")[0])

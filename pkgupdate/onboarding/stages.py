@@ -1,0 +1,118 @@
+"""Let production follow the stage before it, where the paths of their copies leave no doubt."""
+
+from __future__ import annotations
+
+import posixpath
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence, Set
+from contextlib import suppress
+from pathlib import Path
+from typing import NamedTuple
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.onboarding.packages import TrackedPackage
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.sources import is_below
+from pkgupdate.package.model.stage_folders import StageFolder, stage_folder
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
+from pkgupdate.planning.versions.leaders import copied_source
+from pkgupdate.secrets.printable import printable
+from pkgupdate.settings.field_reader import settings_text
+from pkgupdate.settings.policy_edit import with_follows
+from pkgupdate.settings.policy_file import (
+    POLICY_FILE,
+    UNDEPLOYED_POLICY,
+    declares_policy,
+    find_policy_file,
+    read_policy_files,
+)
+from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.util.package_site import package_folder, package_path
+
+
+class PlannedStages(NamedTuple):
+    """changes: the policy of each folder that gets `follows`."""
+
+    changes: dict[Path, FileChange]
+    notes: list[str]
+
+
+def plan_stages(packages: Sequence[TrackedPackage], uncommitted: Set[str]) -> PlannedStages:
+    """Plan `follows` for the copies of each upstream, or say which line to add."""
+    copies = list(_unordered_copies(packages))
+    places: dict[str, set[StageFolder]] = defaultdict(set)
+    for group in copies:
+        for production, earlier in _stage_pairs(group):
+            places[production].add(earlier)
+    plan = PlannedStages({}, [])
+    for folder, stages in sorted(places.items()):
+        paths = [posixpath.relpath(stage.path, folder) for stage in sorted(stages)]
+        change = _policy_change(folder, paths, packages)
+        if f"{folder}/{change.path}" not in uncommitted:
+            plan.changes[Path(folder)] = change
+            names = abbreviate_names([stage.path for stage in sorted(stages)], most=3)
+            text = f"{folder} follows {names}, and takes only versions that ran there"
+            plan.notes.append(printable(f"{text}; see {folder}/{change.path}"))
+    for group in copies:
+        addresses = (f"{package.folder}/" for package in group)
+        if not any(is_below(a, folder.as_posix()) for a in addresses for folder in plan.changes):
+            plan.notes.append(printable(_advice(group)))
+    return plan
+
+
+def _unordered_copies(packages: Iterable[TrackedPackage]) -> Iterator[list[TrackedPackage]]:
+    """Group the copies of each upstream, unless the team has set `follows` for one of them."""
+    groups, decided = defaultdict(list), set()
+    for package in packages:
+        with suppress(PkgUpdateError):  # `check` reports it
+            source = copied_source(package.followed.follows)
+            if any(file.follows is not None for file in read_policy_files(Path(package.folder))):
+                decided.add(source)
+            groups[source].append(package)
+    return (group for source, group in groups.items() if len(group) > 1 and source not in decided)
+
+
+def _stage_pairs(copies: Iterable[TrackedPackage]) -> Iterator[tuple[str, StageFolder]]:
+    """Pair each production folder with the latest earlier stage beside it."""
+    named = filter(None, (stage_folder(package.folder) for package in copies))
+    folders = {folder for folder in named if Path(folder.path).is_dir()}
+    for production in (folder for folder in folders if folder.is_production):
+        parent = posixpath.dirname(production.path)
+        beside = [f for f in folders if posixpath.dirname(f.path) == parent and not f.is_production]
+        latest = min((folder.rank for folder in beside), default=0)
+        yield from ((production.path, folder) for folder in beside if folder.rank == latest)
+
+
+def _policy_change(
+    folder: str, paths: Sequence[str], packages: Iterable[TrackedPackage]
+) -> FileChange:
+    tree = next((p.tree for p in packages if p.folder == folder), None) or DiskTree(Path(folder))
+    name = _policy_name(tree)
+    before = read_file_state(tree, name)
+    text = with_follows(settings_text(before.content, name) if before else "", paths)
+    return FileChange(name, before, FileState.whole(FileKind.FILE, text.encode()))
+
+
+def _policy_name(tree: Tree) -> str:
+    """Deployers read `pkgupdate.yaml` as a manifest, but a Kptfile decides its own name."""
+    may_hide = KPTFILE not in tree.entries or declares_policy(tree.read(KPTFILE))
+    return find_policy_file(tree.entries) or (UNDEPLOYED_POLICY if may_hide else POLICY_FILE)
+
+
+def _advice(copies: Sequence[TrackedPackage]) -> str:
+    def is_production(package: TrackedPackage) -> bool:
+        stage = stage_folder(package.folder)
+        return stage is not None and stage.is_production
+
+    first, *_, last = sorted(copies, key=is_production)
+    root = Path(last.folder)
+    # A folder would also lead to the other packages in it.
+    own_file = first.files[:1] if first.folder == root.parent.as_posix() else []
+    leader = posixpath.join(first.folder, *own_file)
+    path = posixpath.relpath(leader, package_folder(root))
+    names = abbreviate_names([package.folder for package in copies], most=3)
+    return (
+        f"{names} have one upstream, and are updated together; to let one wait for another, "
+        f"add a line such as `follows: {path}` to {package_path(root, _policy_name(last.tree))}"
+    )
