@@ -11,7 +11,6 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.adoption.features import is_manifest, resource_keys
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import PackageError
@@ -29,17 +28,20 @@ from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import document_identity
-from pkgupdate.package.model.ownership import Ownership, without_neighbours
-from pkgupdate.package.model.sources import ancestors
+from pkgupdate.package.model.sources import FilteredTree, ancestors
 from pkgupdate.package.model.subpackages import find_kptfile, kptfile_dirs
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import own_view
 from pkgupdate.planning.refusals import check_package, require_clean_work_tree
+from pkgupdate.planning.tracking.own_view import view_without_upstream
+from pkgupdate.planning.tracking.package import Package
+from pkgupdate.planning.tracking.team_repository import PastCommit
 from pkgupdate.planning.trees import Workspace, changed_paths
 from pkgupdate.secrets.printable import printable
-from pkgupdate.util.repository import path_in_repository
+from pkgupdate.util.package_site import site_among
+from pkgupdate.util.repository import find_repository, path_in_repository
 from pkgupdate.verdict.notes import NamedNote, Note
 
 if TYPE_CHECKING:
@@ -87,9 +89,7 @@ def replay_commits(
     view = own_view(onto, checkout.files)
     replayer = _Replayer(checkout, Workspace(view.tree), settings)
     for name in commits:
-        picks = [
-            _without_other_files(pick, view.tree) for pick in _changes_to_pick(git, name, target)
-        ]
+        picks = list(_changes_to_pick(git, name, target))
         picks = [pick for pick in picks if changed_paths(pick.before, pick.after)]
         others = [pick for pick in picks if pick.directory != directory and not self_merge]
         own = [pick for pick in picks if pick.directory == directory]
@@ -194,22 +194,20 @@ def _changes_to_pick(git: Git, name: str, target: Kptfile) -> Iterator[_Pick]:
         before, after = tree_of_commit(git, parent), tree_of_commit(git, commit)
         for fork in _changed_packages(before, after):
             if _has_same_upstream(after, fork, target):
-                yield _Pick(
-                    f"{commit[:7]} {subject}", fork, before.subtree(fork), after.subtree(fork)
-                )
+                old, new = _own_files(before, parent, fork), _own_files(after, commit, fork)
+                if find_kptfile(old) is None:  # the commit adopts it
+                    old = FilteredTree(old, new.entries.__contains__)
+                yield _Pick(f"{commit[:7]} {subject}", fork, old, new)
 
 
-def _without_other_files(pick: _Pick, target: Tree) -> _Pick:
-    """Keep a fork's own files, and those beside them with a resource that it has nowhere else."""
-
-    def keys(tree: Tree) -> set[tuple[str, str]]:
-        return resource_keys(tree, filter(is_manifest, tree.entries))
-
-    owner = Ownership.of(find_kptfile(pick.after), folder=pick.after)
-    if owner.listed and (moved := keys(target) - keys(owner.select(pick.after))):
-        beside = filter(is_manifest, without_neighbours(pick.after).entries)
-        owner = owner.including(n for n in beside if moved & resource_keys(pick.after, [n]))
-    return pick._replace(before=owner.select(pick.before), after=owner.select(pick.after))
+def _own_files(tree: GitTree, commit: str, fork: str) -> Tree:
+    """Return what a fork owns in a commit, with the resources that were moved in its folder."""
+    folder, repository = tree.subtree(fork), find_repository(Path())
+    if repository is None or find_kptfile(folder) is None:
+        return folder
+    site = site_among(fork, tree.entries)
+    package = Package(site, lambda: folder, lambda: PastCommit(*repository, commit))
+    return view_without_upstream(package).tree
 
 
 def _is_update_commit(pick: _Pick) -> bool:

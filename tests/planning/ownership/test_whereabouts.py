@@ -285,3 +285,21 @@ def test_what_the_team_adds_to_a_renamed_file_stays_its_own(team):
     assert "shop" not in team.ok("tree", "sys")
     team.update("sys", "1.0.1", "--strategy=force-delete-replace")
     assert team.read(BESIDE) == stream(deployment("1.0.1"), settings(2), OWN)
+
+
+@pytest.mark.parametrize("is_moved", [True, False])
+def test_a_replay_takes_a_moved_resource_but_not_an_untracked_twin(team, is_moved):
+    team.commit({"other/gate.yaml": COPY} | ({} if is_moved else {BESIDE: settings(1)}))
+    team.adopt("other/gate.yaml")
+    team.commit({FILE: WORKLOAD, BESIDE: stream(OWN, settings(1))})
+    scaled = deployment("1.0.0", replicas=3)
+    team.commit({FILE: scaled, BESIDE: stream(OWN.replace("9.0", "9.1"), settings(7))})
+    team.ok("replay", "HEAD", "--onto", "other")
+    assert team.changed == {"other/gate.yaml"}
+    assert team.read("other/gate.yaml") == stream(scaled, settings(7 if is_moved else 1))
+
+
+def test_a_broken_kptfile_does_not_give_a_function_the_whole_folder(team):
+    team.commit({BESIDE: OWN, "sys/Kptfile": team.read("sys/Kptfile") + "["})
+    output = team.output("eval", "sys", "-i", "gcr.io/kpt-fn/set-labels:v0.2.0", "--", "team=blue")
+    assert "kptfile-broken" in output and not team.changed
