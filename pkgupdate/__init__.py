@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from pkgupdate.api import merge_yaml as merge_yaml
     from pkgupdate.api import plan as plan
     from pkgupdate.api import update as update
+    from pkgupdate.api import verdict_of as verdict_of
     from pkgupdate.errors import PkgUpdateError as PkgUpdateError
     from pkgupdate.field_paths import parse_pattern as parse_path
     from pkgupdate.merge.decisions import Decision as Decision
@@ -49,6 +50,7 @@ _HOMES = {
     "parse_path": "field_paths",
     "plan": "api",
     "update": "api",
+    "verdict_of": "api",
 }
 
 __all__ = [
@@ -71,6 +73,7 @@ __all__ = [
     "parse_path",
     "plan",
     "update",
+    "verdict_of",
 ]
 
 

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from pkgupdate.operations.adopt.copy import Adoption
     from pkgupdate.planning.plan import Plan
     from pkgupdate.schema.entries import SchemaEntry
+    from pkgupdate.verdict.decide import UpdateVerdict
 
 Files = str | PathLike[str] | Mapping[str, bytes] | None
 """One version of a package: a folder, file contents by path, or None if it is absent."""
@@ -128,6 +129,14 @@ def update(
     """
     overrides = {"strategy": strategy, "original": original, "accept_upstream": accept_upstream}
     return _run_update(Path(package), ref, policy, options, overrides, allow_dirty, commit=commit)
+
+
+def verdict_of(plan: Plan) -> UpdateVerdict:
+    """Return whether the result of `plan` or `update` is clean, with the reasons for a review."""
+    from pkgupdate.report.report import report_plan
+    from pkgupdate.report.verdict import decide_verdict
+
+    return decide_verdict(report_plan("update", plan))
 
 
 def _run_update(

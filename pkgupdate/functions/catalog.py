@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from functools import cache
 from typing import Final
 
 from pkgupdate import profiles
@@ -13,6 +14,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.values import Missing
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import FromData, SetValue
+from pkgupdate.errors import UpstreamError
 from pkgupdate.functions import labels, namespace
 from pkgupdate.functions.failures import InvalidConfig, Unsupported, require_known_fields
 from pkgupdate.functions.replacements import apply_replacements
@@ -22,6 +24,7 @@ from pkgupdate.kptfile.function_identity import function_short_name
 from pkgupdate.merge.rules.setter_patterns import MARK, setter_pattern, substitutable_slots
 from pkgupdate.patch.json_values import Map
 from pkgupdate.references.image_ref import parse_image
+from pkgupdate.upstream.versions import parse_constraint, parse_version
 
 _FROZEN_REGISTRY: Final = "gcr.io/kpt-fn"
 _ON_DATA: Final[Mapping[str, Callable[[Sequence[Map], Map], None]]] = {
@@ -36,6 +39,7 @@ _ON_DATA: Final[Mapping[str, Callable[[Sequence[Map], Map], None]]] = {
 """The implementations that need only the resources' data and a config."""
 _REPLACEMENTS: Final = ("replace-first", "replace-all")
 _LATEST: Final = "latest"
+_MAX_PATCH: Final = 100
 
 
 def supported_version(entry: Map, mirrors: Sequence[str]) -> profiles.Row:
@@ -45,9 +49,12 @@ def supported_version(entry: Map, mirrors: Sequence[str]) -> profiles.Row:
     rows = [row for row in profiles.rows("functions", "version") if row["name"] == name]
     if not image or not rows:
         raise Unsupported("it is not built in")
-    if registry not in (*profiles.names("functions", "registry"), *mirrors):
+    if registry not in (
+        *profiles.names("functions", "registry"),
+        *(m.rstrip("/") for m in mirrors),
+    ):
         raise Unsupported(f"{registry} is neither the catalog nor listed in functionMirrors")
-    version = _requested_version(entry)
+    version = requested_version(entry)
     for row in rows:
         frozen = row.get("frozen_tags", ()) if registry == _FROZEN_REGISTRY else ()
         if version in (*row["tags"], *frozen):
@@ -56,18 +63,45 @@ def supported_version(entry: Map, mirrors: Sequence[str]) -> profiles.Row:
     raise Unsupported(f"version {version} is not built in (only {tags})")
 
 
-def _requested_version(entry: Map) -> object:
+def requested_version(entry: Map) -> str:
+    """Return the tag, range or digest that a pipeline entry asks for."""
     image = parse_image(entry.get("image"))
-    return entry.get("tag") or (image and (image.digest[1:] or image.tag[1:] or _LATEST))
+    return str(entry.get("tag") or (image and (image.digest[1:] or image.tag[1:] or _LATEST)))
 
 
-def newest_in_place_of_latest(entry: Map) -> str | None:
-    """Return the newest built-in version of an entry's function, if the entry asks for `latest`."""
-    if _requested_version(entry) != _LATEST:
-        return None
+def substitute_version(entry: Map) -> str | None:
+    """Return the built-in version that may run for `latest`, a range or a later patch version."""
     name = function_short_name({"image": entry.get("image", "")})
     rows = [row for row in profiles.rows("functions", "version") if row["name"] == name]
-    return str(rows[-1]["tags"][-1]) if rows else None
+    tags: list[str] = [tag for row in rows for tag in row["tags"]]
+    wanted = requested_version(entry)
+    if wanted in tags:
+        return None
+    releases = (tag for tag in reversed(tags) if tag.count(".") == 2)
+    return next((tag for tag in releases if _can_stand_in(tag, wanted)), None)
+
+
+@cache
+def _can_stand_in(tag: str, wanted: str) -> bool:
+    """Return whether `wanted` admits a release, or one of its later patch versions."""
+    try:
+        constraint = parse_constraint(wanted)
+    except UpstreamError:  # a digest, or a tag such as `unstable`
+        return False
+    minor, _, patch = tag.rpartition(".")
+    versions = (parse_version(f"{minor}.{number}") for number in range(int(patch), _MAX_PATCH))
+    return any(version and constraint.allows(version) for version in versions)
+
+
+def require_known_config(version: profiles.Row, config: Map) -> None:
+    """Raise Unsupported unless a built-in version understands all of a function config."""
+    kind = str(config.get("kind"))
+    expected = "v1" if kind == "ConfigMap" else "fn.kpt.dev/v1alpha1"
+    if kind not in version["configs"] or config.get("apiVersion") != expected:
+        raise Unsupported(f"its config has the unknown type {config.get('apiVersion')} {kind}")
+    fields = ("apiVersion", "kind", "metadata", *version["configs"][kind])
+    if "*" not in fields:
+        require_known_fields(config, fields, "its config")
 
 
 def run_built_in(
@@ -80,12 +114,6 @@ def run_built_in(
 
     read_sources: returns the resources that replacements copy from, instead of `items`.
     """
-    kind = str(config.get("kind"))
-    expected = "v1" if kind == "ConfigMap" else "fn.kpt.dev/v1alpha1"
-    if kind not in version["configs"] or config.get("apiVersion") != expected:
-        raise Unsupported(f"its config has the unknown type {config.get('apiVersion')} {kind}")
-    fields = ("apiVersion", "kind", "metadata", *version["configs"][kind])
-    require_known_fields(config, fields, "its config")
     if version["runs"] == "setters":
         for item in items:
             if MARK in item.document.text:

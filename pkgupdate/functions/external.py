@@ -1,4 +1,4 @@
-"""Run one mutator through another program, on a copy whose pipelines hold only that mutator."""
+"""Run one function through another program, on a copy whose pipelines hold only that function."""
 
 from __future__ import annotations
 
@@ -36,8 +36,8 @@ def run_externally(
     copy = Resources(replace_files(tree, borrowed))
     kptfiles = {item.path: item for item in copy.items if file_type(item.path) is Route.KPTFILE}
     for path, item in kptfiles.items():
-        mutators = [step.entry] if path == step.kptfile else []
-        item.write(item.read() | {"pipeline": {"mutators": mutators}})
+        functions = [step.entry] if path == step.kptfile else []
+        item.write(item.read() | {"pipeline": {step.section: functions}})
     changed = renderer(copy.edited_tree(), step.name)
     files = {
         path: content and keep_original_formatting(tree, path, content)

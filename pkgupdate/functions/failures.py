@@ -1,10 +1,13 @@
-"""The two ways in which a built-in function stops."""
+"""The ways in which a function stops."""
 
 from __future__ import annotations
 
 from collections.abc import Collection
 
+from pkgupdate.errors import Location, PackageError
+from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import Map
+from pkgupdate.secrets.printable import sanitize_program_output
 
 
 class Unsupported(Exception):
@@ -13,6 +16,29 @@ class Unsupported(Exception):
 
 class InvalidConfig(Exception):
     """The real function would fail too."""
+
+
+class ScriptFailed(Exception):
+    """A script raised an error, or passed a limit."""
+
+
+def without_secrets(output: str, tree: Tree) -> str:
+    """Sanitize a function's output, which may quote the resources that it received."""
+    from pkgupdate.secrets.words import secret_words
+
+    files = (tree.read(path) for path, entry in tree.entries.items() if entry.kind.is_file)
+    return sanitize_program_output(output, secret_words(files))
+
+
+def function_failed_error(name: str, why: str, file: str = "") -> PackageError:
+    """Return the error for a function that started and failed."""
+    return PackageError(
+        "function-failed",
+        f"the function {name} failed",
+        where=Location(file),
+        why=why,
+        hint="fix the reported problem, or remove the function from the pipeline",
+    )
 
 
 def require_known_fields(value: object, fields: Collection[str], name: str) -> Map:

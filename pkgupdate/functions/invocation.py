@@ -93,7 +93,7 @@ class Invocation(NamedTuple):
         has_kptfile = KPTFILE in tree.entries  # kpt renders only packages
         package = tree if has_kptfile else Overlay(tree, pipeline)
         # A trailer records the image, so exactly that image has to run.
-        exact = settings._replace(best_effort=False, substitutes_latest=False)
+        exact = settings._replace(best_effort=False, substitutes_versions=False)
         try:
             changes = run_pipelines(package, exact, pipeline).changes
         except PackageError as error:

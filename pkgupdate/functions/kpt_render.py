@@ -11,9 +11,10 @@ from typing import Final, NamedTuple
 
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.external import Renderer
+from pkgupdate.functions.failures import function_failed_error, without_secrets
 from pkgupdate.functions.rendering import Rendering, render
+from pkgupdate.functions.steps import steps_in_order
 from pkgupdate.package.tree import DiskTree, Tree, write_tree
-from pkgupdate.secrets.printable import sanitize_program_output
 from pkgupdate.settings.config import Config
 from pkgupdate.util.regex import regex
 from pkgupdate.util.scratch import scratch_folder
@@ -34,16 +35,17 @@ class RenderSettings(NamedTuple):
     allow_exec: bool = False
     built_in_only: bool = False
     mirrors: tuple[str, ...] = ()
-    substitutes_latest: bool = True
+    substitutes_versions: bool = True
 
     @classmethod
     def from_config(cls, config: Config, *, best_effort: bool) -> RenderSettings:
         """Take the options from the user's settings."""
-        mirrors = tuple(prefix.rstrip("/") for prefix in config["function_mirrors"])
-        return cls(best_effort, config["allow_exec"], mirrors=mirrors)
+        return cls(best_effort, config["allow_exec"], mirrors=tuple(config["function_mirrors"]))
 
 
-def run_pipelines(tree: Tree, settings: RenderSettings, pipelines: Tree | None = None) -> Rendering:
+def run_pipelines(
+    tree: Tree, settings: RenderSettings, pipelines: Tree | None = None, *, validates: bool = False
+) -> Rendering:
     """Render a package. Raises the errors of `render`."""
     external = None if settings.built_in_only else _kpt_renderer(allow_exec=settings.allow_exec)
     return render(
@@ -52,16 +54,10 @@ def run_pipelines(tree: Tree, settings: RenderSettings, pipelines: Tree | None =
         external=external,
         best_effort=settings.best_effort,
         mirrors=settings.mirrors,
-        substitutes_latest=settings.substitutes_latest and not settings.built_in_only,
+        steps=steps_in_order(pipelines or tree, with_validators=validates),
+        runs_scripts=True,
+        substitutes_versions=settings.substitutes_versions and not settings.built_in_only,
     )
-
-
-def _failure_message(output: str, tree: Tree) -> str:
-    """Sanitize kpt's output, in which a function may quote the resources that it received."""
-    from pkgupdate.secrets.words import secret_words
-
-    files = (tree.read(path) for path, entry in tree.entries.items() if entry.kind.is_file)
-    return sanitize_program_output(output, secret_words(files))
 
 
 def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
@@ -87,17 +83,12 @@ def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
                     check=False,
                     timeout=_SECONDS,
                 )
-                failure = _failure_message(done.stderr, tree) if done.returncode else ""
+                failure = without_secrets(done.stderr, tree) if done.returncode else ""
                 has_run = bool(_RAN.search(failure))
             except subprocess.TimeoutExpired:
                 failure, has_run = f"timed out after {_SECONDS} seconds", True
             if failure and has_run:
-                raise PackageError(
-                    "function-failed",
-                    f"the function {name} failed",
-                    why=failure.replace(folder, ""),
-                    hint="fix the reported problem, or remove the function from the pipeline",
-                )
+                raise function_failed_error(name, failure.replace(folder, ""))
             if failure:
                 raise PackageError(
                     "render-failed",

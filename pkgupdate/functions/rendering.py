@@ -1,4 +1,4 @@
-"""Run a package's mutators on its files. Validators do not run.
+"""Run a package's pipeline on its files.
 
 A built-in function runs only if it understands the entire pipeline entry: registry, version, every
 field and the config. Otherwise kpt runs the function, or rendering fails.
@@ -7,19 +7,34 @@ field and the config. Otherwise kpt runs the function, or rendering fails.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 from pkgupdate.errors import Location, PackageError
-from pkgupdate.functions.catalog import newest_in_place_of_latest, run_built_in, supported_version
+from pkgupdate.functions.catalog import (
+    requested_version,
+    require_known_config,
+    run_built_in,
+    substitute_version,
+    supported_version,
+)
 from pkgupdate.functions.external import Renderer, run_externally
-from pkgupdate.functions.failures import InvalidConfig, Unsupported
+from pkgupdate.functions.failures import (
+    InvalidConfig,
+    ScriptFailed,
+    Unsupported,
+    function_failed_error,
+    without_secrets,
+)
 from pkgupdate.functions.resources import FileResource, Resources
 from pkgupdate.functions.selection import evaluate_when_condition, is_selected, scalar_text
-from pkgupdate.functions.steps import PipelineStep, mutator_steps_in_order
+from pkgupdate.functions.steps import PipelineStep, steps_in_order
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, Tree, read_file_state
 from pkgupdate.patch.json_values import Map
+from pkgupdate.patch.kubernetes_data import is_local_config
 from pkgupdate.util.regex import regex
 from pkgupdate.verdict.notes import NamedNote, Note
 
@@ -31,29 +46,42 @@ _RUNTIME_ANNOTATION: Final = regex(r"config\\*\.kubernetes\\*\.io/(?:path|index|
 
 @dataclass(slots=True)
 class Rendering:
-    """The result of rendering. `ran` and `left_out` hold function names.
+    """The result of rendering. `ran` holds the names of mutators.
 
-    substituted: the built-in version that ran in place of `latest`, by function name.
+    substituted: the built-in version that ran, by the function and version that were asked for.
+    warnings: the validators that failed.
     """
 
     changes: list[FileChange] = field(default_factory=list)
     ran: list[str] = field(default_factory=list)
-    left_out: list[str] = field(default_factory=list)
+    skipped: list[PipelineStep] = field(default_factory=list)
     substituted: dict[str, str] = field(default_factory=dict)
+    warnings: list[MergeWarning] = field(default_factory=list)
+
+    @property
+    def changed_paths(self) -> set[str]:
+        """The files that the mutators add, change or remove."""
+        return {change.path for change in self.changes}
+
+    @property
+    def left_out(self) -> list[str]:
+        """The names of the mutators that could not run."""
+        return [step.name for step in self.skipped if step.section == "mutators"]
 
     @property
     def notes(self) -> list[NamedNote]:
         """Notes for the report."""
         ran = ", ".join(dict.fromkeys(self.ran))
         notes = [NamedNote(Note.RENDERED, f"rendered by {ran}")] if self.changes else []
-        for name, version in self.substituted.items():
-            text = (
-                f"{name}:latest cannot run on this machine, so the built-in {version} ran instead"
-            )
+        for image, version in self.substituted.items():
+            text = f"{image} cannot run on this machine, so the built-in {version} ran instead"
             notes.append(NamedNote(Note.LATEST_FUNCTION_SUBSTITUTED, text))
         for name in self.left_out:
             text = f"skipped {name}: it cannot run on this machine"
             notes.append(NamedNote(Note.FUNCTION_SKIPPED, text))
+        for name in dict.fromkeys(s.name for s in self.skipped if s.section == "validators"):
+            text = f"skipped the validator {name}: it cannot run on this machine"
+            notes.append(NamedNote(Note.VALIDATOR_SKIPPED, text))
         return notes
 
 
@@ -65,43 +93,64 @@ def render(
     best_effort: bool = False,
     mirrors: Sequence[str] = (),
     steps: Sequence[PipelineStep] | None = None,
-    substitutes_latest: bool = False,
+    substitutes_versions: bool = True,
+    runs_scripts: bool = False,
 ) -> Rendering:
     """Run the pipelines of a package and its subpackages.
 
     pipelines: a package whose functions, function configs and replacement sources are used instead.
     external: runs the functions that are not built in.
-    best_effort: skip functions that cannot be started.
+    best_effort: skip mutators that cannot be started.
     mirrors: image prefixes that serve the catalog's functions unchanged.
-    steps: run only these mutators.
-    substitutes_latest: if `latest` cannot be started, run the newest built-in version.
+    steps: run these instead of all mutators.
+    substitutes_versions: if an image cannot be started, run its `substitute_version`.
+    runs_scripts: the user asked for rendering, so upstream's Starlark may run.
 
-    Raises PackageError `function-config` or `function-unknown`, and the errors of `external`.
+    Raises PackageError `function-config`, `function-unknown` or `function-failed`, and the errors
+    of `external`.
     """
     result = Rendering()
     resources = Resources(tree)
     configs = Resources(pipelines) if pipelines else None
-
-    def run_step(step: PipelineStep) -> Resources | None:
+    runner = _StepRunner(configs, external, mirrors, substitutes_versions, runs_scripts)
+    for step in steps_in_order(pipelines or tree) if steps is None else steps:
+        is_validator = step.section == "validators"
         try:
-            return _run_step(step, resources, configs or resources, external, mirrors)
+            if is_validator:  # it gets a copy, because its changes do not count
+                runner.run(step, Resources(resources.edited_tree()))
+            elif after := runner.run(step, resources):
+                resources = after
+                result.ran.append(step.name)
         except PackageError as error:
-            newest = newest_in_place_of_latest(step.entry) if substitutes_latest else None
-            if error.code not in _CANNOT_RUN or newest is None:
+            if error.code in _CANNOT_RUN and (best_effort or is_validator):
+                result.skipped.append(step)
+            elif is_validator:
+                message = f"the validator {step.name} failed: {' '.join(error.why.split())}"
+                result.warnings.append(
+                    MergeWarning("validator-failed", step.kptfile, "", (), message)
+                )
+            else:
                 raise
-            pinned = step._replace(entry=step.entry | {"tag": newest})
-            try:
-                after = _run_built_in(pinned, resources, configs or resources, mirrors)
-            except Unsupported as obstacle:
-                error.why += f"\nthe built-in {newest} cannot replace it: {obstacle}"
-                raise error from None
-            if after:
-                result.substituted[step.name] = newest
-            return after
+    result.changes = list(_file_changes(tree, resources.edited_tree()))
+    result.substituted = runner.substituted
+    return result
 
-    for step in mutator_steps_in_order(pipelines or tree) if steps is None else steps:
+
+@dataclass(slots=True)
+class _StepRunner:
+    """Chooses a step's implementation: the built-in one, else kpt, else a substitute version."""
+
+    configs: Resources | None
+    external: Renderer | None
+    mirrors: Sequence[str]
+    substitutes_versions: bool
+    runs_scripts: bool
+    substituted: dict[str, str] = field(default_factory=dict)
+
+    def run(self, step: PipelineStep, resources: Resources) -> Resources | None:
+        """Return the resources after a step, or None if its `when` is false."""
         try:
-            after = run_step(step)
+            return self._run_or_substitute(step, resources)
         except InvalidConfig as error:
             raise PackageError(
                 "function-config",
@@ -110,66 +159,92 @@ def render(
                 why=str(error),
                 hint="compare it with the function's documentation",
             ) from error
+
+    def _run_or_substitute(self, step: PipelineStep, resources: Resources) -> Resources | None:
+        try:
+            return self._run_as_written(step, resources)
         except PackageError as error:
-            if error.code not in _CANNOT_RUN or not best_effort:
+            version = substitute_version(step.entry) if self.substitutes_versions else None
+            if error.code not in _CANNOT_RUN or version is None:
                 raise
-            result.left_out.append(step.name)
-        else:
+            pinned = step._replace(entry=step.entry | {"tag": version})
+            try:
+                after = self._run_built_in(pinned, resources)
+            except Unsupported as obstacle:
+                error.why += f"\nthe built-in {version} cannot replace it: {obstacle}"
+                raise error from None
             if after:
-                resources = after
-                result.ran.append(step.name)
-    result.changes = list(_file_changes(tree, resources.edited_tree()))
-    return result
+                self.substituted[f"{step.name}:{requested_version(step.entry)}"] = version
+            return after
+
+    def _run_as_written(self, step: PipelineStep, resources: Resources) -> Resources | None:
+        try:
+            return self._run_built_in(step, resources)
+        except Unsupported as error:
+            reason = str(error)
+        if self.external is None:
+            raise PackageError(
+                "function-unknown",
+                f"cannot run the function {step.name}",
+                where=Location(step.kptfile),
+                why=f"{reason}, and kpt is not available",
+                hint="install kpt, or skip the function with `update --render=best-effort` "
+                "or `render --best-effort`",
+            )
+        try:
+            return run_externally(self.external, step, resources, self.configs or resources)
+        except PackageError as error:
+            if error.code in _CANNOT_RUN:
+                error.why = f"kpt is needed because {reason}\n{error.why}"
+            raise
+
+    def _run_built_in(self, step: PipelineStep, resources: Resources) -> Resources | None:
+        if step.unknown:
+            raise Unsupported(step.unknown)
+        _reject_runtime_annotations(step.entry | {"configMap": None})
+        items = _selected_items(step, resources)
+        condition = scalar_text(step.entry.get("when"))
+        if condition and not evaluate_when_condition(condition, [item.read() for item in items]):
+            return None
+        version = supported_version(step.entry, self.mirrors)
+        configs = self.configs or resources
+        config = step.function_config(configs)
+        require_known_config(version, config)
+        if version["runs"] == "starlark":
+            return self._run_script(step, config, items, resources)
+        _reject_runtime_annotations(config | {"metadata": None})
+
+        def read_sources() -> list[Map]:
+            return [item.read() for item in _selected_items(step, configs)]
+
+        run_built_in(version, items, config, read_sources if self.configs else None)
+        return resources
+
+    def _run_script(
+        self, step: PipelineStep, config: Map, items: list[FileResource], resources: Resources
+    ) -> Resources:
+        if not self.runs_scripts:
+            raise Unsupported("a script runs only on request")
+        from pkgupdate.functions.starlark import run_script
+
+        # Scripts look for their settings among the items, so those belong to the pipeline too.
+        settings = filter(_is_setting, _selected_items(step, self.configs)) if self.configs else ()
+        if copies := [replace(item) for item in settings]:
+            items = [*copies, *(item for item in items if not _is_setting(item))]
+            items.sort(key=lambda item: (item.path, item.index))
+        try:
+            return run_script(config, items, resources, step.directory)
+        except (ScriptFailed, Unsupported) as error:
+            why = str(error)
+            for source in filter(None, (resources, self.configs)):
+                why = without_secrets(why, source.edited_tree())
+            if isinstance(error, Unsupported):
+                raise Unsupported(why) from None
+            raise function_failed_error(step.name, why, step.config_file or step.kptfile) from None
 
 
-def _run_step(
-    step: PipelineStep,
-    resources: Resources,
-    configs: Resources,
-    external: Renderer | None,
-    mirrors: Sequence[str],
-) -> Resources | None:
-    """Return the resources after a step, or None if its `when` is false."""
-    try:
-        return _run_built_in(step, resources, configs, mirrors)
-    except Unsupported as error:
-        reason = str(error)
-    if external is None:
-        raise PackageError(
-            "function-unknown",
-            f"cannot run the function {step.name}",
-            where=Location(step.kptfile),
-            why=f"{reason}, and kpt is not available",
-            hint="install kpt, or skip the function with `update --render=best-effort` "
-            "or `render --best-effort`",
-        )
-    try:
-        return run_externally(external, step, resources, configs)
-    except PackageError as error:
-        if error.code in _CANNOT_RUN:
-            error.why = f"kpt is needed because {reason}\n{error.why}"
-        raise
-
-
-def _run_built_in(
-    step: PipelineStep, resources: Resources, configs: Resources, mirrors: Sequence[str]
-) -> Resources | None:
-    if step.unknown:
-        raise Unsupported(step.unknown)
-    _reject_runtime_annotations(step.entry)
-    items = _selected_items(step, resources)
-    condition = scalar_text(step.entry.get("when"))
-    if condition and not evaluate_when_condition(condition, [item.read() for item in items]):
-        return None
-    version = supported_version(step.entry, mirrors)
-    config = step.function_config(configs)
-    _reject_runtime_annotations(config | {"metadata": None})
-
-    def read_sources() -> list[Map]:
-        return [item.read() for item in _selected_items(step, configs)]
-
-    run_built_in(version, items, config, None if configs is resources else read_sources)
-    return resources
+def _is_setting(item: FileResource) -> bool:
+    return not is_kptfile(item.path) and is_local_config(item.read())
 
 
 def _selected_items(step: PipelineStep, resources: Resources) -> list[FileResource]:

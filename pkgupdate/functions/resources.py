@@ -2,21 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import decode, encode_like_previous
+from pkgupdate.document.encoding import decode, decode_lenient, encode_like_previous
 from pkgupdate.document.kubernetes_values import kubernetes_data, plain_key
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Typed, key_text
+from pkgupdate.functions.failures import ScriptFailed
 from pkgupdate.functions.selection import map_at_path
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.assemble.layout import replace_documents
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.identity import parse_identity
 from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
 from pkgupdate.patch.json_values import Map, json_equal
 from pkgupdate.patch.kubernetes_data import resource_data
@@ -98,6 +100,32 @@ class Resources:
                 texts.setdefault(item.path, {})[item.index] = item.document.text
         files = {path: replace_documents(self._streams[path], new) for path, new in texts.items()}
         return replace_files(self._tree, files)
+
+    def with_documents(
+        self, added: Sequence[FileResource], removed: Sequence[FileResource]
+    ) -> Resources:
+        """Return the resources with some appended to their files, and others removed.
+
+        Raises ScriptFailed for a file that a function must not write.
+        """
+        tree, own = self.edited_tree(), set(map(id, self.items))
+        removed = [item for item in removed if id(item) in own]
+        files: dict[str, bytes | None] = {}
+        for path in sorted({item.path for item in (*added, *removed)}):
+            texts = [item.document.text for item in added if item.path == path]
+            if texts and not self._can_add_to(path):
+                raise ScriptFailed(f"{path} is not a file for the package's resources")
+            stream = Stream(decode_lenient(tree.read(path)) if path in tree.entries else "")
+            deletions = {item.index: None for item in removed if item.path == path}
+            additions = [(len(stream.parts) - 1, text) for text in texts]
+            files[path] = stream.render(deletions, additions).encode() or None
+        return Resources(replace_files(tree, files))
+
+    def _can_add_to(self, path: str) -> bool:
+        is_outside_or_hidden = any(part[:1] in ("", ".") for part in path.split("/"))
+        is_taken = any(place in self._tree.entries for place in (path, *ancestors(path)))
+        is_free = path.isprintable() and not is_outside_or_hidden and not is_taken
+        return file_type(path) is Route.RESOURCES and (is_free or path in self._streams)
 
 
 def file_resources(stream: Stream, path: str) -> list[FileResource]:

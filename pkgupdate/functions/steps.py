@@ -1,9 +1,9 @@
-"""Read the mutators of a package and its subpackages, in the order in which kpt runs them."""
+"""Read the functions of a package and its subpackages, in the order in which kpt runs them."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from posixpath import dirname, normpath
+from posixpath import basename, dirname, normpath
 from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode_lenient
@@ -16,6 +16,7 @@ from pkgupdate.functions.selection import map_at_path, scalar_text
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.function_identity import function_short_name
 from pkgupdate.kptfile.functions import (
+    SECTIONS,
     matches_config_ref,
     owning_package_directory,
     pipeline_functions,
@@ -33,12 +34,13 @@ _STRING_MAPS: Final = ("data", "labels", "annotations")
 
 
 class PipelineStep(NamedTuple):
-    """A mutator. `unknown` describes a field of it that only a newer kpt may understand."""
+    """A function. `unknown` describes a part of its entry that only a newer kpt may understand."""
 
     kptfile: str
     position: int
     entry: Map
     unknown: str
+    section: str
 
     @property
     def directory(self) -> str:
@@ -50,6 +52,12 @@ class PipelineStep(NamedTuple):
         """The final path component of its image or program."""
         return function_short_name({key: self.entry.get(key, "") for key in ("image", "exec")})
 
+    @property
+    def config_file(self) -> str:
+        """The file that `configPath` references; empty if there is none."""
+        path = self.entry.get("configPath")
+        return normpath(path_in(self.directory, str(path))) if path else ""
+
     def function_config(self, resources: Resources) -> Map:
         """Return its function config, as earlier functions left it. Raises InvalidConfig."""
         item = self.find_config_resource(resources)
@@ -60,7 +68,14 @@ class PipelineStep(NamedTuple):
             raise InvalidConfig(f"{item.path} is not a resource with a name")
         config = item.read()
         for name in config.keys() & _STRING_MAPS:
-            if any(isinstance(value, dict | list) for value in map_at_path(config, name).values()):
+            nested = {
+                k: v for k, v in map_at_path(config, name).items() if isinstance(v, dict | list)
+            }
+            # Packages keep a script's input among their setters, where no pattern uses it.
+            is_used = any(
+                f"${{{key}}}" in i.document.text for key in nested for i in resources.items
+            )
+            if nested and (is_used or self.name != "apply-setters"):
                 raise Unsupported(f"`{name}` of its config has a value that is not a string")
             config[name] = config_strings(root.get(name))
         return config
@@ -74,7 +89,7 @@ class PipelineStep(NamedTuple):
         if reference:
             found = [i for i in resources.items if matches_config_ref(i.document.data, reference)]
         else:
-            found = read_items(tree, normpath(path_in(self.directory, str(path))))
+            found = read_items(tree, self.config_file)
         found = [
             item
             for item in found
@@ -92,8 +107,8 @@ def read_items(tree: Tree, path: str) -> list[FileResource]:
     return file_resources(Stream(text, name=path), path)
 
 
-def mutator_steps_in_order(tree: Tree) -> list[PipelineStep]:
-    """Return all mutators, subpackages first unless the root package asks for the reverse.
+def steps_in_order(tree: Tree, *, with_validators: bool = False) -> list[PipelineStep]:
+    """Return the steps, subpackages first unless the root package asks for the reverse.
 
     Raises PackageError `function-config` for a pipeline that kpt rejects.
     """
@@ -104,16 +119,25 @@ def mutator_steps_in_order(tree: Tree) -> list[PipelineStep]:
     paths = sorted({KPTFILE, *(path_in(d, KPTFILE) for d in kptfile_dirs(tree.entries))})
     paths.sort(key=lambda path: path.count("/"), reverse=not is_top_down)
     kptfiles = [item for path in paths for item in read_items(tree, path)[:1]]
-    return [step for kptfile in kptfiles for step in _mutator_steps(kptfile, tree)]
+    sections = SECTIONS if with_validators else ("mutators",)
+    steps = (step for k in kptfiles for section in sections for step in _steps(k, section, tree))
+    return [step for step in steps if not _is_update(step)]
 
 
-def _mutator_steps(kptfile: FileResource, tree: Tree) -> Iterator[PipelineStep]:
+def _is_update(step: PipelineStep) -> bool:
+    """Our own KRM function renders nothing. It would start a second update inside this one."""
+    command = scalar_text(step.entry.get("exec")).split()
+    is_ours = step.name == "pkgupdate" or [*map(basename, command[-2:])] == ["pkgupdate", "fn"]
+    return is_ours and step.section == "mutators"
+
+
+def _steps(kptfile: FileResource, section: str, tree: Tree) -> Iterator[PipelineStep]:
     data, directory = kptfile.document.data, dirname(kptfile.path)
     unknown: dict[int, str] = {}
     for problem in kptfile_problems(data, lambda path: path_in(directory, path) in tree.entries):
-        if problem.section == "validators":  # they do not run
+        if problem.section not in ("", section) or problem.kind == "outside-pipeline":
             continue
-        if not problem.section or problem.kind != "unknown-field":
+        if not problem.section or (section == "mutators" and problem.kind != "unknown-field"):
             raise PackageError(
                 "function-config",
                 "the pipeline is invalid",
@@ -122,9 +146,9 @@ def _mutator_steps(kptfile: FileResource, tree: Tree) -> Iterator[PipelineStep]:
                 hint="correct the Kptfile; `pkgupdate check` lists all problems",
             )
         unknown[problem.position] = problem.message
-    for position, entry in enumerate(pipeline_functions(data, "mutators")):
-        assert isinstance(entry, dict)
+    for position, function in enumerate(pipeline_functions(data, section)):
+        entry = function if isinstance(function, dict) else {}
         strings = {k: config_strings(entry[k]) for k in ("configMap", "configRef") if k in entry}
         yield PipelineStep(
-            kptfile.path, position, to_plain(entry) | strings, unknown.get(position, "")
+            kptfile.path, position, to_plain(entry) | strings, unknown.get(position, ""), section
         )

@@ -1,58 +1,124 @@
-"""Run the built-in functions on a copy, to find upstream's additions that still need them."""
+"""Run the built-in functions on a copy, to find what an update leaves for the next render."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence, Set
+from collections.abc import Iterator, Mapping, Sequence, Set
+from contextlib import suppress
+from functools import cached_property
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.functions.rendering import render
-from pkgupdate.functions.steps import PipelineStep, mutator_steps_in_order
-from pkgupdate.kptfile import is_kptfile
+from pkgupdate.functions.rendering import Rendering, render
+from pkgupdate.functions.resources import Resources
+from pkgupdate.functions.selection import is_selected
+from pkgupdate.functions.steps import PipelineStep, read_items, steps_in_order
+from pkgupdate.kptfile import KPTFILE, RENDERED, is_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import Route, file_type
-from pkgupdate.package.model.sources import FilteredTree
-from pkgupdate.package.tree import Tree
-from pkgupdate.references.files import join_path
+from pkgupdate.package.model.sources import FilteredTree, is_below, path_in
+from pkgupdate.package.tree import MemoryTree, Tree
+from pkgupdate.patch.json_values import Map
+from pkgupdate.references.fields import evaluate_condition
 
 
-def unrendered_additions(before: Tree, after: Tree, changes: Iterable[FileChange]) -> list[str]:
-    """Return the new or longer files that rendering would change, if the package was rendered.
+class Trial:
+    """The mutators of a package, tried before and after an update.
 
-    A package counts as rendered if the functions change none of its files before the update.
-    Functions that the update adds do not count, nor do setters, which the merge substitutes.
+    originals: the merge base of each merged package, by directory.
     """
-    grown = {
-        path
-        for path, old, new in changes
-        if new and file_type(path) in (Route.RESOURCES, Route.JSON)
-        if old is None or new.content.count(b"\n") > old.content.count(b"\n")
-    }
-    try:
-        old = (
-            [step for step in mutator_steps_in_order(before) if step.name != "apply-setters"]
-            if grown
-            else []
-        )
-        known = {(step.kptfile, step.name) for step in old}
-        new = (
-            [s for s in mutator_steps_in_order(after) if (s.kptfile, s.name) in known]
-            if old
-            else []
-        )
-        pending = grown & files_changed_by_render(new, after, grown) if new else set()
-        is_rendered = bool(pending) and not files_changed_by_render(
-            old, before, before.entries.keys()
-        )
-    except PkgUpdateError:  # other checks report a broken pipeline or file
-        return []
-    return sorted(pending) if is_rendered else []
+
+    def __init__(
+        self,
+        originals: Mapping[str, Tree],
+        before: Tree,
+        after: Tree,
+        changes: Sequence[FileChange],
+        mirrors: Sequence[str],
+    ) -> None:
+        self._originals, self._before, self._after = originals, before, after
+        self._changes = {change.path: change for change in changes if not is_kptfile(change.path)}
+        self._mirrors = mirrors
+
+    def leftovers(self, *, is_strict: bool) -> tuple[list[str], list[str]]:
+        """Return the files that a render would now change, and the functions that were not tried.
+
+        A copy that is rendered only on its way to the cluster has neither.
+        """
+        try:
+            old_steps, steps = steps_in_order(self._before), steps_in_order(self._after)
+            entries = [(step.kptfile, step.entry) for step in old_steps]
+            new = [step for step in steps if (step.kptfile, step.entry) not in entries]
+            new += (step for step in steps if step.config_file in self._changes)
+            paths = self._after.entries.keys() if new else self._changes.keys()
+            run = try_steps(steps, self._after, paths, self._mirrors)
+            pending = run.changed_paths
+            untried = [s.name for s in run.skipped if s in new or self._selects_a_change(s)]
+        except PkgUpdateError:
+            pending, untried = set(), ["the pipeline"] if self._changes else []
+        if not (pending or untried):
+            return [], []
+        is_rendered = self._is_rendered()
+        if is_rendered or (is_strict and is_rendered is None):
+            # The update is not why these need a render, but it may have added a second cause.
+            unrelated = self._pending_before - (self._changes.keys() if is_strict else set())
+            return sorted(pending - unrelated), list(dict.fromkeys(untried))
+        if not pending or self._pending_before:
+            return [], []
+        # The functions had nothing to do so far, as when upstream commits their output too.
+        has_new_function = {step.name for step in steps} - {step.name for step in old_steps}
+        return [] if has_new_function else sorted(pending & self._changes.keys()), []
+
+    def _is_rendered(self) -> bool | None:
+        """Return whether the copy holds the functions' output; None if nothing shows it.
+
+        Heuristic: a file is rendered if the functions change upstream's version of it, but not the
+        local one. Most must be, since one may have a hand edit or the output of a skipped function.
+        """
+        pending = self._pending_before
+        rendered = (self._pending_in_original() & self._before.entries.keys()) - pending
+        if rendered:
+            return True if len(rendered) >= len(pending) else None
+        if pending:
+            return False
+        condition = f"status.conditions.*.type={RENDERED}"
+        kptfiles = read_items(self._before, KPTFILE)
+        return any(evaluate_condition(k.document.data, condition) for k in kptfiles) or None
+
+    @cached_property
+    def _pending_before(self) -> set[str]:
+        with suppress(PkgUpdateError):  # a pipeline that fails shows nothing either way
+            return render(self._before, best_effort=True, mirrors=self._mirrors).changed_paths
+        return set()
+
+    def _pending_in_original(self) -> set[str]:
+        with suppress(PkgUpdateError):
+            files = {
+                path_in(directory, path): tree.read(path)
+                for directory, tree in self._originals.items()
+                for path, entry in tree.entries.items()
+                if entry.kind.is_file and file_type(path) is Route.RESOURCES
+            }
+            run = render(MemoryTree(files), self._before, best_effort=True, mirrors=self._mirrors)
+            return run.changed_paths
+        return set()
+
+    def _selects_a_change(self, step: PipelineStep) -> bool:
+        def selected(tree: Tree) -> Iterator[Map]:
+            for item in Resources(_only_files(tree, self._changes.keys())).items:
+                is_input = item.path in self._changes and is_below(item.path, step.directory)
+                if is_input and is_selected(data := item.read(), step.entry):
+                    yield data
+
+        return list(selected(self._before)) != list(selected(self._after))
 
 
-def files_changed_by_render(steps: Sequence[PipelineStep], tree: Tree, paths: Set[str]) -> set[str]:
+def try_steps(
+    steps: Sequence[PipelineStep], tree: Tree, paths: Set[str], mirrors: Sequence[str]
+) -> Rendering:
     """Render some files, or all if a function reads other resources than its config file."""
     if not any(s.name == "apply-replacements" or {"when", "configRef"} & {*s.entry} for s in steps):
-        configs = {join_path(s.directory, str(s.entry.get("configPath"))) for s in steps}
-        tree = FilteredTree(
-            tree, lambda p: p in paths or p in configs or is_kptfile(p) or p.endswith(".krmignore")
-        )
-    return {change.path for change in render(tree, best_effort=True, steps=steps).changes}
+        tree = _only_files(tree, paths | {step.config_file for step in steps})
+    return render(tree, best_effort=True, steps=steps, mirrors=mirrors) if steps else Rendering()
+
+
+def _only_files(tree: Tree, paths: Set[str]) -> Tree:
+    return FilteredTree(tree, lambda p: p in paths or is_kptfile(p) or p.endswith(".krmignore"))

@@ -17,10 +17,11 @@ import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Literal, TypeAlias
 
-from pkgupdate.errors import ApplyError, Location, PackageError
+from pkgupdate.errors import ApplyError, Location, PackageError, PkgUpdateError
 from pkgupdate.git import hooks
 from pkgupdate.git.process import Git, work_tree_root
 from pkgupdate.kptfile import BASE_FILE, GENERATED_BASE
@@ -67,6 +68,7 @@ class Status:
     hooks_directory: Path | None
     hooks: tuple[hooks.HookState, ...]
     notes: tuple[str, ...] = ()
+    update_on_merge: bool = False
 
 
 def enable(scope: Scope, directory: Path | None = None, *, with_hooks: bool = True) -> Status:
@@ -152,6 +154,10 @@ def status(scope: Scope, directory: Path | None = None) -> Status:
     attributes_file = _attributes_file(git, scope)
     hooks_directory = _hooks_directory(git, scope)
     found = tuple(hooks.hook_states(hooks_directory)) if hooks_directory else ()
+    notes = list(_setup_notes(git, driver, scope, hooks_directory))
+    update_on_merge = hooks.updates_on_merge(git)
+    if update_on_merge and scope == "local" and (obstacle := _update_obstacle(git, found)):
+        notes.append(f"pkgupdate.updateOnMerge has no effect: {obstacle}")
     return Status(
         scope,
         driver,
@@ -161,8 +167,26 @@ def status(scope: Scope, directory: Path | None = None) -> Status:
         _patterns_using_driver(git, driver),
         hooks_directory,
         found,
-        tuple(_setup_notes(git, driver, scope, hooks_directory)),
+        tuple(notes),
+        update_on_merge,
     )
+
+
+def _update_obstacle(git: Git, states: tuple[hooks.HookState, ...]) -> str:
+    """Return why no merge into the current branch would update a package, if that is so."""
+    from pkgupdate.settings.config import load_config
+    from pkgupdate.settings.policy_file import package_roots
+
+    if not any(hook.installed and hook.name == "pre-merge-commit" for hook in states):
+        return "the hooks are not installed; run `pkgupdate git enable`"
+    branch = git.run("symbolic-ref", "-q", "--short", "HEAD").text
+    try:
+        for package in package_roots(git.directory or Path()):
+            if any(fnmatchcase(branch, glob) for glob in load_config(package).branches):
+                return ""
+    except PkgUpdateError:
+        return "a policy file is invalid; run `pkgupdate check`"
+    return "no package's policy lists the current branch under `branches`"
 
 
 def repository_root(scope: Scope, directory: Path | None) -> Path | None:

@@ -15,6 +15,7 @@ from pkgupdate.git.checks import (
     merge_warnings,
 )
 from pkgupdate.git.findings import Code, PackageProblem
+from pkgupdate.git.hooks import updates_on_merge
 from pkgupdate.git.merge_builds import check_merged_builds
 from pkgupdate.git.merge_state import MergeState, read_merge_state
 from pkgupdate.git.process import Git, work_tree_root
@@ -148,7 +149,7 @@ def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: HookOutco
     """
     branch = git.run("symbolic-ref", "-q", "--short", "HEAD").text
     globs = git.run("config", "-z", "--get-all", f"branch.{branch}.pkgupdate").output_names
-    opted_in = git.run("config", "--type=bool", "--get", "pkgupdate.updateOnMerge").text == "true"
+    opted_in = updates_on_merge(git)
     for package in state.touched_packages():
         named_here = any(fnmatchcase(package or ".", glob) for glob in globs)
         if not (named_here or opted_in):

@@ -18,6 +18,7 @@ from pathlib import Path
 
 from pkgupdate.errors import ApplyError, Location
 from pkgupdate.git.merge_state import NEW_MARKERS, TRACES
+from pkgupdate.git.process import Git
 from pkgupdate.util.locks import atomic_replacement
 from pkgupdate.util.regex import regex
 
@@ -245,3 +246,8 @@ def _not_writable_error(directory: Path, error: OSError) -> ApplyError:
         why=error,
         hint="see `git config core.hooksPath`; `pkgupdate git enable --no-hooks` skips the hooks",
     )
+
+
+def updates_on_merge(git: Git) -> bool:
+    """Return whether the user lets the hooks update the packages whose policy asks for it."""
+    return git.run("config", "--type=bool", "--get", "pkgupdate.updateOnMerge").text == "true"

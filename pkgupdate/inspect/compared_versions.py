@@ -111,7 +111,7 @@ def open_versions(
         local = checkout.tree_in_stored_form(local, trees["original"], upstream_tree)
         steps: list[str] = []
         if not settings.policy.kpt_compat and has_rule_steps(local):
-            trees, steps = _with_pipeline_rules(trees, local)
+            trees, steps = _with_pipeline_rules(trees, local, settings.function_mirrors)
         trees["local"] = local
         yield ComparedVersions(
             package, lock.ref, lock.commit, target, trees, left_out, rule_steps=steps
@@ -119,14 +119,14 @@ def open_versions(
 
 
 def _with_pipeline_rules(
-    trees: dict[Side, Tree], local: Tree
+    trees: dict[Side, Tree], local: Tree, mirrors: tuple[str, ...]
 ) -> tuple[dict[Side, Tree], list[str]]:
     """Render upstream's versions as an update does, and name the functions that changed them."""
     from pkgupdate.customize.pipeline import apply_pipeline_rules
 
     original = trees["original"]
     before, after = apply_pipeline_rules(
-        Sides(original, trees.get("upstream", original), local), ()
+        Sides(original, trees.get("upstream", original), local), (), mirrors
     )
     changes = {"original": before.changes, "upstream": after.changes}
     rendered = {side: changed_tree(tree, changes[side]) for side, tree in trees.items()}

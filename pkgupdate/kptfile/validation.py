@@ -1,4 +1,4 @@
-"""Find the reasons for which kpt rejects a Kptfile's pipeline."""
+"""Find the reasons for which kpt rejects a Kptfile."""
 
 from __future__ import annotations
 
@@ -28,9 +28,26 @@ _FUNCTION: Final = {
     "selectors": _SELECTORS,
     "exclude": _SELECTORS,
 }
+_GIT: Final = dict.fromkeys(("repo", "directory", "ref"), str)
+_NAMED: Final = {"name": str, "namespace": str, "labels": _STRINGS, "annotations": _STRINGS}
+_OUTSIDE_PIPELINE: Final = {
+    "metadata": _NAMED,
+    "upstream": {"type": str, "git": _GIT, "updateStrategy": str},
+    "upstreamLock": {"type": str, "git": {**_GIT, "commit": str}, "generic": _STRINGS},
+    "info": {
+        **dict.fromkeys(("site", "license", "licenseFile", "description", "man"), str),
+        "emails": [str],
+        "keywords": [str],
+        "readinessGates": [{"conditionType": str}],
+    },
+    "inventory": {**_NAMED, "inventoryID": str},
+    "status": {
+        "conditions": [dict.fromkeys(("type", "status", "reason", "message"), str)],
+        "renderStatus": None,
+    },
+}
 _KPTFILE: Final = {
-    **dict.fromkeys(("apiVersion", "kind", "metadata", "upstream", "upstreamLock")),
-    **dict.fromkeys(("info", "inventory", "status")),
+    **dict.fromkeys(("apiVersion", "kind", *_OUTSIDE_PIPELINE)),
     "pipeline": {section: [None] for section in SECTIONS},
 }
 
@@ -39,7 +56,7 @@ class Problem(NamedTuple):
     """A validation error. `section` and `position` locate its function, if it has one."""
 
     message: str
-    kind: Literal["invalid", "unknown-field", "config-clash"] = "invalid"
+    kind: Literal["invalid", "unknown-field", "config-clash", "outside-pipeline"] = "invalid"
     section: str = ""
     position: int = 0
 
@@ -61,6 +78,9 @@ def kptfile_problems(
         yield Problem(f"apiVersion is {version or 'missing'}, but kpt requires kpt.dev/v1")
         return
     yield from _shape_problems(kptfile, _KPTFILE, "the Kptfile")
+    for name, shape in _OUTSIDE_PIPELINE.items():
+        for problem in _shape_problems(kptfile.get(name, NULL), shape, name):
+            yield problem._replace(kind="outside-pipeline")
     for section in SECTIONS:
         for position, function in enumerate(pipeline_functions(kptfile, section)):
             label = f"pipeline.{section} {function_short_name(function) or position}"

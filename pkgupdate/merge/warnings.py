@@ -43,6 +43,7 @@ HINTS: Final = {
     "version-downgrade": "Keep the local value, or use --prefer-newer.",
     "render-pending": "Run `pkgupdate render` and review the result.",
     "render-differs": "Compare the file with a fresh copy of the package, rendered once.",
+    "validator-failed": "Fix what the validator reports before you deploy.",
     "new-rule": "Restore any exception that you want; later updates keep it.",
     "rule-mismatch": "Edit the kustomization, patch or transformer so that it follows the rules.",
     "guessed-image": "If it is not an image, restore upstream's value; later updates keep it.",

@@ -179,7 +179,7 @@ class PackageMerger:
             use_upstream_identities,
         )
 
-        rendered, identities = sides_with_pipeline_rules(sides)
+        rendered, identities = sides_with_pipeline_rules(sides, self._settings.function_mirrors)
         if rendered is not sides:
             plan.texts = _changed_files(rendered)
         merged = merge(rendered, settings)

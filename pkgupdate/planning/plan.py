@@ -17,7 +17,7 @@ from pkgupdate.journal.state import (
     require_no_unfinished_change,
 )
 from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.merge.warnings import MergeWarning, fatal_warning_error
+from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, fatal_warning_error
 from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import package_dirs
@@ -49,7 +49,6 @@ if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
     from pkgupdate.builds.outcome import Build
     from pkgupdate.document.values import MaybeValue
-    from pkgupdate.functions.kpt_render import RenderSettings
     from pkgupdate.merge.decisions import Decision, DecisionKey
     from pkgupdate.merge.policy import OriginOf
     from pkgupdate.merge.sides import Sides
@@ -164,7 +163,7 @@ def plan_update(
     lists_all, fetch_history = settings.build is not None, repositories.run.fetch_history
     package = LocalPackage(root, lists_all=lists_all, fetch_history=fetch_history)
     request, checkout = request._replace(root=root, package=package), package.checkout
-    require_clean_work_tree(checkout, allow_dirty=settings.allow_dirty)
+    require_clean_work_tree(checkout, allow_dirty=settings.allow_dirty, is_update=True)
 
     try:
         settings = _with_origin_lookup(root, settings, repositories)
@@ -176,7 +175,9 @@ def plan_update(
             checkout, checkout.files, settings, request, repositories, stored_sides
         )
         written = (change.path for change in plan.changes)
-        require_clean_work_tree(checkout, allow_dirty=settings.allow_dirty, written=written)
+        require_clean_work_tree(
+            checkout, allow_dirty=settings.allow_dirty, written=written, is_update=True
+        )
         _attach_origins(root, plan, settings.policy.origin_of, request, repositories)
         plan.root, plan.changes = root, checkout.to_work_tree_form(plan.changes)
         return plan
@@ -274,13 +275,19 @@ def plan_tree(
 
     settings = settings._replace(policy=add_subpackage_protections(settings.policy, tree))
     workspace = Workspace(tree)
-    planner = Planner(workspace, repositories, settings, request, narrow)
+    originals: dict[str, Tree] = {}
+
+    def narrow_and_keep(directory: str, sides: Sides[Tree]) -> Sides[Tree]:
+        originals[directory] = sides.original
+        return narrow(directory, sides)
+
+    planner = Planner(workspace, repositories, settings, request, narrow_and_keep)
     walk = NestedPackages(planner, strategy=settings.strategy, recurse=settings.recurse)
     walk.plan_update(request.ref or None)
     plan = Plan(Path(), walk.plans, [], planner.notes, verdict_rules=settings.verdict_rules)
     plan.subject_prefix = settings.subject_prefix
     if settings.render:
-        _run_pipelines(plan, workspace, planner.package(""), settings.render)
+        _run_pipelines(plan, workspace, planner.package(""), settings)
     plan.changes = workspace.changes()
     collect_after(sum(len(change.after.content) for change in plan.changes if change.after))
     _withhold_policy_changes(plan, tree, has_policy=bool(settings.policy_files))
@@ -288,6 +295,7 @@ def plan_tree(
     _store_remembered_rules(plan, tree)
     plan.found = replace(plan.found, policy_file=_policy_location(tree, planner.package("")))
     if plan.changes:
+        _try_pipelines(plan, workspace, originals, settings)
         _check_changes(plan, workspace, tree, settings, request)
     return plan
 
@@ -301,14 +309,29 @@ def _policy_location(local: Tree, package: Package) -> PolicyLocation:
     return PolicyLocation(UNDEPLOYED_POLICY if is_declared else POLICY_FILE, is_shared=is_shared)
 
 
+def _try_pipelines(
+    plan: Plan, workspace: Workspace, originals: dict[str, Tree], settings: PackageSettings
+) -> None:
+    if settings.render or not (_changes_content(plan) or settings.is_strict):
+        return
+    if any("mutators" in decode_lenient(workspace.read(p)) for p in workspace if is_kptfile(p)):
+        from pkgupdate.planning.rendering.unrendered import trial_findings
+
+        warnings, notes = trial_findings(workspace, originals, plan.warnings, settings)
+        plan.packages[0].warnings += warnings
+        plan.notes += notes
+
+
 def _run_pipelines(
-    plan: Plan, workspace: Workspace, root: Package, settings: RenderSettings
+    plan: Plan, workspace: Workspace, root: Package, settings: PackageSettings
 ) -> None:
     from pkgupdate.package.checks.namespaces import is_fixed_by_render
     from pkgupdate.planning.rendering.own_render import render_own_files
     from pkgupdate.planning.tracking.own_view import view_without_upstream
 
-    rendering = render_own_files(view_without_upstream(root), settings)
+    assert settings.render
+    rendering = render_own_files(view_without_upstream(root), settings.render)
+    plan.packages[0].warnings += apply_warning_rules(rendering.warnings, settings.policy)
     workspace.add_changes("", rendering.changes)
     plan.notes += rendering.notes
     plan.is_rendered = bool(rendering.ran)
@@ -340,11 +363,9 @@ def _check_changes(
     plan.notes += lfs_notes(plan.changes)
     plan.notes += ineffective_policy_notes(local, plan.changes, plan.decisions, settings, request)
     if _changes_content(plan):
-        from pkgupdate.planning.findings.deployment import render_warnings
         from pkgupdate.planning.findings.object_changes import object_changes
 
         plan.found = replace(plan.found, objects=object_changes(local, plan.changes))
-        plan.packages[0].warnings += render_warnings(workspace, local, plan.warnings, settings)
     if any(positional_segments(target.path) for target in settings.policy.protected):
         from pkgupdate.planning.policy.protected_positions import displaced_protection_notes
 

@@ -8,7 +8,7 @@ from shlex import quote
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import Location, PackageError, PkgUpdateError
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.policy_file import POLICY_FILES, SCHEMA, folder_and_parents, package_roots
@@ -119,12 +119,13 @@ def _submodule_hint(root: Path) -> str:
 
 
 def require_clean_work_tree(
-    checkout: Checkout, *, allow_dirty: bool, written: Iterable[str] = ()
+    checkout: Checkout, *, allow_dirty: bool, written: Iterable[str] = (), is_update: bool = False
 ) -> None:
     """Refuse a package with uncommitted work in its Git repository, if it is in one.
 
     Ignored files, files outside the package and its policy file are exempt.
     written: further files that count, since they have some of the package's resources.
+    is_update: an edit of only a Kptfile's `upstream` is exempt too; kpt's users ask that way.
     Raises PackageError `package-unmerged` (always), `package-dirty` (unless `allow_dirty`);
     UpstreamError `git-missing`.
     """
@@ -145,6 +146,8 @@ def require_clean_work_tree(
 
         owner = Ownership.of(find_kptfile(checkout.files), checkout.site, checkout.files)
         dirty = list(filter(owner.including(written).owns, dirty))
+        if is_update:
+            dirty = [path for path in dirty if not _has_only_new_upstream(checkout, path)]
     if dirty and not allow_dirty:
         raise PackageError(
             "package-dirty",
@@ -153,6 +156,20 @@ def require_clean_work_tree(
             why=format_path_list(dirty),
             hint="commit or stash it first, or add --allow-dirty",
         )
+
+
+def _has_only_new_upstream(checkout: Checkout, path: str) -> bool:
+    from pkgupdate.kptfile.kptfile import read_kptfile
+
+    if not is_kptfile(path):
+        return False
+    versions = checkout.committed_content("HEAD", path), checkout.uncommitted_files[path]
+    try:
+        old, new = (read_kptfile(content or b"", path).document.data for content in versions)
+    except PkgUpdateError:
+        return False
+    assert isinstance(old, dict) and isinstance(new, dict)
+    return {key for key in old | new if old.get(key) != new.get(key)} == {"upstream"}
 
 
 def format_path_list(paths: list[str]) -> str:

@@ -113,6 +113,7 @@ class PackageSettings(NamedTuple):
     build: bool | None = None
     build_all: bool = False
     subject_prefix: str = ""
+    function_mirrors: tuple[str, ...] = ()
 
     @property
     def prereleases(self) -> bool:
@@ -149,6 +150,7 @@ class PackageSettings(NamedTuple):
             allow_outside_links=config["allow_outside_links"],
             merge_comments=config["merge_comments"],
             recurse=config["recurse"],
+            function_mirrors=config["function_mirrors"],
             replay_images=config["replay_images"],
             build=config["build"],
             build_all=config["build_all"],

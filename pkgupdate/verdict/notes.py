@@ -103,6 +103,7 @@ class Note(Enum):
     RENDERED = "rendered", _INFORMATION
     LATEST_FUNCTION_SUBSTITUTED = "latest-function-substituted", _INFORMATION
     FUNCTION_SKIPPED = "function-skipped", ReasonName.NOT_CHECKED
+    VALIDATOR_SKIPPED = "validator-skipped", _INFORMATION
     NOTHING_BUILT = "nothing-built", ReasonName.NOT_CHECKED
     BUILDS_SKIPPED = "builds-skipped", _INFORMATION  # each of those builds gives its own reason
     UNUSED_BUILDS = "unused-builds", _INFORMATION

@@ -11,6 +11,7 @@ import yaml
 
 from pkgupdate import profiles
 from pkgupdate.errors import PackageError
+from pkgupdate.functions.catalog import substitute_version
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.settings.config import load_config
@@ -257,3 +258,37 @@ def test_a_label_that_looks_like_a_boolean_is_selected_as_written(word):
     tree = MemoryTree({"Kptfile": pipeline.encode(), "a.yaml": text.encode()})
     (change,) = run_pipelines(tree, BUILT_IN).changes
     assert change.after.content.decode() == text + "    a: b\n"
+
+
+@pytest.mark.parametrize(
+    ("tag", "version"),
+    [
+        ("v0.2.4", "v0.2.1"),
+        ("v0.1.9", "v0.1.5"),
+        ("~0.1", "v0.1.5"),
+        (">=0.2.3, <0.3", "v0.2.1"),
+        ("*", "v0.2.1"),
+        ("v0.1.4", None),
+        ("v0.3.0", None),
+        ("v0.2.4-rc.1", None),
+        ("^1", None),
+        ("unstable", None),
+    ],
+)
+def test_a_version_stands_in_only_for_its_later_patches(tag, version):
+    assert substitute_version({"image": "set-labels", "tag": tag}) == version
+
+
+@pytest.mark.parametrize("is_used", [True, False])
+def test_setters_may_hold_a_map_that_no_pattern_uses(is_used):
+    name = "rules" if is_used else "env"
+    files = {
+        "Kptfile": kptfile({"image": "apply-setters:v0.2", "configPath": "c.yaml"}),
+        "c.yaml": [resource("c", data={"env": "prod", "rules": {"a": "b"}})],
+        "a.yaml": yaml.safe_dump(resource("a")) + f"data:\n  k: x # kpt-set: ${{{name}}}\n",
+    }
+    if is_used:
+        with pytest.raises(PackageError, match="not a string"):
+            render(files)
+    else:
+        assert render(files)["a"]["data"] == {"k": "prod"}

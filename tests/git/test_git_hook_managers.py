@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -127,3 +128,18 @@ def test_enable_works_before_a_hook_manager_is_installed(
         path.unlink()
     install(shop, manager[0])
     assert hook_files(shop) == after
+
+
+@pytest.mark.parametrize("manager", ["pre-commit"], indirect=True)
+def test_the_manuals_recipe_stops_a_merge_with_a_duplicate_key(shop: Repository) -> None:
+    page = (Path(__file__).parents[2] / "docs/git.md").read_text()
+    (recipe,) = re.findall(r"```yaml\n([^`]*repo: local[^`]*)```", page)
+    shop.commit("recipe", {".pre-commit-config.yaml": recipe})
+    shop.git("checkout", "-q", "-b", "last")
+    shop.commit("last", {"shop/two.yaml": CM + "immutable: true\n"})
+    shop.git("checkout", "-q", "main")
+    shop.commit("first", {"shop/two.yaml": "immutable: false\n" + CM})
+    install(shop, "pre-commit")
+    merged = shop.run("git", "merge", "--no-edit", "last")
+    assert merged.returncode == 1
+    assert "'immutable' is given twice" in merged.stdout + merged.stderr

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 from pathlib import Path
 from typing import Any
@@ -259,3 +260,17 @@ def test_update_delivers_the_files_that_the_function_skipped(shop: Shop, capsys)
     assert main(["outdated", str(shop.root), "--exit-code"]) == 0
     assert values(shop.root) == values(expected)
     assert (shop.root / "notes.txt").read_text() == lines(2, 9)
+
+
+def test_the_manuals_pipeline_step_follows_the_kptfile(shop: Shop) -> None:
+    page = (Path(__file__).parents[2] / "docs/krm-function.md").read_text()
+    (step,) = re.findall(r"```yaml\n(pipeline:[^`]*)```", page)
+    kptfile = shop.root / "Kptfile"
+    data = yaml.safe_load(kptfile.read_text()) | yaml.safe_load(step)
+    kptfile.write_text(yaml.safe_dump(data))
+    by_command = updated(shop, "--render", "--allow-exec")
+    data["upstream"]["git"]["ref"] = "v2"
+    kptfile.write_text(yaml.safe_dump(data))
+    for root in shop.root, by_command:
+        kpt("render", str(root), "--allow-exec")
+        assert values(root)["Kptfile"][0]["upstreamLock"]["git"]["ref"] == "v2"

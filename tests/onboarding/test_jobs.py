@@ -132,7 +132,8 @@ def test_the_extra_locked_pins_every_dependency():
     project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text())["project"]
     extras = project["optional-dependencies"]
     pinned = {canonicalize_name(pin.partition("==")[0]) for pin in extras["locked"]}
-    pending, needed = [*map(Requirement, project["dependencies"] + extras["rules"])], set()
+    direct = project["dependencies"] + extras["rules"] + extras["starlark"]
+    pending, needed = [*map(Requirement, direct)], set()
     while pending:
         name = canonicalize_name(pending.pop().name)
         if name not in needed:

@@ -89,6 +89,7 @@ def _print_status(status: Status, form: SetupFormat) -> None:
         state = "installed" if hook.installed else "not installed"
         chained = ", chained with the existing hook" if hook.chained else ""
         lines.append(f"hook        {hook.name}: {state}{chained}")
+    lines.append(f"setting     updateOnMerge: {'on' if status.update_on_merge else 'off'}")
     console.print_result("\n".join(lines) + "\n")
     for text in status.notes:
         console.print_note(f"note: {text}")
@@ -110,5 +111,6 @@ def _status_json(status: Status) -> dict[str, object]:
             {"name": h.name, "path": str(h.path), "installed": h.installed, "chained": h.chained}
             for h in status.hooks
         ],
+        "updateOnMerge": status.update_on_merge,
         "notes": list(status.notes),
     }

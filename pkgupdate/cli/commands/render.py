@@ -12,6 +12,7 @@ from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load_settings
 from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.journal.journal import apply_changes
+from pkgupdate.merge.warnings import apply_warning_rules
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.packages import own_view
@@ -50,6 +51,7 @@ def render(
         (),
         done.changes,
         notes=[*notes, *done.notes],
+        warnings=apply_warning_rules(done.warnings, config.policy()),
         next_steps=next_steps({root: done.changes}) if done.changes and not dry_run else (),
         dry_run=dry_run,
         standing="already rendered.",

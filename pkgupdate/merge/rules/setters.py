@@ -65,22 +65,27 @@ _Mode: TypeAlias = Literal["merged", "incoming", "placeholder"]
 
 
 class Setters(NamedTuple):
-    """The setter values of one pipeline run, in each version of the package and after the merge."""
+    """The setter values of one pipeline run, in each version of the package and after the merge.
+
+    in_place: those that the local files hold, where upstream's files have placeholders.
+    """
 
     local: Mapping[str, str]
     merged: Mapping[str, str]
     upstream: Mapping[str, str] = {}
     original: Mapping[str, str] = {}
+    in_place: Mapping[str, str] = {}
 
     @property
     def equals_upstream(self) -> bool:
-        """Whether all merged values equal upstream's."""
-        return self.merged == self.upstream
+        """Whether upstream's files need none of the merged values."""
+        return self.merged == self.upstream and not self.in_place
 
     def equals_upstream_for_pattern(self, pattern: str) -> bool:
-        """Return whether the merged values that a pattern uses equal upstream's."""
+        """Return whether upstream's files need none of the merged values that a pattern uses."""
         names = setter_names(pattern)
-        return all(self.merged.get(name) == self.upstream.get(name) for name in names)
+        is_same = all(self.merged.get(name) == self.upstream.get(name) for name in names)
+        return is_same and self.in_place.keys().isdisjoint(names)
 
     def with_parent_setters(self, outer: Setters) -> Setters:
         """Return the effective values when a parent package's pipeline runs afterwards."""

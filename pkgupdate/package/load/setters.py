@@ -27,6 +27,7 @@ from pkgupdate.kptfile.functions import (
     owning_package_directory,
     pipeline_functions,
 )
+from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.judge import Case, Verdict, pick_winner
 from pkgupdate.merge.match.item_names import key_by_name
@@ -341,9 +342,9 @@ class PackageSetters:
             if self._shows_values(package, run.local, without_run) is not False:
                 result.append(run)
             elif result:
-                result.append(run._replace(merged=result[-1].merged, upstream=result[-1].upstream))
+                result.append(result[-1]._replace(local=run.local, original=run.original))
             else:
-                result.append(run._replace(merged=run.upstream))
+                result.append(run._replace(merged=run.upstream, in_place={}))
         return result
 
     def _shows_values(
@@ -357,29 +358,34 @@ class PackageSetters:
         question = package, frozenset(distinct.items())
         if distinct and question not in self._shown:
             self._shown[question] = None
-            for has_value in self._fields_using_setters(package, distinct):
+            for has_value in _fields_using_setters(self._sources.local, package, distinct):
                 self._shown[question] = has_value
                 if has_value:
                     break
         return self._shown.get(question)
 
-    def _fields_using_setters(self, package: str, values: Mapping[str, str]) -> Iterator[bool]:
-        """Yield for each local field that uses one of these setters whether it has that value."""
-        local = self._sources.local
-        for path in sorted(local.paths):
-            if not is_below(path, package) or file_type(path) is not Route.RESOURCES:
-                continue
-            if MARK not in (local.text(path) or ""):
-                continue
-            for resource in file_documents(local, path):
-                with suppress(DocumentError):
-                    for slot, value, _ in substitutable_slots(resource.part.document, values):
-                        yield value == slot.node.data
-
     def _package_setters(self, directory: str) -> Setters | None:
         if directory not in self._found:
-            self._found[directory] = self._merge_package_setters(directory)
+            run = self._merge_package_setters(directory)
+            if run and self._needs_defaults(directory, run):
+                run = run._replace(in_place=run.merged)
+            self._found[directory] = run
         return self._found[directory]
+
+    def _needs_defaults(self, package: str, run: Setters) -> bool:
+        """Return whether upstream's changed files have placeholders, and the copy is rendered.
+
+        It is rendered if most fields that lacked their setter's value in the original have it now.
+        """
+        original, upstream, local = self._sources
+        changed = (path for path in upstream.paths if upstream.entry(path) != original.entry(path))
+        if all(_fields_using_setters(upstream, package, run.upstream, changed)):
+            return False
+        unset_before = list(_fields_using_setters(original, package, run.local, local.paths)).count(
+            False
+        )
+        unset_now = list(_fields_using_setters(local, package, run.local)).count(False)
+        return unset_before - unset_now > MAJORITY * unset_before
 
     def _merge_package_setters(self, directory: str) -> Setters | None:
         """Merge one package's setters; None if it has none or they cannot be compared."""
@@ -479,6 +485,24 @@ class PackageSetters:
         return _build_setters(
             data, _config_map_data(_data_after_decisions(documents.local, decisions))
         )
+
+
+def _fields_using_setters(
+    source: PackageVersion,
+    package: str,
+    values: Mapping[str, str],
+    paths: Iterable[str] | None = None,
+) -> Iterator[bool]:
+    """Yield for each field that uses one of these setters whether it has that value."""
+    for path in sorted(source.paths if paths is None else paths):
+        if not is_below(path, package) or file_type(path) is not Route.RESOURCES:
+            continue
+        if MARK not in (source.text(path) or ""):
+            continue
+        for resource in file_documents(source, path):
+            with suppress(DocumentError):
+                for slot, value, _ in substitutable_slots(resource.part.document, values):
+                    yield value == slot.node.data
 
 
 def _data_after_decisions(document: Document, decisions: list[Decision]) -> Value:

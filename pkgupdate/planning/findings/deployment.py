@@ -16,14 +16,13 @@ from pkgupdate.builds.usage import (
     reader_with_tree,
     untracked_links,
 )
-from pkgupdate.kptfile import is_kptfile
-from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import DiskTree, translated_tree
-from pkgupdate.planning.trees import Workspace, changed_tree
+from pkgupdate.planning.trees import changed_tree
 from pkgupdate.util.package_site import PackageSite
 from pkgupdate.util.repository import find_repository, site_in_repository
 
@@ -125,20 +124,3 @@ def check_in_repository(
         builds_all=settings.build_all,
         is_strict=settings.is_strict,
     )
-
-
-def render_warnings(
-    workspace: Workspace, tree: Tree, warnings: list[MergeWarning], settings: PackageSettings
-) -> list[MergeWarning]:
-    """Report additions to a rendered package that its built-in functions would change."""
-    kptfiles = (workspace.read_from_disk(path) or b"" for path in filter(is_kptfile, tree.entries))
-    if settings.render or not any(b"mutators" in text for text in kptfiles):
-        return []
-    from pkgupdate.functions.trial import unrendered_additions
-
-    known = {warning.file for warning in warnings if warning.check == "render-pending"}
-    changes = [change for change in workspace.changes() if change.path not in known]
-    paths = unrendered_additions(tree, workspace.tree(""), changes)
-    message = "the package's functions have not yet run on upstream's additions; use --render"
-    found = (MergeWarning("render-pending", path, "", (), message) for path in paths)
-    return apply_warning_rules(found, settings.policy)

@@ -11,5 +11,5 @@ from pkgupdate.planning.tracking.own_view import OwnView
 
 def render_own_files(view: OwnView, settings: RenderSettings) -> Rendering:
     """Render a package, and return the changes to its folder."""
-    rendering = run_pipelines(view.with_function_configs(view.tree), settings)
+    rendering = run_pipelines(view.with_function_configs(view.tree), settings, validates=True)
     return replace(rendering, changes=view.changes_in_folder(rendering.changes))

@@ -7,7 +7,7 @@ same for the entire pipeline under `--render`.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.document.merge_comment import MERGE_MARK, add_merge_comment, read_merge_comment
@@ -22,12 +22,13 @@ from pkgupdate.planning.trees import changed_paths, changed_tree
 
 
 def sides_with_pipeline_rules(
-    sides: Sides[Tree],
+    sides: Sides[Tree], mirrors: Sequence[str]
 ) -> tuple[Sides[Tree], Mapping[Identity, Identity]]:
     """Return the sides after those steps, and the upstream identity of each renamed resource."""
     from pkgupdate.customize.pipeline import apply_pipeline_rules
 
-    before, after = apply_pipeline_rules(sides, changed_paths(sides.original, sides.upstream))
+    changed = changed_paths(sides.original, sides.upstream)
+    before, after = apply_pipeline_rules(sides, changed, mirrors)
     original, upstream = before.changes, after.changes
     if not (original or upstream):
         return sides, {}

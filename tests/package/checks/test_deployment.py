@@ -42,6 +42,7 @@ def warnings_for(original, upstream, local=None, policy=None):
 def test_every_check_has_a_hint():
     outside_the_merge = [
         "render-differs",
+        "validator-failed",
         "new-rule",
         "rule-mismatch",
         "guessed-image",

@@ -245,7 +245,7 @@ def test_a_step_still_acts_as_a_rule_in_the_catalogs_new_registry(image, namespa
     files = {"Kptfile": kptfile(old), CONTEXT: context("example")}
     upstream = files | {"Kptfile": kptfile(old | {"image": image}), "a.yaml": config_map("a")}
     local = rendered(tree(files | {CONTEXT: context("edge")}))
-    sides, _ = sides_with_pipeline_rules(Sides(tree(files), tree(upstream), local))
+    sides, _ = sides_with_pipeline_rules(Sides(tree(files), tree(upstream), local), ())
     assert parsed(sides.upstream)["a.yaml"]["metadata"]["namespace"] == namespace
 
 
@@ -273,10 +273,10 @@ def test_latest_is_replaced_only_if_no_container_starts(code):
     package = with_labels_from("set-labels:latest")
     if code == "function-failed":
         with pytest.raises(PackageError):
-            render(package, external=container, substitutes_latest=True)
+            render(package, external=container, substitutes_versions=True)
     else:
-        rendering = render(package, external=container, substitutes_latest=True)
-        assert rendering.substituted == ({"set-labels": "v0.2.1"} if code else {})
+        rendering = render(package, external=container, substitutes_versions=True)
+        assert rendering.substituted == ({"set-labels:latest": "v0.2.1"} if code else {})
 
 
 def test_a_new_step_that_moves_a_local_resource_warns():

@@ -1,0 +1,151 @@
+"""The function starlark: give a script its resources, and put its output back into files."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+from collections.abc import Sequence
+from functools import lru_cache
+from importlib.util import find_spec
+from posixpath import join, normpath
+from typing import Final
+
+from pkgupdate.document.document import Document
+from pkgupdate.document.values import from_plain
+from pkgupdate.document.write.render import block_lines
+from pkgupdate.errors import install_hint
+from pkgupdate.functions.failures import InvalidConfig, ScriptFailed, Unsupported
+from pkgupdate.functions.resources import FileResource, Resources
+from pkgupdate.functions.selection import identifying_fields, map_at_path
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.patch.json_values import Map
+from pkgupdate.patch.kubernetes_data import resource_identity
+
+MAX_SECONDS: Final = 30
+MAX_BYTES: Final = 1 << 30
+_PATHS: Final = ("internal.config.kubernetes.io/path", "config.kubernetes.io/path")
+_INDEXES: Final = ("internal.config.kubernetes.io/index", "config.kubernetes.io/index")
+_ID: Final = "internal.config.kubernetes.io/id"
+_START: Final = (
+    "import sys; sys.path[:] = sys.argv[1:]; "
+    "from pkgupdate.functions.starlark_process import main; main()"
+)
+_NEEDED_BY_PYTHON: Final = ("LD_LIBRARY_PATH", "PYTHONHOME")
+
+
+def run_script(
+    config: Map, items: Sequence[FileResource], resources: Resources, directory: str
+) -> Resources:
+    """Run a script of the package in `directory` on some items, and return all resources.
+
+    Raises InvalidConfig, ScriptFailed, or Unsupported before it changes any item.
+    """
+    source = config.get("source") or map_at_path(config, "data").get("source")
+    if not source or not isinstance(source, str):
+        raise InvalidConfig("it has no source")
+    if not find_spec("starlark"):
+        raise Unsupported(f"it needs the `starlark` extra ({install_hint('starlark')})")
+    inputs = {str(number): item for number, item in enumerate(items)}
+    resource_list = {
+        "apiVersion": "config.kubernetes.io/v1",
+        "kind": "ResourceList",
+        "items": [_with_location(item, number, directory) for number, item in inputs.items()],
+        "functionConfig": config,
+    }
+    request = {"source": source, "resource_list": resource_list, "max_bytes": MAX_BYTES}
+    answer = json.loads(_interpret(json.dumps(request)))
+    if "unsupported" in answer:
+        raise Unsupported(answer["unsupported"])
+    if "failure" in answer:
+        raise ScriptFailed(answer["failure"])
+    outputs = answer["items"]
+    if not isinstance(outputs, list) or not all(resource_identity(map_at_path(o)) for o in outputs):
+        raise ScriptFailed("the script must leave `items` a list of resources")
+    return _write_outputs(outputs, inputs, resources, directory)
+
+
+@lru_cache(maxsize=32)  # one update renders the same files several times
+def _interpret(request: str) -> bytes:
+    """A process of its own can be stopped at any point, and has none of the user's tokens."""
+    try:
+        return subprocess.run(
+            [sys.executable, "-P", "-c", _START, *sys.path],
+            input=request.encode(),
+            stdout=subprocess.PIPE,
+            stderr=subprocess.DEVNULL,  # what a script prints has no limit, and may quote Secrets
+            env={name: os.environ[name] for name in _NEEDED_BY_PYTHON if name in os.environ},
+            timeout=MAX_SECONDS,
+            check=True,
+        ).stdout
+    except subprocess.TimeoutExpired:
+        raise ScriptFailed(f"the script ran for more than {MAX_SECONDS} seconds") from None
+    except subprocess.CalledProcessError:
+        limit = f"{MAX_BYTES >> 20} MiB of memory"
+        raise ScriptFailed(f"the interpreter crashed, or needs more than {limit}") from None
+
+
+def _with_location(item: FileResource, number: str, directory: str) -> Map:
+    """Annotate an item as kpt does. Scripts count on every item having annotations."""
+    data = item.read()
+    location = dict.fromkeys(_PATHS, item.path.removeprefix(f"{directory}/"))
+    location |= dict.fromkeys(_INDEXES, str(item.index)) | {_ID: number}
+    annotations = map_at_path(data, "metadata", "annotations") | location
+    return data | {"metadata": map_at_path(data, "metadata") | {"annotations": annotations}}
+
+
+def _remove_location(output: Map, old: Map) -> None:
+    """Undo `_with_location`. `old` is the resource in the file, which may have such annotations."""
+    metadata, old_metadata = map_at_path(output, "metadata"), map_at_path(old, "metadata")
+    annotations, stored = (map_at_path(data, "annotations") for data in (metadata, old_metadata))
+    for key in (*_PATHS, *_INDEXES, _ID):
+        if key in stored:
+            annotations[key] = stored[key]
+        else:
+            annotations.pop(key, None)
+    if not annotations:
+        metadata.pop("annotations", None)
+        if not stored and "annotations" in old_metadata:
+            metadata["annotations"] = old_metadata["annotations"]
+    if not metadata:
+        output.pop("metadata", None)
+
+
+def _output_path(output: Map, old_path: str, directory: str) -> str:
+    """Return the file that the script asks for, else the item's own, else kpt's default."""
+    annotations = map_at_path(output, "metadata", "annotations")
+    paths = [str(annotations[key]) for key in _PATHS if annotations.get(key)]
+    if not paths and not old_path:
+        own = identifying_fields(output)
+        paths = [join(own["namespace"], f"{own['kind'].lower()}_{own['name']}.yaml")]
+    in_package = (join(directory, normpath(path)) for path in paths)
+    return next((path for path in in_package if path != old_path), old_path)
+
+
+def _write_outputs(
+    outputs: list[Map], inputs: dict[str, FileResource], resources: Resources, directory: str
+) -> Resources:
+    identities = {number: resource_identity(item.read()) for number, item in inputs.items()}
+    numbers = {identity: number for number, identity in identities.items()}
+    remaining = set(map(resource_identity, outputs))
+    dropped, added = dict(inputs), []
+    for output in outputs:
+        identity = resource_identity(output)
+        number = str(map_at_path(output, "metadata", "annotations").get(_ID))
+        is_renamed = number in dropped and identities[number] not in remaining
+        if not is_renamed and identities.get(number) != identity:
+            # A generated resource replaces that of the last run, so rendering twice is safe.
+            number = numbers.get(identity, "")
+        item = inputs.get(number)
+        path = _output_path(output, item.path if item else "", directory)
+        _remove_location(output, item.read() if item else {})
+        if item and item.path == path:
+            dropped.pop(number, None)
+        else:
+            text = item.document.text if item else "\n".join([*block_lines(from_plain(output)), ""])
+            item = FileResource(path, 0, Document(text, name=path))
+            added.append(item)
+        item.write(output)
+    removed = [item for item in dropped.values() if not is_kptfile(item.path)]
+    return resources.with_documents(added, removed) if added or removed else resources
