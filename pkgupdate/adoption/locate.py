@@ -25,6 +25,7 @@ from pkgupdate.adoption.origins import (
 from pkgupdate.adoption.releases import releases_referenced_by_copy
 from pkgupdate.adoption.revisions import default_branch_commit_at_time, read_revision, sample_evenly
 from pkgupdate.adoption.scoring import Documents
+from pkgupdate.adoption.vendored_charts import chart_field
 from pkgupdate.adoption.well_known import variant_rank
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.refs import package_versions
@@ -100,6 +101,19 @@ class PathSearch:
                 changes = reversed(upstream.commit_times_for_path(path))
                 commits += islice((each for each in changes if upstream.content_id(each, path)), 1)
         return commits
+
+    def chart_folder(self, commits: Iterable[str]) -> str:
+        """Return the only folder with a vendored chart's name; empty if there is none.
+
+        By its resources, a chart with large CRDs would match the project's plain manifests.
+        """
+        name = chart_field(self._contents, "name")
+        for commit in commits if name else ():
+            paths = (f"/{file}" for file in self._upstream.tree(commit, "/"))
+            namesakes = [path for path in paths if path.endswith(f"/{name}/Chart.yaml")]
+            if len(namesakes) == 1:
+                return namesakes[0].removesuffix("/Chart.yaml")
+        return ""
 
     def best_matching_paths(self, commits: Iterable[str], *, is_file: bool) -> list[PathMatch]:
         """Rank the paths of the commit that fits best. is_file: the copy is a single file."""

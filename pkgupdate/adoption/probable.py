@@ -11,13 +11,14 @@ from collections.abc import Iterator, Mapping, Set
 from typing import NamedTuple
 
 from pkgupdate import profiles
+from pkgupdate.adoption.features import Key
 from pkgupdate.adoption.well_known import WORKLOAD_KINDS
 
 
 class Traits(NamedTuple):
-    """A manifest's kinds, and the address or add-on that the scan found for it, if any."""
+    """A manifest's resources, and the address or add-on that the scan found for it, if any."""
 
-    kinds: Set[str]
+    keys: Set[Key]
     origin: str
 
 
@@ -27,7 +28,8 @@ def probable_copies(manifests: Mapping[str, Traits]) -> dict[str, str]:
     for path, traits in manifests.items():
         folder = posixpath.dirname(path)
         is_part = posixpath.basename(folder) in profiles.names("upstreams", "part_folder")
-        components[posixpath.dirname(folder) if is_part else folder][path] = traits.kinds
+        component = posixpath.dirname(folder) if is_part else folder
+        components[component][path] = {kind for kind, _ in traits.keys}
     reasons = dict(pair for kinds in components.values() for pair in _operator_files(kinds))
     reasons |= {path: traits.origin for path, traits in manifests.items() if traits.origin}
     return dict(sorted(reasons.items()))

@@ -159,11 +159,8 @@ class Scan:
 
     def _traits(self, proposals: Sequence[Proposal]) -> dict[str, Traits]:
         origins = {file: p.evidence[0].text for p in (*proposals, *self._known) for file in p.files}
-        traits = {}
-        for path in self._deployed:
-            kinds = {kind for kind, _ in resource_keys_in_text(self._read(path))}
-            traits[path] = Traits(kinds, origins.get(path, ""))
-        return traits
+        keys = {path: resource_keys_in_text(self._read(path)) for path in self._deployed}
+        return {path: Traits(keys[path], origins.get(path, "")) for path in keys}
 
     def _one_for_each_copy(self, proposals: Sequence[Proposal]) -> Iterator[Proposal]:
         """A script may write a file once for each cluster. A copied folder may have variants."""
@@ -513,10 +510,11 @@ def _join_paths_of_one_repository(proposals: Iterable[Proposal]) -> Iterator[Pro
             yield first
             continue
         directories = {posixpath.dirname(p.source.git.directory) for p in group if p.source.git}
-        if len(directories) > 1:  # `adopt FILE` adds each further file to the package
-            yield from group
-            continue
         files = frozenset(path for proposal in group for path in proposal.files)
+        spans_repository = not _common_path(files) and any("/" in path for path in files)
+        if len(directories) > 1 or spans_repository:
+            yield from group  # `adopt FILE` adds each further file to its folder's package
+            continue
         directory = _common_path(p.source.git.directory for p in group if p.source.git)
         address = git._replace(directory=directory, ref=git.ref if _is_fixed(git.ref) else "")
         evidence = tuple(proposal.evidence[0] for proposal in group)

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Callable, Iterator, Sequence, Set
+from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from typing import Final
 
 from pkgupdate.adoption.mentions import Source, source_of_url
 from pkgupdate.adoption.proposals import Evidence, Proposal
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import ancestors
 from pkgupdate.references.fields import field_values
@@ -38,6 +39,12 @@ def vendored_charts(
                 doubt += f". If you copied only the CRDs, adopt {crds}"
             evidence = (Evidence(file, source.address),)
             yield Proposal(path, source, evidence, doubts=(doubt,), is_guess=True)
+
+
+def chart_field(files: Mapping[str, bytes], key: str) -> str:
+    """Return a field of a folder's `Chart.yaml`; empty if the folder is not a chart."""
+    documents = split_manifests("", decode_lenient(files.get("Chart.yaml", b"")))
+    return next((str(value) for d in documents for value in field_values(d.data, key)), "")
 
 
 def _git_source(url: str) -> Source | None:

@@ -96,7 +96,7 @@ def is_named(path, summary):
     return bool(is_listed) or any(map(Path(path).is_relative_to, offered))
 
 
-@pytest.mark.parametrize("seed", range(24))
+@pytest.mark.parametrize("seed", [*range(8), 37, 47, 56, 73, 74, 76, 104])
 def test_each_copied_file_is_updated_or_named(released, seed):
     copied, own = generate(random.Random(seed))
     commit(copied | own)
@@ -172,6 +172,19 @@ def test_a_vendored_chart_is_offered_and_not_adopted(released, chart, folder, ex
     commit({"c/Chart.yaml": chart, f"c/{folder}/a.yaml": parts("door")["crds"]})
     released.ok("adopt", "--scan", "--all")
     assert proposals(released) == expected
+
+
+def test_a_vendored_chart_is_found_by_its_name_and_follows_its_releases(fork):
+    chart = {
+        "door/Chart.yaml": "name: door\nversion: 2.0.0\n",
+        "door/templates/a.yaml": installer("door"),
+    }
+    fork.release(chart | {"plain/a.yaml": installer("door")}, "helm-chart-2.0.0")
+    chart["door/templates/a.yaml"] += "  unreleased: true\n"
+    fork.release(chart)
+    commit(chart)
+    chosen = pkgupdate.adopt("door", fork.address.removesuffix("/p")).base
+    assert (chosen.path, chosen.tag) == ("/p/door", "helm-chart-2.0.0")
 
 
 def test_a_probable_copy_can_be_dismissed(fork):

@@ -11,6 +11,7 @@ from pkgupdate.adoption.mentions import UNKNOWN_VERSION
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.operations.adopt.copy import Adoption
 from pkgupdate.operations.adopt.package import adopt_package
+from pkgupdate.operations.adopt.repeated import base_resources
 from pkgupdate.operations.adopt.scan import ScanReport, Suggestion, adopt_command
 from pkgupdate.operations.source_input import source_address, source_input_from_options
 from pkgupdate.package.changes import FileChange
@@ -65,6 +66,12 @@ def adopt_sure_copies(
     left.sort(key=lambda suggestion: suggestion.path)
     tracked |= {package_folder(a.root) / name for _, a in adopted for name in a.followed}
     untracked = {p: traits for p, traits in report.untracked.items() if Path(p) not in tracked}
+    for _, adoption in adopted:
+        # The scan cannot recognize a part such as the RBAC, but upstream's content shows it.
+        resources = base_resources(adoption)
+        for path, traits in untracked.items():
+            if 2 * len(traits.keys & resources) > len(traits.keys):
+                untracked[path] = traits._replace(origin=f"resources of {adoption.source}")
     return adopted, report._replace(suggestions=left, untracked=untracked)
 
 

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
+from math import inf
 from shlex import quote
 from typing import Final
 
@@ -14,6 +15,7 @@ from pkgupdate.adoption.features import FeatureReader
 from pkgupdate.adoption.locate import MIN_LEAD, NEARLY, PathMatch, PathSearch
 from pkgupdate.adoption.revisions import read_revision
 from pkgupdate.adoption.scoring import Scorer
+from pkgupdate.adoption.vendored_charts import chart_field
 from pkgupdate.adoption.well_known import Recognition
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.errors import PackageError, PkgUpdateError, UpstreamError, UsageError
@@ -57,7 +59,7 @@ from pkgupdate.upstream.address import (
 )
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.repository import Upstream
-from pkgupdate.upstream.tag_families import tags_with_content
+from pkgupdate.upstream.tag_families import mentions_chart, tags_with_content
 from pkgupdate.upstream.versioned_paths import path_for_release
 from pkgupdate.upstream.versions import parse_version
 
@@ -211,6 +213,8 @@ def _search_at(
     asks_for_branch = address.ref in upstream.refs().branches and not is_pasted
     if not (original or asks_for_branch or copy.is_addition):
         _name_base_by_other_tags(copy, upstream, address, found)
+        if release := _earlier_chart_release(copy, upstream, found.candidates[0]):
+            found = BaseFinder(upstream, address, copy.contents, release).find_base(inf, coverage)
     base, source = found.candidates[0], address._replace(ref="").redacted()
     is_extended = _extends_named_release(copy, upstream, found)
     doubts = (
@@ -285,10 +289,11 @@ def _name_base_by_other_tags(
     base = found.candidates[0]
     # The scan writes a script's `helm-v$VERSION` as `helm-HEAD`.
     family = address.ref.removeprefix("refs/tags/").rpartition("HEAD")[0]
-    if (base.tag or found.named) and base.tag.startswith(family):
+    is_at_release = base.tag or (found.named and "Chart.yaml" not in copy.contents)
+    if is_at_release and base.tag.startswith(family):
         return
-    tags = tags_with_content(upstream, base.commit, [p.path for p in found.parts] or [base.path])
-    tags = [tag for tag in tags if tag.startswith(family)]
+    paths = [part.path for part in found.parts] or [base.path]
+    tags = [t for t in tags_with_content(upstream, base.commit, paths) if t.startswith(family)]
     if len(tags) > 1:
         command = (
             f"pkgupdate adopt {quote(str(copy.path))} {quote(address._replace(ref='').redacted())}"
@@ -303,6 +308,24 @@ def _name_base_by_other_tags(
         release = base._replace(commit=commit.commit, date=commit.date, tag=tag, nearest_tag=tag)
         found.candidates[0] = release
         found.parts = [p._replace(base=release) if p.base == base else p for p in found.parts]
+
+
+def _earlier_chart_release(
+    copy: LocalCopy, upstream: Upstream, base: Candidate
+) -> ResolvedRef | None:
+    """Return the release that `Chart.yaml` names, in place of a later base.
+
+    An older base hides no change. A later release does not count: teams raise that version too.
+    """
+    name, number = (chart_field(copy.contents, key) for key in ("name", "version"))
+    versions = filter(None, map(parse_version, upstream.refs().tags if number else ()))
+    named = [version for version in versions if version.number == number]
+    tags = [v.tag for v in named if mentions_chart(v.family) or v.family == f"{name}-"]
+    if len(tags) != 1 or base.tag in tags:
+        return None
+    release = upstream.resolve(tags[0], "/")
+    is_earlier = upstream.commit_time(release.commit) <= upstream.commit_time(base.commit)
+    return release if is_earlier and upstream.content_id(release.commit, base.path) else None
 
 
 def _without_versions(path: str) -> str:
@@ -420,6 +443,8 @@ def _locate_upstream_path(
         commits += search.commits_with_former_paths(patterns, commits)
     if any(upstream.content_id(commit, f"/{KPTFILE}") for commit in commits):
         return address, []
+    if chart := search.chart_folder(commits):
+        return address._replace(directory=chart), []
     variants = search.best_matching_variants(commits, patterns, is_file=copy.is_file)
     matches = variants or search.best_matching_paths(commits, is_file=copy.is_file)
     best, *others = matches or [PathMatch("/", 0)]

@@ -8,9 +8,10 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
-from pkgupdate.adoption.features import resource_keys_in_text
+from pkgupdate.adoption.features import Key, resource_keys_in_text
 from pkgupdate.adoption.repeats import is_repeat, separate_copies
 from pkgupdate.errors import PackageError
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.operations.adopt.copy import Adoption, LocalCopy
 from pkgupdate.operations.adopt.known import manifest_texts
 from pkgupdate.secrets.printable import printable
@@ -42,3 +43,12 @@ def plan_each_copy(path: Path, plan: Callable[[Path], Adoption]) -> list[Adoptio
     with suppress(PackageError):  # one of them only resembles the copy; the note names them all
         return list(map(plan, adoption.copies)) or [adoption]
     return [adoption]
+
+
+def base_resources(adoption: Adoption) -> set[Key]:
+    """Return the resources of a copy and of its base. Any application may have its Namespace."""
+    keys = {key for text in adoption.followed.values() for key in resource_keys_in_text(text)}
+    places = (d.place for d in adoption.local_changes if d.change_type == "deleted")
+    resources = [parse_resource_id(place.resource) for place in places if place.resource]
+    keys |= {(resource.kind, resource.name) for resource in resources}
+    return {(kind, name) for kind, name in keys if kind != "Namespace"}
