@@ -43,6 +43,7 @@ from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.verdict.notes import Note
+from pkgupdate.verdict.versions import VersionStep
 
 __all__ = ["MAX_BUILDS", "BuildReport", "RepositoryUpdate", "check_builds"]
 
@@ -59,18 +60,19 @@ def check_builds(
     is_enabled: bool,
     builds_all: bool = False,
     is_strict: bool = False,
+    steps: Sequence[VersionStep] = (),
 ) -> BuildReport:
     """Build the affected kustomizations among the package's `users`.
 
     known: the warnings about the package's files. All warnings have paths from the package.
     builds_all: also build the package's kustomizations that the repository does not use.
-    is_strict: also find the changes that only a strict verdict asks about.
+    is_strict: also find the changes that only a strict verdict asks about. steps: see `Scope`.
     """
     targets, deployments = Targets(update, users.folders), Deployments(users)
     known = checked_with_deployers(known, update, deployments, policy)
     findings = Findings(update.package, policy, known)
     findings.add_about_files(_unlisted_new_files(update, targets))
-    check = _BuildCheck(update, targets, policy, findings, deployments, is_strict=is_strict)
+    check = _BuildCheck(update, targets, policy, findings, deployments, steps, is_strict=is_strict)
     deployed, unused = targets.select()
     if builds_all:
         deployed, unused = deployed + unused, []
@@ -104,10 +106,11 @@ class _BuildCheck:
         policy: Policy,
         findings: Findings,
         deployments: Deployments,
+        steps: Sequence[VersionStep],
         *,
         is_strict: bool,
     ) -> None:
-        self._is_strict, self._deployments = is_strict, deployments
+        self._is_strict, self._deployments, self._steps = is_strict, deployments, steps
         self._update, self._targets = update, targets
         self._policy, self._findings = policy, findings
         self.builder = Builder()
@@ -313,7 +316,7 @@ class _BuildCheck:
         patch_targets = cache(lambda: local_patch_targets(target.before, self._update))
         yield from undeployed_resources(comparison, patch_targets)
         if self._is_strict:
-            yield from strict_reasons(comparison, privileges)
+            yield from strict_reasons(comparison, privileges, self._steps)
 
     def _is_overlay_edited(self, target: Target) -> bool:
         """A Git merge can also edit an overlay. The change of an override is then deliberate."""

@@ -13,6 +13,7 @@ from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.targets import Target
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.references.files import relative_path
 from pkgupdate.references.importance import important_first
@@ -74,6 +75,7 @@ class Findings:
         self._warnings = list(known)
         self._notes: list[NamedNote] = []
         self._review_reasons: list[MergeWarning] = []
+        self._in_builds: set[_Subject] = set()
         self._compared: dict[str, Target] = {}
         # The builds that have each finding. The list is empty for a finding about the files.
         self._builds_by_subject: dict[_Subject, list[Target]] = {_subject(w): [] for w in known}
@@ -90,6 +92,7 @@ class Findings:
         placed = self._placed(warnings, target.after.kustomization)
         hidden = [warning for warning in placed if warning.check == HIDDEN_CHANGE]
         placed = [warning for warning in placed if warning.check != HIDDEN_CHANGE]
+        self._in_builds.update(map(_subject, placed))
         new = self._new_warnings(placed)
         self._warnings += new
         for subject in set(map(_subject, placed)):
@@ -156,10 +159,17 @@ class Findings:
         if skipped:
             reasons = [f"{_names(paths)} ({reason})" for reason, paths in skipped.items()]
             self.add_note(Note.BUILDS_SKIPPED, f"builds were skipped: {'; '.join(reasons)}")
-        warnings = list(map(self._with_other_builds, self._warnings))
         are_all_compared = all(build.path in self._compared for build in builds)
         inputs = self._compared_inputs() if are_all_compared else set()
+        kept = (w for w in self._warnings if w.file not in inputs or not self._is_replaced_job(w))
+        warnings = list(map(self._with_other_builds, kept))
         return BuildReport(warnings, builds, self._notes, self._review_reasons, inputs)
+
+    def _is_replaced_job(self, warning: MergeWarning) -> bool:
+        """An overlay may add the annotation that makes a deployer replace the Job."""
+        is_job = parse_resource_id(warning.resource).kind == "Job"
+        is_in_build = _subject(warning) in self._in_builds
+        return warning.check == "immutable-field" and is_job and not is_in_build
 
     def _compared_inputs(self) -> set[str]:
         sides = (side for t in self._compared.values() for side in (t.before, t.after))

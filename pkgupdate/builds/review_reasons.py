@@ -14,8 +14,9 @@ from pkgupdate.package.model.images import unknown_tag_text
 from pkgupdate.package.model.resource_changes import ResourceChanges
 from pkgupdate.references.fields import find_fields
 from pkgupdate.references.image_ref import ImageRef, base_name, is_mirror_of, parse_image
-from pkgupdate.references.index import Manifest
+from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.verdict.reasons import ReasonName, review_finding
+from pkgupdate.verdict.versions import VersionStep
 
 
 def undeployed_resources(
@@ -102,11 +103,12 @@ def _image_overrides(base: Manifest, built: Manifest) -> dict[str, _ImageOverrid
 
 
 def strict_reasons(
-    build: BuildComparison, privileges: Sequence[MergeWarning]
+    build: BuildComparison, privileges: Sequence[MergeWarning], steps: Sequence[VersionStep]
 ) -> Iterator[MergeWarning]:
     """Report the output's structural changes and all that is not routine, by the files' names."""
-    from pkgupdate.package.checks.routine.resources import resources_not_routine
-    from pkgupdate.package.checks.structure import structural_findings
+    from pkgupdate.package.checks.routine.change_list import ChangeList
+    from pkgupdate.package.checks.routine.reasons import strict_findings
+    from pkgupdate.package.checks.routine.scope import Scope
 
     previous = build.previous_resources
     changes = ResourceChanges(
@@ -114,11 +116,11 @@ def strict_reasons(
         [(old, new) for new, old in previous.items() if old.text != new.text],
         _removed_resources(build),
     )
-    structural = list(structural_findings(changes))
     renames = {(old.name, new.name) for old, new in changes.edited if _is_next_version(old, new)}
-    not_routine = resources_not_routine(changes, [*privileges, *structural], renames)
+    before, after = (ReferenceIndex.of(side.built) for side in (build.before, build.after))
+    scope = Scope(before, after, steps, privileges, renames)
     built = {m.id: (m, side) for side in (build.before, build.after) for m in side.built}
-    for finding in (*structural, *not_routine):
+    for finding in strict_findings(ChangeList(changes), scope):
         if finding.resource not in built:
             yield finding
             continue

@@ -59,6 +59,8 @@ class Subject(StrEnum):
     PACKAGE = "package"
 
 
+MOVED_OUT: Final = "moved out of the package"
+"""The note on a resource or file that only seems to be deleted locally."""
 WHOLES: Final = frozenset({Subject.RESOURCE, Subject.FILE, Subject.PACKAGE})
 
 

@@ -121,8 +121,12 @@ class PackageMerger:
 
             notes += unknown_tag_notes(trees, merged)
         if resources.missing:
-            from pkgupdate.planning.tracking.unreached_resources import unreached_resource_notes
+            from pkgupdate.planning.tracking.unreached_resources import (
+                unreached_resource_notes,
+                with_moves_noted,
+            )
 
+            plan.decisions = with_moves_noted(plan.decisions, resources)
             notes += unreached_resource_notes(
                 resources, settings.policy, replaces_files=replaces_files
             )

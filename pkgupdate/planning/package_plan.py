@@ -9,6 +9,7 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.planning.policy.upstream_settings import UpstreamSettings
 from pkgupdate.planning.record import PackageRecord, ReleaseNotes
 from pkgupdate.settings.customization import NO_CUSTOMIZATION, Customization
+from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -39,6 +40,7 @@ class PackagePlan:
         as they are in a Git folder.
     remembered: the `customize` rules to add to its policy file.
     has_new_rules: changed `customize` rules edited local files before the merge.
+    program_steps: that of a chart's `appVersion`, if the verdict is strict.
     """
 
     record: PackageRecord
@@ -48,6 +50,7 @@ class PackagePlan:
     remembered: Customization = field(default=NO_CUSTOMIZATION, kw_only=True)
     has_new_rules: bool = field(default=False, kw_only=True)
     upstream_settings: UpstreamSettings = field(default_factory=UpstreamSettings, kw_only=True)
+    program_steps: tuple[VersionStep, ...] = field(default=(), kw_only=True)
 
     # A new fact needs no line here.
     directory = _Recorded[str]()

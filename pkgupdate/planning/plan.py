@@ -17,6 +17,7 @@ from pkgupdate.journal.state import (
     require_no_unfinished_change,
 )
 from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules, fatal_warning_error
 from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.model.sources import path_in
@@ -43,7 +44,7 @@ from pkgupdate.util.repository import path_in_repository
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import WAIVABLE, ReasonName
 from pkgupdate.verdict.rules import VerdictRules
-from pkgupdate.verdict.versions import VersionStep, describe_major_step, describe_minor_step
+from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
@@ -297,6 +298,7 @@ def plan_tree(
     if plan.changes:
         _try_pipelines(plan, workspace, originals, settings)
         _check_changes(plan, workspace, tree, settings, request)
+        _check_crd_users(plan, planner.package(""), settings)
     return plan
 
 
@@ -357,7 +359,7 @@ def _check_changes(
     plan: Plan, workspace: Workspace, local: Tree, settings: PackageSettings, request: UpdateRequest
 ) -> None:
     """Add the notes, warnings and findings that concern the update as a whole."""
-    from pkgupdate.planning.findings.review_reasons import findings_of_changes, subpackage_steps
+    from pkgupdate.planning.findings.review_reasons import judge_changes, subpackage_steps
     from pkgupdate.planning.policy.policy_notes import ineffective_policy_notes
 
     plan.notes += lfs_notes(plan.changes)
@@ -376,46 +378,43 @@ def _check_changes(
         plan.verdict_rules = plan.verdict_rules.without_waivers_of(ReasonName.UPSTREAM_POLICY)
     nested_steps = tuple(subpackage_steps(plan.changes, plan.packages))
     own_steps = (package.record.version_step for package in plan.packages)
-    steps = [*filter(None, own_steps), *nested_steps]
-    findings = findings_of_changes(
+    findings, effect = judge_changes(
         plan.changes,
+        local,
         lambda: workspace.tree(""),
         is_strict=settings.is_strict,
-        needs_proof=_needs_proof(plan, settings),
-        steps=steps,
+        steps=[*filter(None, own_steps), *nested_steps],
+        program_steps=plan.packages[0].program_steps,
     )
     _set_reasons(plan, plan.verdict_rules.without_waived([*findings, *from_upstream.findings]))
-    plan.found = replace(plan.found, subpackage_steps=nested_steps)
-    _add_effect(plan, workspace, settings, steps)
+    plan.found = replace(plan.found, subpackage_steps=nested_steps, effect=effect.value)
 
 
-def _needs_proof(plan: Plan, settings: PackageSettings) -> bool:
+def _check_crd_users(plan: Plan, package: Package, settings: PackageSettings) -> None:
+    if any(c.before and CRD_KIND.encode() in c.before.content for c in plan.changes):
+        from pkgupdate.planning.findings.crd_users import broken_crd_users
+
+        warnings, notes = broken_crd_users(plan.changes, package)
+        plan.packages[0].warnings += apply_warning_rules(warnings, settings.policy)
+        plan.notes += notes
+
+
+def _is_own_change(plan: Plan) -> bool:
     """Only upstream's changes need proof, not what the team's new values or rules cause."""
     records = [package.record for package in plan.packages]
     has_new_rules = any(note.name is Note.RULES_CHANGED for note in plan.notes)
     has_new_input = has_new_rules or any(record.has_new_values for record in records)
-    is_own_change = has_new_input and not any(record.version_step for record in records)
-    return settings.is_strict and not is_own_change
+    return has_new_input and not any(record.version_step for record in records)
 
 
 def _set_reasons(plan: Plan, reasons: Sequence[MergeWarning]) -> None:
+    if _is_own_change(plan):
+        reasons = [reason for reason in reasons if reason.check != ReasonName.NOT_ROUTINE]
     if any(reason.check == ReasonName.NOT_ROUTINE for reason in reasons):
         from pkgupdate.planning.findings.second_reasons import without_second_reasons
 
         reasons = without_second_reasons(reasons, plan.decisions, plan.warnings)
     plan.found = replace(plan.found, review_reasons=tuple(reasons))
-
-
-def _add_effect(
-    plan: Plan, workspace: Workspace, settings: PackageSettings, steps: list[VersionStep]
-) -> None:
-    """Find out what the update changes in what runs, if its version would ask for a review."""
-    describe = describe_minor_step if settings.is_strict else describe_major_step
-    if any(map(describe, steps)):
-        from pkgupdate.planning.findings.effect import effect_of_changes
-
-        effect = effect_of_changes(plan.changes, workspace.tree(""), steps)
-        plan.found = replace(plan.found, effect=effect.value)
 
 
 def plan_in_checkout(
@@ -492,7 +491,8 @@ def _add_builds(
     from pkgupdate.planning.findings.deployment import PlannedFiles
     from pkgupdate.planning.findings.object_changes import as_kustomized
 
-    planned = PlannedFiles(tree, plan.changes, originals, plan.warnings)
+    steps = (*plan.record.version_steps(), *plan.packages[0].program_steps)
+    planned = PlannedFiles(tree, plan.changes, originals, plan.warnings, steps)
     if report := check_builds(planned):
         from pkgupdate.planning.findings.second_reasons import with_findings_of_builds
 
@@ -501,9 +501,9 @@ def _add_builds(
             package.warnings = [w for w, placed in below if placed in report.warnings]
         plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
         plan.notes += report.notes
+        if any(warning.check == "schema-violation" for warning in report.warnings):
+            plan.notes = [note for note in plan.notes if note.name is not Note.CRD_USERS]
         of_builds = report.review_reasons
-        if not _needs_proof(plan, settings):
-            of_builds = [reason for reason in of_builds if reason.check != ReasonName.NOT_ROUTINE]
         _set_reasons(plan, with_findings_of_builds(plan.review_reasons, of_builds, report.inputs))
         plan.found = replace(plan.found, builds=tuple(report.builds))
         plan.found = replace(plan.found, undeployed_images=report.undeployed_images)

@@ -76,7 +76,7 @@ from pkgupdate.upstream.remote import parse_remote, same_repo
 from pkgupdate.util.file_names import YAML_SUFFIXES
 from pkgupdate.util.preload import preload
 from pkgupdate.verdict.notes import NamedNote, Note
-from pkgupdate.verdict.versions import version_of
+from pkgupdate.verdict.versions import VersionStep, version_of
 
 if TYPE_CHECKING:
     from pkgupdate.planning.tracking.tracked_resources import TrackedResources
@@ -334,6 +334,10 @@ class Planner:
         notes = self._update_notes()
         notes.add_source_step(plan.from_ref, plan.to_ref, download, old_releases)
         self._record_notes(plan, notes, tuple(download.values))
+        old, new = version_of(plan.from_ref), version_of(plan.to_ref)
+        if old and new and self._settings.is_strict:
+            number_of = self._repositories.open(old_repo).program_number
+            plan.program_steps = (VersionStep("", number_of(old), number_of(new)),)
 
     def _record_notes(
         self, plan: PackagePlan, notes: UpdateNotes, values: Sequence[tuple[str, bytes]] = ()

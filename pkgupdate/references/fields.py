@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from pkgupdate import profiles
 from pkgupdate.document.values import from_plain, key_text
 from pkgupdate.field_paths import ANY_DEPTH, Keyed, Path, Pattern, Segment, Wildcard, parse_pattern
 from pkgupdate.profiles import Row
@@ -103,3 +104,11 @@ def _address(key: str | int, child: Any) -> Segment:
     """Address a list item by its name if it has one, as reports do."""
     name = child.get("name") if isinstance(key, int) and isinstance(child, dict) else None
     return Keyed((("name", name),)) if isinstance(name, str) else key
+
+
+def default_value(key: object, parent: Mapping[Any, Any]) -> Any:
+    """Return what the API server fills in for a field of a built-in kind; None if unknown."""
+    if key != "imagePullPolicy":
+        return profiles.rows("lifecycle", "defaults")[0]["values"].get(key)
+    tag = str(parent.get("image")).rpartition("/")[2].partition(":")[2]
+    return "Always" if tag in ("", "latest") else "IfNotPresent"

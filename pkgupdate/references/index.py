@@ -166,6 +166,13 @@ class ReferenceIndex:
         """`read` returns a file's text; `split` turns a path and a text into documents."""
         self.paths, self._read, self._split = paths, read, split
 
+    @classmethod
+    def of(cls, manifests: Sequence[Manifest]) -> ReferenceIndex:
+        """Index resources that are in no file, such as the output of a build."""
+        index = cls(set(), lambda _: None, lambda *_: ())
+        index.manifests = manifests
+        return index
+
     def text(self, path: str) -> str:
         """Return a file's text; empty if it is missing or binary."""
         return self._read(path) or ""

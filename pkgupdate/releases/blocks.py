@@ -17,6 +17,8 @@ if TYPE_CHECKING:
 EMPHASIS_LEVEL: Final = 7
 _LABEL_LEVEL: Final = 8
 _MAX_DEPTH: Final = 9
+_MAX_NESTING: Final = 60
+"""Each level of a list takes two. At its limit, the parser silently skips the rest of the text."""
 _MAX_PARAGRAPH: Final = 5_000
 _EMPHASIS: Final = regex(r"[^\w\s*]{0,4}? ?(\*{1,3}|_{1,3})([^*\s][^*]{0,80}?(?<![.!)]))\1:?")
 _LABEL: Final = regex(r"[A-Z][\w/]*(?: [\w/&]+){0,2}:")
@@ -26,6 +28,10 @@ _TAG: Final = regex(
     r"(?i)</?(b|strong|i|em|code|tt|a|br|span|img|sup|u)\b[^<>]{0,500}>|<!--.{0,500}?-->"
 )
 _QUOTE_MARK: Final = regex(r"(?m)^ {0,3}> ?")
+
+
+class UnfinishedParse(Exception):
+    """A part of the text was not read. The message says why."""
 
 
 class Title(NamedTuple):
@@ -55,7 +61,7 @@ class Entry(NamedTuple):
 def _parser() -> MarkdownIt:
     from markdown_it import MarkdownIt  # most commands read no notes
 
-    return MarkdownIt("commonmark").disable("inline")
+    return MarkdownIt("commonmark", {"maxNesting": _MAX_NESTING}).disable("inline")
 
 
 def code_blocks(text: str) -> Iterator[tuple[range, str]]:
@@ -66,9 +72,11 @@ def code_blocks(text: str) -> Iterator[tuple[range, str]]:
 
 
 def parse_blocks(markdown: str) -> list[Title | Entry]:
-    """Return the titles and entries of a text, in their order."""
+    """Return the titles and entries of a text, in their order. Raises UnfinishedParse."""
     reader = _Reader()
     reader.read(markdown)
+    if reader.rawdata.strip():
+        raise UnfinishedParse("an HTML tag or comment is not closed")
     return reader.blocks
 
 
@@ -87,7 +95,10 @@ class _Reader(HTMLParser):
         from markdown_it.tree import SyntaxTreeNode
 
         lines = markdown.split("\n")
-        for node in SyntaxTreeNode(_parser().parse(markdown)).children:
+        tokens = _parser().parse(markdown)
+        if any(token.level >= _MAX_NESTING - 1 for token in tokens):
+            raise UnfinishedParse("the text is nested too deeply")
+        for node in SyntaxTreeNode(tokens).children:
             self._read_node(node, lines)
 
     def _read_node(self, node: SyntaxTreeNode, lines: Sequence[str]) -> None:
@@ -101,7 +112,8 @@ class _Reader(HTMLParser):
         elif node.type == "blockquote":
             self._read_quote(_QUOTE_MARK.sub("", _source(node, lines)))
         elif node.type == "html_block":
-            self.feed(node.content)
+            # Python's parser fails an assertion at `<![see below]>`.
+            self.feed(node.content.replace("<![", "&lt;!["))
             self._end_element()
         elif node.type == "code_block" and self._is_at_start_of_box():
             self.read(dedent(node.content))  # CloudNativePG indents the text of its boxes

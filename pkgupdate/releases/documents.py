@@ -30,11 +30,15 @@ class NotesDocument(NamedTuple):
 
 
 class Excerpt(NamedTuple):
-    """The sections of a document that are about the step, and the items among their news."""
+    """The sections of a document that are about the step, and the items among their news.
+
+    problem: why the document could not be read. It then has no sections.
+    """
 
     document: NotesDocument
     sections: Sequence[Section]
     items: Sequence[Item]
+    problem: str = ""
 
 
 class FoundNotes(NamedTuple):

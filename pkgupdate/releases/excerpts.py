@@ -10,7 +10,7 @@ from itertools import groupby
 from posixpath import basename
 from typing import Final
 
-from pkgupdate.releases.blocks import Entry
+from pkgupdate.releases.blocks import Entry, UnfinishedParse
 from pkgupdate.releases.conversion import as_markdown
 from pkgupdate.releases.documents import CHART_CHANGES, Excerpt, NotesDocument
 from pkgupdate.releases.items import items_in
@@ -34,9 +34,13 @@ def select_excerpts(documents: Iterable[NotesDocument], step: NotesStep) -> list
 
     A text that several of them have, such as a changelog and a release page, is kept once.
     """
-    excerpts, seen = [], set[tuple[Numbers, str]]()
+    excerpts, unread, seen = [], [], set[tuple[Numbers, str]]()
     for document in sorted(documents, key=lambda document: reading_order(document.path)):
-        of_step, repeated = _sections_of_step(document, step)
+        try:
+            of_step, repeated = _sections_of_step(document, step)
+        except (UnfinishedParse, RecursionError) as error:
+            unread.append(Excerpt(document, (), (), str(error)))
+            continue
         sections = [section for section in of_step if _content(section) not in seen]
         seen.update(map(_content, sections))
         news = [_without(section, repeated) for section in sections]
@@ -45,13 +49,13 @@ def select_excerpts(documents: Iterable[NotesDocument], step: NotesStep) -> list
             excerpts.append(Excerpt(document, sections, list(items)))
     if any(_is_in_step(section) for excerpt in excerpts for section in excerpt.sections):
         excerpts = [excerpt for excerpt in excerpts if not _is_general_advice(excerpt)]
-    return sorted(excerpts, key=lambda excerpt: min(map(_rank, excerpt.sections)))
+    return sorted(excerpts, key=lambda excerpt: min(map(_rank, excerpt.sections))) + unread
 
 
 def quote_excerpts(excerpts: Sequence[Excerpt], room: int = MAX_TEXT) -> tuple[ReleaseNote, ...]:
     """Return the first excerpts, each with its breaking changes first, within a size limit."""
     notes = []
-    for document, sections, _ in excerpts[:_MAX_FILES]:
+    for document, sections, *_ in excerpts[:_MAX_FILES]:
         limit = min(_MAX_FILE_TEXT, max(room, _MIN_TEXT))
         text = _first_lines(redact(_join(sorted(sections, key=_rank))), limit)
         notes.append(ReleaseNote(document.path, text, document.url))
@@ -122,6 +126,9 @@ def _with_unversioned_news(
 
     # A guide's sections get new titles: "Upgrading to 1.27.0" becomes "Upgrading to 1.27".
     known = KnownEntries(before if is_guide(path) else filter(may_have_news, before))
+    if is_guide(path):
+        titles = {title for section in before for title in section.titles}
+        sections = [s._replace(is_new_in_guide=s.heading.text not in titles) for s in sections]
     kept = (section for section in sections if _is_in_step(section) or may_have_news(section))
     return [known.added_to(section) if may_have_news(section) else section for section in kept]
 
@@ -149,7 +156,7 @@ def _join(sections: Iterable[Section]) -> str:
 def _blocks(sections: Iterable[Section]) -> Iterator[str]:
     """Repeat the headings that give a section its meaning, wherever sorting has separated them."""
     shown: tuple[Heading, ...] = ()
-    for heading, entries, parents in sections:
+    for heading, entries, parents, _ in sections:
         for parent in parents:
             is_telling = parent.is_announcing or parent.urgency is not Urgency.NONE
             if is_telling and parent not in shown:

@@ -10,7 +10,7 @@ from enum import IntEnum
 from itertools import dropwhile, groupby, takewhile, zip_longest
 from typing import Final, NamedTuple
 
-from pkgupdate.releases.blocks import Entry
+from pkgupdate.releases.blocks import EMPHASIS_LEVEL, Entry
 from pkgupdate.releases.notes_sections import Heading, Section, Urgency
 from pkgupdate.releases.notes_step import Numbers, Relation, version_numbers_in, without_links
 from pkgupdate.releases.repetition import sentences
@@ -69,6 +69,7 @@ def items_in(sections: Sequence[Section], *, is_guide: bool = False) -> Iterator
     yield from _unmarked_items(sections)
     if is_guide:
         yield from _guide_topics(sections)
+        yield from _late_guide_sections(sections)
 
 
 def _topic(section: Section) -> Heading | None:
@@ -206,6 +207,20 @@ def _guide_topics(sections: Sequence[Section]) -> Iterator[Item]:
         yield Item(
             Cause.GUIDE_TOPICS, f"The upgrade guide covers: {titles}.", "", topics[0].version
         )
+
+
+def _late_guide_sections(sections: Sequence[Section]) -> Iterator[Item]:
+    """A patch that adds a section to the guide of its minor version admits a breaking change."""
+    for section in sections:
+        heading, entries = section.heading, _with_content(section)
+        is_late = section.is_new_in_guide and heading.relation is Relation.SAME_MINOR
+        is_plain_heading = (
+            heading.urgency is Urgency.NONE and 0 < heading.title.level < EMPHASIS_LEVEL
+        )
+        if is_late and is_plain_heading and entries:
+            summary = f"{heading.text.rstrip('.:')}: {_prose(entries[0])}"
+            details = "\n\n".join(entry.markdown for entry in entries)
+            yield Item(Cause.ADVICE_SECTION, summary, details, heading.version, section.titles)
 
 
 def _with_content(section: Section) -> list[Entry]:

@@ -58,6 +58,7 @@ class Section(NamedTuple):
     heading: Heading
     entries: tuple[Entry, ...]
     parents: tuple[Heading, ...] = ()
+    is_new_in_guide: bool = False
 
     @property
     def titles(self) -> list[str]:

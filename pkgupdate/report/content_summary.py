@@ -17,6 +17,7 @@ class CrdAspect(StrEnum):
     DEPRECATED_VERSIONS = "deprecated-versions"
     REMOVED_FIELDS = "removed-fields"
     NARROWED_FIELDS = "narrowed-fields"
+    DEPRECATED_FIELDS = "deprecated-fields"
     NEW_VERSIONS = "new-versions"
     NEW_FIELDS = "new-fields"
     STORAGE_VERSION = "storage-version"
@@ -29,6 +30,7 @@ _COUNTED: Final[dict[str, tuple[str, str]]] = {
     CrdAspect.DEPRECATED_VERSIONS: ("deprecated version", ""),
     CrdAspect.REMOVED_FIELDS: ("field", " removed"),
     CrdAspect.NARROWED_FIELDS: ("field", " narrowed"),
+    CrdAspect.DEPRECATED_FIELDS: ("field", " deprecated"),
     CrdAspect.NEW_VERSIONS: ("new version", ""),
     CrdAspect.NEW_FIELDS: ("new field", ""),
 }

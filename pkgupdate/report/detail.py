@@ -54,7 +54,7 @@ _TAG_START: Final = regex(r"\{[{%]")
 _UNNAMED: Final = str(None)
 _MOVED: Final = (Rule.MOVED, Rule.FILE_MOVED)
 _SCAN_SPEEDUP: Final = 5
-"""Roughly how many characters of a CRD are scanned in the time that parsing one takes."""
+"""Roughly how many characters of a CRD are compared in the time that parsing one takes."""
 
 _Key = TypeVar("_Key")
 _Entry: TypeAlias = "tuple[Decision, FileChange | None]"

@@ -18,7 +18,6 @@ from pkgupdate.report.markup import (
     join_blocks,
     table_lines,
 )
-from pkgupdate.report.not_routine import NotRoutine, match_not_routine
 from pkgupdate.report.report import Report, counts_line
 from pkgupdate.report.sections.actions import own_actions, render_actions, report_actions
 from pkgupdate.report.sections.all_changes import render_all_changes
@@ -108,13 +107,12 @@ def _render_sections(
     entries = sorted(classify_changes(report), key=lambda entry: entry.name.text)
     images, other_entries = render_images(report, entries)
     opening = "<br>".join(filter(None, ("" if is_part else render_summary(report), images)))
-    marked = NotRoutine() if is_part else match_not_routine(report, other_entries)
 
     def render_top(spare_words: int, *, has_mentions: bool) -> Sections:
         if is_part:
             actions = own_actions(report, spare_words)
         else:
-            actions = report_actions(report, spare_words, marked.reasons, has_mentions=has_mentions)
+            actions = report_actions(report, spare_words, has_mentions=has_mentions)
         return Sections(opening, actions)
 
     top = render_top(0, has_mentions=True)
@@ -125,7 +123,7 @@ def _render_sections(
     if late_mentions:
         top = render_top(0, has_mentions=False)
     words = _UNFOLDED_WORDS - count_words(top.text)
-    changes = render_changes(report, other_entries, words, marked.decisions)
+    changes = render_changes(report, other_entries, words)
     if any(package.breaking_items for package in report.packages):
         spare_words = (
             _MAX_UNFOLDED_WORDS - count_words(top.text + late_mentions) - count_words(changes)

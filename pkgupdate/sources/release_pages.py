@@ -68,8 +68,8 @@ class ReleasePages:
         self._seconds = min(timeout or MAX_SECONDS, MAX_SECONDS)
         self._answers: dict[str, Any] = {}
         self._requests: dict[_Site, int] = {}
-        self._failures: dict[str, _ServerFailed] = {}
-        self._refused_tokens: set[str] = set()
+        self._failures: dict[tuple[str, bool], _ServerFailed] = {}
+        self._refusing: set[str | _Site] = set()
 
     def has_api(self, repo: str) -> bool:
         """Return whether a repository may be on GitHub, GitLab or Gitea. This may ask it."""
@@ -133,21 +133,22 @@ class ReleasePages:
     def _get(self, site: _Site, url: str) -> Any:
         """Return an answer's JSON; None for "not found"."""
         if url not in self._answers:
-            if site.server in self._failures:
-                raise self._failures[site.server]
             self._requests[site] = self._requests.get(site, 0) + 1
             if self._requests[site] > MAX_REQUESTS:
                 raise PagesUnavailable(f"at most {MAX_REQUESTS} are read")
             try:
-                self._answers[url] = self._request(site.server, url)
+                self._answers[url] = self._request(site, url)
             except PagesUnavailable as failure:
                 self._answers[url] = failure
         if isinstance(answer := self._answers[url], PagesUnavailable):
             raise answer
         return answer
 
-    def _request(self, server: str, url: str) -> Any:
-        token = "" if server in self._refused_tokens else token_for(server)
+    def _request(self, site: _Site, url: str) -> Any:
+        token = token_for(site.server) if self._refusing.isdisjoint((site, site.server)) else ""
+        client = site.server, bool(token)  # requests without a token have their own rate limit
+        if client in self._failures:
+            raise self._failures[client]
         failure = _ServerFailed
         try:
             return json.loads(_download_in_time(url, token, self._seconds))
@@ -156,8 +157,9 @@ class ReleasePages:
                 return None
             is_limited = error.code == 429 or _is_rate_limit(error)
             if error.code in (401, 403) and token and not is_limited:
-                self._refused_tokens.add(server)  # public pages need none
-                return self._request(server, url)
+                # An organization with an IP allow list answers 403 to a token that others accept.
+                self._refusing.add(site.server if error.code == 401 else site)
+                return self._request(site, url)  # public pages need none
             why = "the rate limit is reached" if is_limited else f"HTTP status {error.code}"
             if not is_limited and error.code < 500:
                 raise PagesUnavailable(why) from None
@@ -171,8 +173,8 @@ class ReleasePages:
             why = "its certificate is not trusted" if is_untrusted else "the host cannot be reached"
         except (ValueError, RecursionError):
             raise PagesUnavailable("the answer is not a release") from None
-        self._failures[server] = failure(why)
-        raise self._failures[server]
+        self._failures[client] = failure(why)
+        raise self._failures[client]
 
 
 def _site_of(repo: str) -> _Site | None:

@@ -106,6 +106,7 @@ class Note(Enum):
     VALIDATOR_SKIPPED = "validator-skipped", _INFORMATION
     NOTHING_BUILT = "nothing-built", ReasonName.NOT_CHECKED
     BUILDS_SKIPPED = "builds-skipped", _INFORMATION  # each of those builds gives its own reason
+    CRD_USERS = "crd-users", _INFORMATION  # a removal is judged whether or not a file uses it
     UNUSED_BUILDS = "unused-builds", _INFORMATION
     OVERLAY_HIDES_CHANGE = "overlay-hides-change", _INFORMATION
     OVERLAY_HIDES_IMAGE = "overlay-hides-image", _INFORMATION

@@ -5,7 +5,6 @@ from dataclasses import replace
 
 import pytest
 
-from pkgupdate.package.checks.structure import structural_changes
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.report.display import cut_around_difference
 from pkgupdate.report.text import render_text
@@ -13,6 +12,7 @@ from pkgupdate.report.warnings import read_warning, warning_json
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName, review_finding
 from pkgupdate.verdict.rules import VerdictRules
+from tests.package.checks.routine.support import structural_changes
 from tests.package.support import merge
 from tests.report.test_first_screen import PACKAGE, deployment, report_of, unfolded
 from tests.support.command_fixtures import isolated_home, run  # noqa: F401

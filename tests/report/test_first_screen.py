@@ -11,7 +11,6 @@ from pkgupdate.bot.records import declining_request, with_revert_noted
 from pkgupdate.git.commit import commit_title
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import HINTS, MergeWarning
-from pkgupdate.package.checks.routine.files import files_not_routine
 from pkgupdate.planning.record import PackageRecord
 from pkgupdate.releases.project import BreakingItem, ReleaseNote, UnreadNotes
 from pkgupdate.report.markup import count_words
@@ -21,6 +20,7 @@ from pkgupdate.report.text import render_text
 from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.reasons import ReasonName
 from pkgupdate.verdict.rules import VerdictRules
+from tests.package.checks.routine.support import judged
 from tests.package.support import merge
 from tests.support.forks import config_map
 
@@ -276,17 +276,16 @@ def test_added_and_removed_lists_and_maps_are_named_by_their_values():
     assert "resources `gone.yaml`" in text
 
 
-def test_a_change_that_is_not_routine_is_marked_and_said_once():
+def test_a_change_that_is_not_routine_is_marked():
     old, new = ({"w.yaml": deployment(args=f"--level={n}", port=80)} for n in (1, 2))
-    result = merge(old, new, old)
-    findings = tuple(files_not_routine(result.changes, lambda: None, ()))
+    findings = tuple(judged(old, new)[0])
     report = replace(
         report_of(old, new, package=PACKAGE._replace(to_ref="v1.0.1")),
         review_reasons=findings,
         verdict_rules=VerdictRules(is_strict=True),
     )
-    assert "**Arguments and settings, not routine:**" in unfolded(report)
-    assert unfolded(report).count("--level=1") == 1
+    (line,) = (line for line in unfolded(report).splitlines() if "**Not routine:**" in line)
+    assert "from `--level=1` to `--level=2`" in line
 
 
 def test_a_resource_that_the_copy_lacks_is_named_only_in_the_fold():

@@ -1,12 +1,11 @@
 """Schema fields are identified by path, not by words that occur in the text."""
 
 import textwrap
-from typing import Any
 
 import pytest
-import yaml
 
-from pkgupdate.report.schema_fields import FieldPath, narrowed_fields, new_fields, schema_fields
+from pkgupdate.package.checks.routine.crd_schemas import Aspect, compare_crds
+from pkgupdate.report.crd_changes import summarize_crd_change
 
 HEAD = """\
 spec:
@@ -74,36 +73,25 @@ def definition(**versions: str) -> str:
         pytest.param(
             {"v1": PROXY, "v2": IN_CHAT}, {"v1": IN_CHAT, "v2": IN_CHAT}, ["chat.proxy"], id="in v1"
         ),
-        pytest.param({"v1": "a: {}"}, {"v1": "a: {properties: {b: {}}}"}, [], id="flow style"),
+        pytest.param({"v1": "a: {}"}, {"v1": "a: {properties: {b: {}}}"}, ["b"], id="flow style"),
     ],
 )
 def test_new_schema_fields_are_found_by_path(
     before: dict[str, str], after: dict[str, str], new: list[str]
 ) -> None:
-    assert new_fields(*(schema_fields(definition(**side)) for side in (before, after))) == new
+    changes = summarize_crd_change(definition(**before), definition(**after)).crd_changes
+    assert [name for c in changes if c.aspect == "new-fields" for name in c.names] == new
 
 
-@pytest.mark.parametrize("fields", [PROXY, IN_CHAT, DESCRIBED])
-def test_schema_fields_agree_with_a_yaml_parser(fields: str) -> None:
-    text = definition(v1beta1="a: {type: string}", v1=fields)
-    versions = yaml.safe_load(text)["spec"]["versions"]
-    assert schema_fields(text) == {
-        version["name"]: paths(version["schema"]["openAPIV3Schema"]) for version in versions
-    }
-
-
-def paths(schema: Any, around: FieldPath = ()) -> set[FieldPath]:
-    found = set()
-    for name, field in schema.get("properties", {}).items():
-        found |= {(*around, name), *paths(field, (*around, name))}
-    for inner in {"items", "additionalProperties"} & schema.keys():
-        found |= paths(schema[inner], around)
-    return found
+def test_a_field_may_have_the_name_of_a_keyword() -> None:
+    old, new = definition(v1=DESCRIBED), definition(v1=DESCRIBED.replace("items:", "enum:"))
+    assert [change[:2] for change in compare_crds(old, new).fields] == [
+        (Aspect.REMOVED, ("description", "properties", "items")),
+        (Aspect.ADDED, ("description", "properties", "enum")),
+    ]
 
 
 def test_stricter_status_is_not_a_narrowed_field() -> None:
-    before = {("v1", (part,)): {"type": ["object"]} for part in ("spec", "status")}
-    after = {
-        place: {**known, "required": [f"{place[1][0]}Size"]} for place, known in before.items()
-    }
-    assert narrowed_fields(before, after) == ["specSize"]
+    old = definition(v1="spec: {}\nstatus: {}")
+    new = definition(v1="spec: {required: [a]}\nstatus: {required: [b]}")
+    assert summarize_crd_change(old, new).text.startswith("1 field narrowed: a;")

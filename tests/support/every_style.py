@@ -8,6 +8,7 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.package import package_merge
 from pkgupdate.package.checks import context, preconditions, stage, structure
 from pkgupdate.package.checks.privileges import comparison, new_privileges, rows
+from pkgupdate.package.checks.routine import change_list
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.trees import changed_tree
@@ -119,6 +120,6 @@ def in_every_style(monkeypatch, request):
     for module, name, repeating in (
         (package_merge, "_run_stages", repeating_merge),
         (comparison, "compare_privileges", repeating_privileges),
-        (structure, "resource_changes", repeating_structure),
+        (change_list, "resource_changes", repeating_structure),
     ):
         monkeypatch.setattr(module, name, repeating(getattr(module, name)))

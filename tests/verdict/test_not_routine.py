@@ -43,7 +43,10 @@ def test_the_first_screen_names_the_change(fork):
     fork.get("v1.0.0", {"pkgupdate.yaml": STRICT})
     fork.release({"a.yaml": config_map(a="new")}, "v1.0.1")
     text = fork.ok("update", "p@v1.0.1", "--dry-run", "--format=markdown")
-    assert "not routine:** *ConfigMap cm:* `a` `old` → `new`" in text.partition("<details>")[0]
+    assert (
+        "**Not routine:** ConfigMap cm: `data.a` changes from `old` to `new`"
+        in text.partition("<details>")[0]
+    )
 
 
 def test_a_waived_file_that_steers_a_tool_gets_no_second_reason(fork):
@@ -51,3 +54,19 @@ def test_a_waived_file_that_steers_a_tool_gets_no_second_reason(fork):
     fork.get("v1.0.0", {"pkgupdate.yaml": waiver("tool-file")})
     fork.release({".sourceignore": "*.md\n"}, "v1.0.1")
     assert reasons(fork) == []
+
+
+def test_the_releases_own_number_is_routine_in_a_build(fork):
+    files = {"a.yaml": config_map(a="p-1.0.0"), "kustomization.yaml": "resources: [a.yaml]\n"}
+    fork.release(files, "v1.0.0")
+    fork.get("v1.0.0", {"pkgupdate.yaml": waiver("not-checked")})
+    fork.release({"a.yaml": config_map(a="p-1.0.1")}, "v1.0.1")
+    assert reasons(fork) == []
+
+
+@pytest.mark.parametrize("text", ["- " * 40 + "deep", "<!-- open"], ids=["nesting", "comment"])
+def test_notes_that_the_parser_cannot_finish_are_unread(fork, text):
+    fork.release({"a.yaml": config_map(a="old")}, "v1.0.0")
+    fork.get("v1.0.0", {"pkgupdate.yaml": STRICT})
+    fork.release({"../CHANGELOG.md": f"## v1.0.1\n\n{text}\n\n- A fix.\n"}, "v1.0.1")
+    assert reasons(fork) == ["not-checked"]

@@ -6,12 +6,12 @@ import pytest
 
 from pkgupdate import profiles
 from pkgupdate.merge.policy import WarningRule
-from pkgupdate.package.checks.structure import structural_changes
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.planning.record import UpdateRecord
 from pkgupdate.verdict.decide import decide
 from pkgupdate.verdict.rules import VerdictRules
 from pkgupdate.verdict.versions import VersionStep
+from tests.package.checks.routine.support import structural_changes
 from tests.support.forks import POLICY, config_map
 
 STRICT = VerdictRules(is_strict=True)

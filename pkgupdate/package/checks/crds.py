@@ -29,6 +29,8 @@ _ABOUT_CONTENT: Final = ("anyOf", "oneOf", "not", "enum", "x-kubernetes-list-typ
 """The keywords that blame a map or list for a value inside it."""
 _MAX_SHOWN: Final = 200
 _UNKNOWN: Final = "the CRD has no such field, so the server drops or refuses it"
+_NOT_SERVED: Final = "the CRD does not serve"
+_REMOVALS: Final = (_UNKNOWN, _NOT_SERVED)
 
 Violations = dict[tuple[Path, str], str]
 """A message for each field and violated keyword."""
@@ -68,6 +70,29 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
                 yield Finding(place_of(resource), message, field)
 
 
+def uses_of_removed_parts(
+    resources: list[Manifest], old: Manifest, new: Manifest | None
+) -> Iterator[tuple[Manifest, dict[Path, str] | None]]:
+    """Yield each resource with its fields that a CRD stops serving; None if that is unknown.
+
+    Values are not validated: a patch lacks required fields, and an overlay replaces values.
+    """
+    keys = _words(resources)
+    for resource in resources:
+        if new is None:
+            yield resource, {("kind",): "the update removes its CRD"}
+        elif not resource.data or not _is_current_format(_parse_crd(new, keys)):
+            yield resource, None
+        else:
+            before, after = (_find_violations(resource, _parse_crd(c, keys)) for c in (old, new))
+            added = ((key[0], text) for key, text in after.items() if key not in before)
+            yield resource, {at: text for at, text in added if text.startswith(_REMOVALS)}
+
+
+def _is_current_format(definition: Any) -> bool:
+    return bool(value_at_path(definition, "apiVersion") == "apiextensions.k8s.io/v1")
+
+
 def _changed_names(old: dict[str, Manifest], new: dict[str, Manifest]) -> set[str]:
     return {name for name in new if name not in old or old[name].text != new[name].text}
 
@@ -89,7 +114,7 @@ def _words(resources: list[Manifest]) -> frozenset[str]:
 def _defining_crd(crds: dict[str, Manifest], resource: Manifest) -> str:
     """Return the name of a resource's CRD; empty if it is not among these."""
     for name, crd in crds.items():
-        if name.partition(".")[2] == resource.group and _defined_kind(crd) == resource.kind:
+        if name.partition(".")[2] == resource.group and defined_kind(crd) == resource.kind:
             return name
     return ""
 
@@ -115,20 +140,20 @@ def _parse_crd(crd: Manifest, keys: frozenset[str]) -> Any:
 
 
 @lru_cache(maxsize=1024)
-def _defined_kind(crd: Manifest) -> Any:
+def defined_kind(crd: Manifest) -> Any:
+    """Return the kind of a CRD's resources, without parsing its schemas."""
     return value_at_path(crd.reduced_to(abridge_manifest(crd.text)).data, "spec.names.kind")
 
 
 def _find_violations(resource: Manifest, definition: Any) -> Violations:
     data = kubernetes_data(resource.value)
-    is_current_format = value_at_path(definition, "apiVersion") == "apiextensions.k8s.io/v1"
-    if not isinstance(data, dict) or not is_current_format:
+    if not isinstance(data, dict) or not _is_current_format(definition):
         return {}
     version = str(value_at_path(resource.data, "apiVersion"))
     served = [v for v in field_values(definition, "spec.versions.*") if value_at_path(v, "served")]
     entry = next((v for v in served if version.endswith(f"/{value_at_path(v, 'name')}")), None)
     if entry is None:
-        return {(("apiVersion",), version): f"the CRD does not serve {version}"} if served else {}
+        return {(("apiVersion",), version): f"{_NOT_SERVED} {version}"} if served else {}
     schema = value_at_path(entry, "schema.openAPIV3Schema")
     if value_at_path(entry, "subresources.status") is not None:
         data.pop("status", None)

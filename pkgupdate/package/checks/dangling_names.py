@@ -68,9 +68,9 @@ def references_to_removed_keys(ctx: CheckContext) -> Iterator[Finding]:
     """Report references to keys that the update removes from a ConfigMap or Secret."""
     names = {new.name for old, new in ctx.changed_resources.edited if _loses_data_key(old, new)}
     for owner, ref in _incoming_references(ctx, names):
-        if not ref.key or not _referenced_key_exists(ref, ctx.before):
+        if not ref.key or not referenced_key_exists(ref, ctx.before):
             continue
-        if not _referenced_key_exists(ref, ctx.result):
+        if not referenced_key_exists(ref, ctx.result):
             message = f"this update removes the key `{ref.key}` from {ref.kind} `{ref.name}`"
             yield Finding(place_of(owner), message, ref.path)
 
@@ -89,7 +89,8 @@ def _data_keys(manifests: Iterable[Manifest]) -> set[object]:
     return keys
 
 
-def _referenced_key_exists(ref: Reference, index: ReferenceIndex) -> bool:
+def referenced_key_exists(ref: Reference, index: ReferenceIndex) -> bool:
+    """Return whether a ConfigMap or Secret of the index has the key."""
     return ref.key in _data_keys(index.find_by_name(ref.kind, ref.name, ref.namespace))
 
 

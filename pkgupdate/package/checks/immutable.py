@@ -16,7 +16,12 @@ from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.checks.selectors import SELECTOR
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import evaluate_condition, find_fields, value_at_path
+from pkgupdate.references.fields import (
+    default_value,
+    evaluate_condition,
+    find_fields,
+    value_at_path,
+)
 from pkgupdate.references.index import Manifest
 from pkgupdate.schema.quantity import parse_quantity
 
@@ -182,8 +187,6 @@ def _normalized_map(value: dict[str, Any], path: Path, row: Row) -> dict[str, An
     if path[-1] in profiles.names("lifecycle", "quantities"):
         return {name: parse_quantity(amount) or amount for name, amount in value.items()}
     fields = {key: _remove_defaults(child, (*path, key), row) for key, child in value.items()}
-    tag = str(value.get("image")).rpartition("/")[2].partition(":")[2]
-    default_pull_policy = "Always" if tag in ("", "latest") else "IfNotPresent"
-    if fields.get("imagePullPolicy") == default_pull_policy:
+    if fields.get("imagePullPolicy") == default_value("imagePullPolicy", value):
         del fields["imagePullPolicy"]
     return {key: child for key, child in fields.items() if child is not None}

@@ -8,11 +8,13 @@ from typing import Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.package.checks.namespace_moves import namespace_moves, with_moves_matched
+from pkgupdate.package.checks.namespace_moves import namespace_moves
 from pkgupdate.package.checks.network_policies import widened_traffic
 from pkgupdate.package.checks.privileges.fields import privileged_containers
+from pkgupdate.package.checks.routine.differences import differences
+from pkgupdate.package.checks.routine.wording import describe_difference
 from pkgupdate.package.model.images import images_by_container
-from pkgupdate.package.model.resource_changes import ResourceChanges, resource_changes
+from pkgupdate.package.model.resource_changes import ResourceChanges
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.image_fields import parsed_tagged_images
@@ -31,16 +33,8 @@ _MAJOR_HINT: Final = (
 _UNVERSIONED_HINT: Final = "A tag without a version can change at any time: pin a release."
 
 
-def structural_changes(
-    before: Iterable[Manifest], after: Iterable[Manifest]
-) -> Iterator[MergeWarning]:
-    """Yield a finding for each structural change between two sets of resources."""
-    return structural_findings(resource_changes(before, after))
-
-
 def structural_findings(changes: ResourceChanges) -> Iterator[MergeWarning]:
-    """Like `structural_changes`, for resources that are already matched."""
-    changes = with_moves_matched(with_versioned_jobs_matched(changes))
+    """Yield a finding for each structural change."""
     yield from namespace_moves(changes)
     for old in changes.removed:
         yield _finding(old, "the update removes it")
@@ -142,9 +136,6 @@ def _opened_traffic(old: Manifest, new: Manifest) -> Iterator[str]:
 
 
 def _first_difference(old: Manifest, new: Manifest) -> str:
-    from pkgupdate.package.checks.routine.differences import differences
-    from pkgupdate.package.checks.routine.wording import describe_difference
-
     changes = differences(old.value, new.value)
     in_rules = [change for change in changes if change.path[:1] in ((), ("spec",), ("specs",))]
     texts = [redact(describe_difference(old, new, change)) for change in in_rules]

@@ -81,10 +81,16 @@ def cut_block_schemas(crd: str) -> tuple[str, list[str]]:
 
 
 def without_shared_schemas(old: str, new: str, *, has_fields: bool = False) -> tuple[str, str]:
-    """Drop the entries that two versions of a block-style schema have in common."""
+    """Drop the entries that two versions of a block-style schema have in common.
+
+    Of a new field, just the name stays.
+    """
     before, after = _schema_entries(old), _schema_entries(new)
     if before is None or after is None:
         return old, new
+    # If both have keys of their own, those may differ only in quotes or indentation.
+    if has_fields and before.keys() <= after.keys():
+        after |= dict.fromkeys(after.keys() - before.keys(), " {}")
     for key in before.keys() & after.keys():
         name = key.strip()
         if before[key] == after[key]:

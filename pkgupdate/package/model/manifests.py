@@ -6,9 +6,11 @@ import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache
 
+from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.package.model.excerpts import abridge_manifest, cut_list
 from pkgupdate.package.model.identity import document_identity
+from pkgupdate.package.tree import Tree
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.schema.lists import LIST, expand_list, is_list_data
 
@@ -20,8 +22,18 @@ def split_manifests(path: str, text: str) -> Sequence[Manifest]:
 
 def abridged_manifests(paths: Iterable[str], read: Callable[[str], str]) -> Sequence[Manifest]:
     """Return the documents of some files, without the bulk that no check reads."""
+    return _abridged_index(paths, read).manifests
+
+
+def index_of_tree(tree: Tree) -> ReferenceIndex:
+    """Index all `abridged_manifests` of a tree. Nothing is read before the first query."""
+    paths = (path for path, entry in tree.entries.items() if entry.kind.is_file)
+    return _abridged_index(paths, lambda path: decode(tree.read(path)) or "")
+
+
+def _abridged_index(paths: Iterable[str], read: Callable[[str], str]) -> ReferenceIndex:
     read_abridged = cache(lambda path: abridge_manifest(read(path)))
-    return ReferenceIndex(set(paths), read_abridged, split_manifests).manifests
+    return ReferenceIndex(set(paths), read_abridged, split_manifests)
 
 
 def _with_items(part: Part) -> Iterator[Manifest]:

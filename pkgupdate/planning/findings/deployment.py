@@ -25,6 +25,7 @@ from pkgupdate.package.tree import DiskTree, translated_tree
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.util.package_site import PackageSite
 from pkgupdate.util.repository import find_repository, site_in_repository
+from pkgupdate.verdict.versions import VersionStep
 
 if TYPE_CHECKING:
     from pkgupdate.builds.check import BuildReport
@@ -44,6 +45,7 @@ class PlannedFiles(NamedTuple):
     changes: list[FileChange]
     originals: Mapping[str, Tree]
     warnings: list[MergeWarning]
+    steps: Sequence[VersionStep] = ()
 
     def ownership(self, site: PackageSite) -> Ownership:
         """Return the package's files before and after the update."""
@@ -123,4 +125,5 @@ def check_in_repository(
         is_enabled=bool(settings.build),
         builds_all=settings.build_all,
         is_strict=settings.is_strict,
+        steps=planned.steps,
     )

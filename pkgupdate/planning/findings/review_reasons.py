@@ -11,12 +11,11 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.privileges import privileges_of_changes
-from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.secrets.printable import redact
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
 from pkgupdate.verdict.reasons import ReasonName, review_finding
-from pkgupdate.verdict.versions import VersionStep
+from pkgupdate.verdict.versions import Effect, VersionStep, describe_major_step, describe_minor_step
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -25,38 +24,41 @@ if TYPE_CHECKING:
     from pkgupdate.references.index import Manifest
 
 
-def findings_of_changes(
-    changes: Sequence[FileChange],
+def judge_changes(
+    files: Sequence[FileChange],
+    local: Tree,
     result: Callable[[], Tree],
     *,
     is_strict: bool,
-    needs_proof: bool = False,
     steps: Sequence[VersionStep] = (),
-) -> list[MergeWarning]:
-    """Return what file changes do to the resources, whichever strategy or function made them.
+    program_steps: Sequence[VersionStep] = (),
+) -> tuple[list[MergeWarning], Effect]:
+    """Return the reasons for a review and the effect, whichever strategy or function made them.
 
-    needs_proof: also report every change that is not known to be routine.
+    The effect is only examined if the number of a version would ask for a review.
     """
-    findings = privileges_of_changes(changes, result)
-    findings += _new_exec_functions(changes)
-    findings += _undeployed_by_changes(changes, result)
+    findings = privileges_of_changes(files, result)
+    findings += _new_exec_functions(files)
+    findings += _undeployed_by_changes(files, result)
+    needs_effect = any(map(describe_minor_step if is_strict else describe_major_step, steps))
+    if not (is_strict or needs_effect):
+        return findings, Effect.OTHER
+    from pkgupdate.package.checks.routine.change_list import ChangeList
+    from pkgupdate.planning.findings.effect import effect_of_changes
+
+    tree = result()
+    changes = ChangeList.of_package(files, tree)
     if is_strict:
-        from pkgupdate.package.checks.structure import structural_changes
+        from pkgupdate.package.checks.routine.reasons import strict_findings
+        from pkgupdate.package.checks.routine.scope import Scope
+        from pkgupdate.package.model.manifests import index_of_tree
         from pkgupdate.planning.findings.lagging_images import images_that_catch_up
 
-        manifests = _manifests_before_and_after(changes)
-        findings += structural_changes(*manifests)
-        findings += images_that_catch_up(*manifests, steps)
-        # Flux and Argo CD deploy all files of a folder, unless it has a kustomization.
-        for path, before, after in changes:
-            if is_kustomization(path) and not (before and after):
-                message = f"the update {'adds' if after else 'removes'} this kustomization"
-                findings.append(review_finding(ReasonName.STRUCTURAL_CHANGE, message, path))
-    if needs_proof:
-        from pkgupdate.package.checks.routine.files import files_not_routine
-
-        findings += files_not_routine(changes, result, tuple(findings))
-    return findings
+        findings += images_that_catch_up(*_manifests_before_and_after(files), steps)
+        before, after = index_of_tree(local), index_of_tree(tree)
+        scope = Scope(before, after, (*steps, *program_steps), tuple(findings))
+        findings += strict_findings(changes, scope)
+    return findings, effect_of_changes(changes, tree, steps) if needs_effect else Effect.OTHER
 
 
 def subpackage_steps(

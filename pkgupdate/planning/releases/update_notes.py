@@ -17,6 +17,7 @@ from pkgupdate.planning.releases.release_lookup import (
 )
 from pkgupdate.releases.documents import (
     CHART_CHANGES,
+    Excerpt,
     FoundNotes,
     NotesDocument,
 )
@@ -64,7 +65,7 @@ class UpdateNotes:
             self._unread.append(unread_repository(project.repo, error))
             files = []
         pages = self._read_pages(project, project.old)
-        self._found.append(FoundNotes(finder.excerpts(files, pages)))
+        self._add_excerpts(finder.excerpts(files, pages))
 
     def add_source_step(
         self,
@@ -94,10 +95,16 @@ class UpdateNotes:
         if not (step and self._lookup and self._add_tagged(old, own, step, included)):
             self._projects += [ProjectStep(repo, old_tag, own.tag) for repo in own.repos[:1]]
             if step and (documents is not None or self._lookup):
-                self._found.append(FoundNotes(find_excerpts(included, step)))
+                self._add_excerpts(find_excerpts(included, step))
         for program in programs if step and self._lookup else ():
             if not self._is_covered(program):
                 self._add_program(program, old_releases)
+
+    def _add_excerpts(self, excerpts: Sequence[Excerpt], program: str = "") -> None:
+        self._found.append(FoundNotes([e for e in excerpts if not e.problem], program))
+        for document, _, _, problem in excerpts:
+            if problem:
+                self._unread.append(UnreadNotes(printable(document.path), problem, document.url))
 
     def _is_covered(self, program: Release) -> bool:
         """Return whether the chart's tag is also the program's, as for cert-manager."""
@@ -128,7 +135,7 @@ class UpdateNotes:
         pages = [page for page in pages if page.new.strip() != new.description]
         self._projects.append(project)
         program = tagged.repo.rpartition("/")[2] if new.is_program else ""
-        self._found.append(FoundNotes(find_excerpts([*files, *pages], step), program))
+        self._add_excerpts(find_excerpts([*files, *pages], step), program)
         return True
 
     def _read_files(

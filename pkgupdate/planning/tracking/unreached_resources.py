@@ -9,7 +9,9 @@ from operator import attrgetter
 from typing import Final
 
 from pkgupdate.kptfile.kptfile import TRACKING_PREFIX, Kptfile
+from pkgupdate.merge.decisions import MOVED_OUT, Decision, Kind, Rule
 from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.comparison import has_all_changes
 from pkgupdate.package.model.ownership import IGNORE_ATTRIBUTE
@@ -92,6 +94,22 @@ def unreached_resource_notes(
             f"/{folder if files[1:] else files[0]}", f"/{owner.site.folder}"
         )
         yield NamedNote(Note.RESOURCE_IS_OUTSIDE, printable(text), subject=printable(subject))
+
+
+def with_moves_noted(decisions: Sequence[Decision], tracked: TrackedResources) -> list[Decision]:
+    """The merge sees only the package, and so takes a resource that left it for deleted."""
+    moved: set[str | tuple[str, str]] = set()
+    for old, places in tracked.whereabouts(_new_versions(tracked)).items():
+        if any(place.fate in (Fate.MOVED, Fate.GIVEN_AWAY) for place in places):
+            moved |= {old.file, (old.identity.kind, old.identity.name)}
+
+    def is_moved(decision: Decision) -> bool:
+        if (decision.kind, decision.rule, decision.path) != (Kind.WITHHELD, Rule.EDIT_DELETE, ()):
+            return False
+        _, kind, _, name = parse_resource_id(decision.resource)
+        return ((kind, name) if name else decision.file) in moved
+
+    return [d._replace(note=MOVED_OUT) if is_moved(d) else d for d in decisions]
 
 
 def _new_versions(tracked: TrackedResources) -> dict[Definition, Definition | None]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence, Set
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate, chain
 from typing import Final
 
@@ -44,7 +44,6 @@ _MIN_FINDINGS: Final = 3
 _FINDINGS_WIDTH: Final = 200
 """More findings of one kind are unfolded while they fit in this many characters."""
 _MAX_PLACES: Final = 3
-_NONE: Final[frozenset[Reason]] = frozenset()
 _SHOWN_ELSEWHERE: Final = (
     ReasonName.COLLISION,
     ReasonName.WARNING,
@@ -56,6 +55,7 @@ _SHOWN_ELSEWHERE: Final = (
 _PLACED_APART: Final = (ReasonName.DOWNGRADE, ReasonName.STRUCTURAL_CHANGE)
 _NOTES_TO_ACT_ON: Final = (
     Note.CHART_DEPRECATED,
+    Note.CRD_USERS,
     Note.GENERATED_VALUES_ADDED,
     Note.LIVE_RELEASE_HAS_OTHER_VALUES,
     Note.NEEDS_GENERATOR,
@@ -67,6 +67,7 @@ _NOTES_TO_ACT_ON: Final = (
 _REQUESTS: Final[dict[str, str]] = {
     ReasonName.NEW_PRIVILEGES: "Approve the new privileges.",
     ReasonName.STRUCTURAL_CHANGE: "Structural change:",
+    ReasonName.NOT_ROUTINE: "Not routine:",
     ReasonName.NOT_CHECKED: "Could not be checked:",
     ReasonName.GUESSED: "Confirm:",
     ReasonName.DOWNGRADE: "Prefer a later release.",
@@ -79,12 +80,10 @@ def render_actions(actions: Sequence[str]) -> str:
     return "\n".join(["### Before you merge\n", *actions]) if actions else ""
 
 
-def report_actions(
-    report: Report, spare_words: int = 0, shown: Set[Reason] = _NONE, *, has_mentions: bool = True
-) -> list[str]:
+def report_actions(report: Report, spare_words: int = 0, *, has_mentions: bool = True) -> list[str]:
     """Return all list items for a report on one update.
 
-    spare_words: for upstream's items. shown: the reasons that "What changes" marks.
+    spare_words: for upstream's items.
     has_mentions: include the items that upstream does not mark as breaking.
     """
     if not shows_verdict(report):
@@ -95,8 +94,7 @@ def report_actions(
     structural = [r for r in verdict.reasons if r.name == ReasonName.STRUCTURAL_CHANGE]
     # Whoever declines a downgrade need not read on.
     downgrades = [r for r in verdict.reasons if r.name == ReasonName.DOWNGRADE]
-    others = (r for r in verdict.reasons if r.name not in _PLACED_APART)
-    reasons = reason_actions(reason for reason in others if reason not in shown)
+    reasons = reason_actions(r for r in verdict.reasons if r.name not in _PLACED_APART)
     checks = reason_actions(_without_listed_resources(structural, report), report.review_reasons)
     if not (findings or checks) and len(structural) == len(verdict.reasons):
         # Nothing else would say why it asks.
@@ -203,8 +201,8 @@ def _findings(report: Report, collision_hint: str = "") -> list[str]:
     collided = report.items_of_kind(Kind.COLLISION)
     collisions = [item for item in collided if not replacements.explains_collision(item.decision)]
     actions = (
-        *_warning_actions(replacements.warnings),
-        *_warning_actions(_without_deletions(replacements.other_warnings(), report)),
+        *_warning_actions(replacements.warnings, report),
+        *_warning_actions(_without_deletions(replacements.other_warnings(), report), report),
         *deletion_actions(report, replacements.leftovers()),
     )
     lines = collision_actions(collisions, Names(report.items), collision_hint)
@@ -221,9 +219,17 @@ def _without_deletions(warnings: Iterable[MergeWarning], report: Report) -> Iter
             yield warning
 
 
-def _warning_actions(warnings: Iterable[MergeWarning]) -> Iterator[str]:
-    for (_, hint), group in group_warnings(warnings).items():
-        yield _with_hint(((_place(w.resource, w.file), _with_path(w)) for w in group), hint)
+def _warning_actions(warnings: Iterable[MergeWarning], report: Report) -> Iterator[str]:
+    for (check, hint), group in group_warnings(warnings).items():
+        text = _with_hint(((_place(w.resource, w.file), _with_path(w)) for w in group), hint)
+        yield f"{_broken_files(group, report)} {text}" if check == "schema-violation" else text
+
+
+def _broken_files(warnings: Sequence[MergeWarning], report: Report) -> str:
+    resources = count(len({(w.file, w.resource) for w in warnings}), "resource")
+    files = sorted({inline_code(warning.at(report.site).file) for warning in warnings})
+    named = abbreviate_names(files, most=_MAX_PLACES)
+    return f"This breaks {resources} in {count(len(files), 'file')}: {named}."
 
 
 def _with_hint(findings: Iterable[tuple[str, str]], hint: str) -> str:

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import posixpath
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Sequence, Set
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule
+from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.references.importance import is_workload
 from pkgupdate.report.applied import with_common_names
 from pkgupdate.report.brief import (
@@ -33,7 +33,9 @@ from pkgupdate.report.sections.phrases import (
     routine_category,
     rule_phrases,
 )
+from pkgupdate.report.verdict import decide_verdict, has_verdict
 from pkgupdate.util.listing import abbreviate_names
+from pkgupdate.verdict.reasons import ReasonName
 
 
 class _Detail(NamedTuple):
@@ -54,7 +56,12 @@ _DETAILS: Final = (
 )
 """The detail for most effects, and for the lesser ones. The first pair that fits is used."""
 _LESSER: Final = (Topic.MOVED, Topic.RULES, Topic.OTHER)
-_LESSER_ASPECTS: Final = {CrdAspect.NARROWED_FIELDS.value, CrdAspect.BREAKING_SETTING.value}
+_LESSER_ASPECTS: Final = {
+    CrdAspect.DEPRECATED_FIELDS.value,
+    CrdAspect.NARROWED_FIELDS.value,
+    CrdAspect.BREAKING_SETTING.value,
+}
+_ABOUT_CHANGES: Final = (ReasonName.NOT_ROUTINE, ReasonName.STRUCTURAL_CHANGE)
 _MIN_WORDS: Final = 80
 """The room that the section has even after many actions."""
 _WORD_LENGTH: Final = 9
@@ -63,35 +70,21 @@ _MAX_NAMED: Final = 2
 _MAX_CATEGORIES: Final = 4
 
 
-def render_changes(
-    report: Report, entries: Sequence[Entry], words: int, not_routine: Set[DecisionKey]
-) -> str:
-    """Render the section in about that many words. No effect is ever left out entirely.
-
-    not_routine: the changes that are a reason for the review. They come first.
-    """
+def render_changes(report: Report, entries: Sequence[Entry], words: int) -> str:
+    """Render the section in about that many words. No effect is ever left out entirely."""
     by_topic: dict[Topic, list[Entry]] = {topic: [] for topic in Topic}
-    marked: dict[Topic, list[Entry]] = {topic: [] for topic in Topic}
     deleted = {(old.kind, old.name) for old in report.deletions}
     for entry in entries:
         kind, _, name = kind_and_name(entry.resource_id)
         is_action = entry.topic is Topic.REMOVED and (kind, name) in deleted
-        if entry.decision.key in not_routine:
-            marked[entry.topic].append(entry)
-        elif not is_action:
+        if not is_action:
             by_topic[entry.topic].append(entry)
     routine = by_topic.pop(Topic.ROUTINE)
     rows = {topic: _rows(topic, found) for topic, found in by_topic.items() if found}
-    most, _ = _DETAILS[0]
-    reasons = [
-        f"- **{topic}, not routine:** {_render_rows(topic, _rows(topic, its_entries), most)}"
-        for topic, its_entries in marked.items()
-        if its_entries
-    ]
     room = max(words, _MIN_WORDS)
     for details in _DETAILS:
         items = [_render_topic(topic, found, *details) for topic, found in rows.items()]
-        text = "\n".join([*reasons, *items, *_withheld_item(report)])
+        text = "\n".join([*items, *_withheld_item(report)])
         if count_words(text) <= room and len(text) <= room * _WORD_LENGTH:
             break
     if _changes_only_version_record(report):
@@ -212,13 +205,17 @@ def _routine_sentences(entries: Sequence[Entry], report: Report, has_list: bool)
     crds = [entry.described() for entry in entries if is_crd(entry.decision)]
     if grown := {_name(entry) for entry in crds if _gains_fields(entry)}:
         yield f"{count(len(grown), 'CRD gains', 'CRDs gain')} fields."
+    reasons = decide_verdict(report).reasons if has_verdict(report) else ()
+    # "Before you merge" describes these. A build may show a change that no file does.
+    stopping = {r.resource or r.file for r in reasons if r.name in _ABOUT_CHANGES}
+    entries = [e for e in entries if stopping.isdisjoint((e.resource_id, e.decision.file))]
     others = [entry for entry in entries if _name(entry) not in grown]
     if not others:
         return
     categories = [name for name, _ in Counter(map(routine_category, others)).most_common()]
     listed = escape(abbreviate_names(categories, most=_MAX_CATEGORIES))
-    subject = "The rest is routine" if has_list or grown else "Routine changes"
-    if len(others) == report.counts[Kind.APPLIED]:
+    subject = "The rest is routine" if has_list or grown or stopping else "Routine changes"
+    if len(others) == report.counts[Kind.APPLIED] and not stopping:
         subject = "All changes are routine"
     yield f"{subject}: {listed} in {count(len(set(map(_name, others))), 'resource')}."
 

@@ -2,10 +2,12 @@
 
 import pytest
 
-from pkgupdate.package.checks.routine.resources import resources_not_routine
-from pkgupdate.package.checks.structure import structural_findings
+from pkgupdate.package.checks.routine.change_list import ChangeList
+from pkgupdate.package.checks.routine.reasons import strict_findings
+from pkgupdate.package.checks.routine.scope import Scope
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.resource_changes import resource_changes
+from pkgupdate.references.index import ReferenceIndex
 
 
 def document(kind, namespace, body=""):
@@ -20,8 +22,8 @@ def binding(namespace):
 
 def findings(old, new):
     changes = resource_changes(*(split_manifests("a.yaml", text) for text in (old, new)))
-    structural = list(structural_findings(changes))
-    return [*structural, *resources_not_routine(changes, structural)]
+    scope = Scope(ReferenceIndex.of([]), ReferenceIndex.of([]))
+    return list(strict_findings(ChangeList(changes), scope))
 
 
 @pytest.mark.parametrize(

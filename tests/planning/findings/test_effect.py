@@ -5,14 +5,11 @@ import json
 import pytest
 
 from pkgupdate.merge.policy import WarningRule
-from pkgupdate.package.changes import FileChange
-from pkgupdate.package.tree import read_file_state
-from pkgupdate.planning.findings.effect import effect_of_changes
 from pkgupdate.planning.record import PackageRecord, UpdateRecord
 from pkgupdate.releases.project import BreakingItem
 from pkgupdate.verdict.decide import decide
 from pkgupdate.verdict.rules import VerdictRules
-from tests.package.support import tree
+from tests.package.checks.routine.support import judged
 from tests.support.forks import POLICY
 from tests.support.styles import WRITERS, restyled
 
@@ -40,10 +37,7 @@ def pin(tag):
 
 
 def effect(old, new):
-    before, after = tree(old), tree(new)
-    paths = [path for path in {*old, *new} if old.get(path) != new.get(path)]
-    changes = [FileChange(p, read_file_state(before, p), read_file_state(after, p)) for p in paths]
-    return effect_of_changes(changes, after)
+    return judged(old, new, to="v1.1.0")[1]
 
 
 @pytest.mark.parametrize(

@@ -37,16 +37,11 @@ def privileges_of_changes(
     if not paths:
         return []
 
-    from pkgupdate.package.model.manifests import abridged_manifests
-
-    def all_resources() -> Sequence[Manifest]:
-        tree = result()
-        files = [path for path, entry in tree.entries.items() if entry.kind.is_file]
-        return abridged_manifests(files, lambda path: decode(tree.read(path)) or "")
+    from pkgupdate.package.model.manifests import abridged_manifests, index_of_tree
 
     old_documents = abridged_manifests(paths, before.__getitem__)
     new_documents = abridged_manifests(paths, after.__getitem__)
-    return new_privileges(old_documents, new_documents, all_resources)
+    return new_privileges(old_documents, new_documents, lambda: index_of_tree(result()).manifests)
 
 
 def new_privileges(

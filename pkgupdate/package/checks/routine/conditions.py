@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Final
 
-from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Value, key_text
+from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, key_text, to_plain
 from pkgupdate.field_paths import Keyed
-from pkgupdate.merge.match.cli_flags import is_flag
 from pkgupdate.package.checks.routine.differences import Difference
+from pkgupdate.references.fields import default_value
 from pkgupdate.references.image_fields import image_words, without_image_versions
 from pkgupdate.references.image_ref import parse_image, release_line, split_prefixed_image
 from pkgupdate.util.lines import without_comment_lines
@@ -89,45 +89,20 @@ def _is_empty(difference: Difference) -> bool:
 
 def _is_new_variable(difference: Difference) -> bool:
     """A variable replaces an earlier one of its name, also one that `envFrom` brings."""
-    return isinstance(difference.path[-1], Keyed) and not _list_of_owner(difference, "envFrom")
-
-
-def _list_of_owner(difference: Difference, key: str) -> list[Value]:
-    items = difference.owner.get(key) if isinstance(difference.owner, dict) else None
-    return items if isinstance(items, list) else []
+    imports_variables = isinstance(difference.owner, dict) and difference.owner.get("envFrom")
+    return isinstance(difference.path[-1], Keyed) and not imports_variables
 
 
 def _is_map_key(difference: Difference) -> bool:
     return isinstance(difference.path[-1], str)
 
 
-def _is_new_flag(difference: Difference) -> bool:
-    """Accept a flag that the container did not have, and the value that follows it."""
-    old, new, index = difference.old_parent, difference.new_parent, difference.path[-1]
-    # The first arguments replace those that the image has by default.
-    if not (old and isinstance(old, list) and isinstance(new, list) and isinstance(index, int)):
-        return False
-    other_list = _list_of_owner(difference, "command" if difference.path[-2] == "args" else "args")
-    known = set(map(_flag_name, (*old, *other_list)))
-    previous = new[index - 1] if index else ""
-    if not is_flag(new[index]):
-        return _may_take_value(previous) and _flag_name(previous) not in known
-    following = new[index + 1 : index + 2]
-    precedes_old_value = any(not is_flag(item) and item in old for item in following)
-    # The flag would take that value, or separate it from its own flag.
-    takes_place = precedes_old_value and (_may_take_value(new[index]) or _may_take_value(previous))
-    return _flag_name(new[index]) not in known and not takes_place
-
-
-def _flag_name(item: Value) -> str:
-    """`--no-tls` sets the same option as `--tls`."""
-    if not is_flag(item):
-        return ""
-    return item.partition("=")[0].split()[0].lstrip("-").removeprefix("no-")
-
-
-def _may_take_value(item: Value) -> bool:
-    return is_flag(item) and "=" not in item
+def _is_default(difference: Difference) -> bool:
+    """A new port or probe is a change, even if it has nothing but defaults."""
+    parents = difference.old_parent, difference.new_parent
+    value = to_plain(difference.old if difference.new is MISSING else difference.new)
+    key = str(difference.path[-1])
+    return all(isinstance(p, dict) and value == default_value(key, p) for p in parents)
 
 
 CONDITIONS: Final[Mapping[str, Callable[[Difference], bool]]] = {
@@ -140,5 +115,5 @@ CONDITIONS: Final[Mapping[str, Callable[[Difference], bool]]] = {
     "empty": _is_empty,
     "new-variable": _is_new_variable,
     "map-key": _is_map_key,
-    "new-flag": _is_new_flag,
+    "default": _is_default,
 }

@@ -1,4 +1,4 @@
-"""Find the changes to a CRD's schemas that are not routine: fields lost or made required.
+"""Compare the schemas of a CRD, for the verdict, the reports and the search for its users.
 
 Schemas can be megabytes long, so the text that both versions share is cut before the parse.
 """
@@ -6,7 +6,8 @@ Schemas can be megabytes long, so the text that both versions share is cut befor
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
+from enum import Enum, auto
+from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
 from pkgupdate.document.document import Document
@@ -16,26 +17,61 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.package.model.excerpts import cut_block_schemas, without_shared_schemas
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest
+from pkgupdate.util.regex import regex
 
-_ALWAYS_PRESENT: Final = ("apiVersion", "kind", "metadata")
-_NOT_SPEC: Final = (*_ALWAYS_PRESENT, "status")
+_REQUIRED: Final = "becomes required"
+_NOT_SPEC: Final = ("apiVersion", "kind", "metadata", "status")
 """Some CRDs have no `spec`, so every other field at the top counts as a part of it."""
 _OPENING: Final = ("x-kubernetes-preserve-unknown-fields", "additionalProperties")
-_UNREADABLE: Final = object()
+_BOUNDS: Final = {
+    **dict.fromkeys(("minimum", "minLength", "minItems", "minProperties"), 1),
+    **dict.fromkeys(("maximum", "maxLength", "maxItems", "maxProperties"), -1),
+}
+"""The direction in which each bound gets stricter."""
+_CONSTRAINTS: Final = (
+    *("pattern", "format", "multipleOf", "exclusiveMinimum", "exclusiveMaximum"),
+    *("allOf", "anyOf", "oneOf", "not", "x-kubernetes-list-type", "x-kubernetes-list-map-keys"),
+)
+"""Two values of these cannot be compared, so any new one may refuse more."""
+_NO_CONSTRAINT: Final = (None, False, "atomic", "int32", "int64")
+_DEPRECATED: Final = regex(r"(?i)\bdeprecated\b")
 
 
-class CutCrd(NamedTuple):
+class Aspect(Enum):
+    """What happens to a field. `DETAIL` is any other change of validation, defaults or `status`."""
+
+    REMOVED = auto()
+    NARROWED = auto()
+    DEPRECATED = auto()
+    ADDED = auto()
+    DETAIL = auto()
+    DESCRIPTION = auto()
+
+
+class SchemaChange(NamedTuple):
+    """path: the field and its ancestors, without list items. problem: why it is not routine."""
+
+    aspect: Aspect
+    path: tuple[str, ...]
+    problem: str = ""
+
+    @property
+    def is_routine(self) -> bool:
+        """Whether existing resources keep working."""
+        return not self.problem
+
+    @property
+    def message(self) -> str:
+        """The problem with its subject."""
+        subject = f"the field `{'.'.join(self.path)}`" if self.path else "the schema"
+        return f"{subject} {self.problem}"
+
+
+class _CutCrd(NamedTuple):
     """A CRD in which numbers stand for the block-style schemas, and the text of those."""
 
     outline: Manifest
     blocks: list[str]
-
-    @classmethod
-    def of(cls, crd: Manifest) -> CutCrd:
-        """Cut the schemas out."""
-        text, blocks = cut_block_schemas(crd.text)
-        outline = Manifest(Part(text, crd.file, 1), crd.key)
-        return cls(outline, blocks) if outline.data else cls(crd, [])
 
     def schemas(self) -> dict[str, Any]:
         """Return each version's schema, or its number. In v1beta1, all versions may share one."""
@@ -54,48 +90,120 @@ class CutCrd(NamedTuple):
         return self.blocks[schema] if is_number else None
 
 
-def breaking_schema_changes(old: CutCrd, new: CutCrd) -> Iterator[str]:
-    """Describe each field that a version of the CRD loses or starts to require."""
+@lru_cache(maxsize=512)
+def _cut(crd: str) -> _CutCrd:
+    text, blocks = cut_block_schemas(crd)
+    whole = Manifest(Part(crd, "", 1), None)
+    outline = whole.reduced_to(text)
+    return _CutCrd(outline, [] if outline is whole else blocks)
+
+
+def outline_of(crd: Manifest) -> Manifest:
+    """Return a CRD without its block-style schemas."""
+    return crd.reduced_to(_cut(crd.text).outline.text)
+
+
+class CrdComparison(NamedTuple):
+    """old, new: the data of the two outlines. fields: the changes in the versions of both."""
+
+    old: Any
+    new: Any
+    fields: tuple[SchemaChange, ...]
+
+    @property
+    def removed_versions(self) -> list[str]:
+        """The versions that are no longer served."""
+        return [name for name in served_versions(self.old) if name not in served_versions(self.new)]
+
+
+def served_versions(crd: Any, flag: str = "name") -> list[str]:
+    """Name the served versions in a CRD's data that have a flag, such as `deprecated`."""
+    versions = (v for v in field_values(crd, "spec.versions.*") if isinstance(v, dict))
+    return [str(v.get("name")) for v in versions if v.get("served", True) and v.get(flag)]
+
+
+@lru_cache(maxsize=256)  # the verdict, each build and the report ask about the same texts
+def compare_crds(old_text: str, new_text: str) -> CrdComparison:
+    """Compare two versions of a CRD."""
+    old, new = _cut(old_text), _cut(new_text)
     before, after = old.schemas(), new.schemas()
+    changes: list[SchemaChange] = []
     for version in (name for name in after if name in before):
         old_block, new_block = old.block(before[version]), new.block(after[version])
         if old_block is not None and new_block is not None:
-            if old_block == new_block:
-                continue
             old_block, new_block = without_shared_schemas(old_block, new_block)
-        old_schema = before[version] if old_block is None else _parse_block(old_block)
-        new_schema = after[version] if new_block is None else _parse_block(new_block)
-        if _UNREADABLE in (old_schema, new_schema):
-            yield f"the schema of {version} cannot be read"
+        try:
+            old_schema = before[version] if old_block is None else _parse_block(old_block)
+            new_schema = after[version] if new_block is None else _parse_block(new_block)
+        except DocumentError:
+            changes.append(SchemaChange(Aspect.NARROWED, (), f"of {version} cannot be read"))
         else:
-            yield from _lost_and_required_fields(old_schema, new_schema, ())
+            changes += map(_as_detail_outside_spec, _field_changes(old_schema, new_schema, ()))
+    return CrdComparison(old.outline.data, new.outline.data, tuple(dict.fromkeys(changes)))
 
 
 def _parse_block(block: str) -> Any:
-    with suppress(DocumentError):
-        return kubernetes_data(Document(f"schema:{block}\n").data)["schema"]
-    return _UNREADABLE
+    return kubernetes_data(Document(f"schema:{block}\n").data)["schema"]
 
 
-def _lost_and_required_fields(old: Any, new: Any, path: tuple[str, ...]) -> Iterator[str]:
-    if loss := _lost_content(old, new):
-        yield f"the field `{'.'.join(path)}` {loss}" if path else f"the schema {loss}"
+def _as_detail_outside_spec(change: SchemaChange) -> SchemaChange:
+    """Only the controller writes `status`, unless every resource must now have one."""
+    is_outside = bool(change.path) and change.path[0] in _NOT_SPEC
+    requires_status = change.path == ("status",) and change.problem == _REQUIRED
+    if change.is_routine or not is_outside or requires_status:
+        return change
+    return SchemaChange(Aspect.DETAIL, change.path)
+
+
+def _field_changes(old: Any, new: Any, path: tuple[str, ...]) -> Iterator[SchemaChange]:
+    if old == new:
         return
-    old_fields, new_fields = _properties(old), _properties(new)
-    names = [name for name in old_fields if path or name not in _NOT_SPEC]
-    for name in names:
-        if name in new_fields:
-            yield from _lost_and_required_fields(old_fields[name], new_fields[name], (*path, name))
+    if loss := _lost_content(old, new):
+        yield SchemaChange(Aspect.NARROWED, path, loss)
+        return
+    old, new = _as_map(old), _as_map(new)
+    old_fields, new_fields = _as_map(old.get("properties")), _as_map(new.get("properties"))
+    for name in old_fields | new_fields:
+        field = (*path, str(name))
+        if name not in new_fields:
+            yield SchemaChange(Aspect.REMOVED, field, "is removed")
+        elif name not in old_fields:
+            yield SchemaChange(Aspect.ADDED, field)
         else:
-            yield f"the field `{'.'.join((*path, name))}` is removed"
-    was_required = _required(old)
-    for name in _required(new):
-        if name not in was_required and (path or name not in _ALWAYS_PRESENT):
-            yield f"the field `{'.'.join((*path, name))}` becomes required"
-    for keyword in ("items", "additionalProperties"):
-        before, after = value_at_path(old, keyword), value_at_path(new, keyword)
-        if before != after:
-            yield from _lost_and_required_fields(before, after, path)
+            yield from _field_changes(old_fields[name], new_fields[name], field)
+    for name in sorted(_required(new) - _required(old)):
+        yield SchemaChange(Aspect.NARROWED, (*path, name), _REQUIRED)
+    for keyword in old | new:
+        before, after = old.get(keyword), new.get(keyword)
+        if keyword in ("items", "additionalProperties"):
+            yield from _field_changes(before, after, path)
+        elif keyword != "properties" and before != after:
+            yield _keyword_change(keyword, before, after, path)
+
+
+def _keyword_change(keyword: str, old: Any, new: Any, path: tuple[str, ...]) -> SchemaChange:
+    if _is_stricter(keyword, old, new):
+        return SchemaChange(Aspect.NARROWED, path, f"is narrowed by `{keyword}`")
+    if keyword != "description":
+        return SchemaChange(Aspect.DETAIL, path)
+    if _DEPRECATED.search(str(new)) and not _DEPRECATED.search(str(old)):
+        return SchemaChange(Aspect.DEPRECATED, path, "is deprecated")
+    return SchemaChange(Aspect.DESCRIPTION, path)
+
+
+def _is_stricter(keyword: str, old: Any, new: Any) -> bool:
+    if keyword in _BOUNDS and isinstance(new, int | float):
+        return not isinstance(old, int | float) or _BOUNDS[keyword] * (new - old) > 0
+    if keyword == "enum" and isinstance(new, list):
+        return not isinstance(old, list) or any(value not in new for value in old)
+    if keyword == "x-kubernetes-validations":
+        before, after = (field_values(rules, "*.rule") for rules in (old, new))
+        return any(rule not in before for rule in after)
+    if keyword == "nullable":
+        return bool(old)
+    if keyword == "type":  # `_lost_content` compares two types
+        return not old
+    return keyword in _CONSTRAINTS and new not in _NO_CONSTRAINT
 
 
 def _lost_content(old: Any, new: Any) -> str:
@@ -107,14 +215,12 @@ def _lost_content(old: Any, new: Any) -> str:
 
 
 def _is_open(schema: Any) -> bool:
-    fields = schema if isinstance(schema, dict) else {}
-    return any(fields.get(keyword, False) is not False for keyword in _OPENING)
+    return any(_as_map(schema).get(keyword, False) is not False for keyword in _OPENING)
 
 
-def _properties(schema: Any) -> dict[str, Any]:
-    properties = value_at_path(schema, "properties")
-    return properties if isinstance(properties, dict) else {}
+def _as_map(value: Any) -> dict[str, Any]:
+    return value if isinstance(value, dict) else {}
 
 
-def _required(schema: Any) -> list[str]:
-    return [str(name) for name in field_values(schema, "required.*", "allOf.*.required.*")]
+def _required(schema: Any) -> set[str]:
+    return set(map(str, field_values(schema, "required.*", "allOf.*.required.*")))

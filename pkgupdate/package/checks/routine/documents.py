@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from itertools import zip_longest
 from typing import Final
 
@@ -23,13 +23,12 @@ from pkgupdate.util.regex import regex
 _COMMENT: Final = regex(r"#(?<!\S#) ?(.*)")
 
 
-def is_never_deployed(path: str, result: Callable[[], Tree]) -> bool:
+def is_never_deployed(path: str, tree: Tree) -> bool:
     """Return whether a file is our stored base, or documentation that no kustomization reads."""
     name = posixpath.basename(path)
     if not name.upper().endswith(profiles.names("routine", "documentation")):
         return name == BASE_FILE
     # A generator can put any file into a ConfigMap.
-    tree = result()
     kustomizations = filter(is_kustomization, tree.entries)
     return not any(name in decode_lenient(tree.read(path)) for path in kustomizations)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from fnmatch import fnmatchcase
 from functools import cache
 
@@ -20,21 +20,26 @@ from pkgupdate.references.fields import evaluate_condition, rule_field_paths
 from pkgupdate.references.index import is_built_in_group
 from pkgupdate.verdict.versions import Effect
 
+Meets = Callable[[str, Difference], bool]
+"""Evaluates the `needs` of a row."""
 
-def is_routine(group: str, kind: str, difference: Difference, reasons: Iterable[str] = ()) -> bool:
+
+def is_routine(
+    group: str, kind: str, difference: Difference, meets: Meets, reasons: Iterable[str] = ()
+) -> bool:
     """Return whether rows cover all of a difference.
 
     reasons: those that the resource already has. What one of them is about counts as covered.
     """
     covering = (row for row in _rows_of_kind("covered", group, kind) if row["reason"] in reasons)
     rows = (*_rows_of_kind("change", group, kind), *covering)
-    return _is_covered(rows, difference, reads_embedded_files=True)
+    return _is_covered(rows, difference, meets)
 
 
 def is_only_counted(group: str, kind: str, difference: Difference) -> bool:
     """Return whether a change is routine, and so slight that a report need not list it."""
     rows = [row for row in _rows_of_kind("change", group, kind) if row.get("only_counted")]
-    return _is_covered(rows, difference, reads_embedded_files=False)
+    return _is_covered(rows, difference)
 
 
 def effect_of(group: str, kind: str, difference: Difference) -> Effect:
@@ -58,15 +63,15 @@ def _rows_of_kind(table: str, group: str, kind: str) -> Sequence[Row]:
     return tuple(filter(is_for_kind, profiles.rows("routine", table)))
 
 
-def _is_covered(rows: Sequence[Row], difference: Difference, *, reads_embedded_files: bool) -> bool:
-    if any(_applies(row, difference) for row in rows):
+def _is_covered(rows: Sequence[Row], difference: Difference, meets: Meets | None = None) -> bool:
+    """Without `meets`, only the value itself is judged, and no embedded file is parsed."""
+    needs = (row.get("needs") for row in rows if _applies(row, difference))
+    if any(need is None or (meets and meets(need, difference)) for need in needs):
         return True
     parts = entries_of(difference) or None
-    if parts is None and reads_embedded_files:
+    if parts is None and meets:
         parts = embedded_differences(difference)
-    return parts is not None and all(
-        _is_covered(rows, part, reads_embedded_files=reads_embedded_files) for part in parts
-    )
+    return parts is not None and all(_is_covered(rows, part, meets) for part in parts)
 
 
 def _applies(row: Row, difference: Difference) -> bool:

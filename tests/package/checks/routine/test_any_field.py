@@ -5,6 +5,8 @@ The rule is stated here a second time, on paths alone, so that the table does no
 
 import copy
 import json
+from functools import reduce
+from operator import getitem
 from pathlib import Path
 
 import pytest
@@ -59,6 +61,8 @@ def may_be_routine(document, action, path):
         return not (is_field and action == "remove")
     if "additionalPrinterColumns" in path:
         return True
+    if action == "remove" and key == "protocol":
+        return reduce(getitem, path, document) == "TCP"
     if action == "add":
         return kind == "ConfigMap" and path == ("data",)
     if action == "remove" and path == ("metadata", "annotations"):

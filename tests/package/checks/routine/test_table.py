@@ -1,13 +1,19 @@
 """What the table calls routine, and its nearest neighbours that are not."""
 
 import json
+from functools import partial
 
 import pytest
 
 from pkgupdate import profiles
 from pkgupdate.document.document import Document
 from pkgupdate.package.checks.routine import table
+from pkgupdate.package.checks.routine.change_list import Edit
 from pkgupdate.package.checks.routine.differences import differences
+from pkgupdate.package.checks.routine.scope import Scope
+from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.references.index import ReferenceIndex
+from pkgupdate.verdict.versions import VersionStep
 from tests.package.checks.routine.support import findings, not_routine
 from tests.package.support import resource
 from tests.support.styles import WRITERS, restyled
@@ -39,25 +45,43 @@ def env(*pairs):
     return pod(env=[{"name": name, "value": value} for name, value in pairs])
 
 
+def selecting(selected, label):
+    service = resource("web", f"spec: {{selector: {{v: {selected}}}}}\n", kind="Service")
+    return {"s.yaml": service, "p.yaml": pod().replace("spec:", f"  labels: {{v: {label}}}\nspec:")}
+
+
+def reading(**source):
+    variable = {"name": "A", "valueFrom": {"configMapKeyRef": source}}
+    return [{"c.yaml": config(a="1"), "p.yaml": text} for text in (pod(), pod(env=[variable]))]
+
+
 @pytest.mark.parametrize("row", profiles.rows("routine", "change"), ids=lambda row: row["source"])
 def test_each_row_alone_covers_its_example(row, monkeypatch):
     changes = list(differences(*(Document(text).data for text in row["example"])))
-    kind = row.get("kinds", ["Widget"])[0]
+    old, new = (split_manifests("a.yaml", text)[0] for text in row["example"])
+    empty = ReferenceIndex.of([])
+    scope = Scope(empty, empty, [VersionStep("", "v1.0.0", "v1.0.1")])
+    meets = partial(scope.meets, Edit(old, new, changes))
     monkeypatch.setattr(table, "_rows_of_kind", lambda name, *_: [row] if name == "change" else [])
-    assert changes and all(table.is_routine("", kind, change) for change in changes)
+    assert changes and all(table.is_routine("", "", change, meets) for change in changes)
 
 
 ROUTINE = {
     "a tag": (pod(), pod(image="shop/web:1.1.0")),
     "a digest": (pod(), pod(image=f"shop/web:1.0.0@sha256:{'a' * 64}")),
-    "a tag in a flag, beside a new one": (
+    "a tag in a flag": (
         pod(args=["--helper=shop/b:v1.0"]),
-        pod(args=["--helper=shop/b:v1.1", "--new"]),
+        pod(args=["--helper=shop/b:v1.1"]),
     ),
     "a tag in a variable": (env(("A", "shop/b:v1.0")), env(("A", "shop/b:v1.1"))),
     "a tag in a text": (config(a="x\nrun shop/b:v1.0\n"), config(a="x\nrun shop/b:v1.1\n")),
     "a comment in a text": (config(a="# old\nx\n"), config(a="# new\nx\n")),
-    "a new flag with its value": (pod(args=["--a=1"]), pod(args=["--b", "2", "--a=1"])),
+    "the release's number": (env(("A", "shop-1.0.0 on 2.0.0")), env(("A", "shop-1.0.1 on 2.0.0"))),
+    "a selector that follows its pod": (selecting("1.0.0", "1.0.0"), selecting("1.0.1", "1.0.1")),
+    "a default": (pod(), pod({"dnsPolicy": "ClusterFirst"}, imagePullPolicy="IfNotPresent")),
+    "an omitted default": (pod({"restartPolicy": "Always"}), pod()),
+    "a variable from a key of the package": reading(name="web", key="a"),
+    "an optional variable": reading(name="absent", key="a", optional=True),
     "a new variable": (env(("A", "1")), env(("B", "2"), ("A", "1"))),
     "a new key in a file": (config(a_ini="[s]\na=1\n"), config(a_ini="[s]\na=1\nb=2\n")),
     "a patch that is taken back": (pod(image="shop/web:1.0.1"), pod()),
@@ -86,10 +110,21 @@ NOT_ROUTINE = {
     ),
     "a removed flag": (pod(args=["--a", "--b"]), pod(args=["--a"])),
     "a changed flag": (pod(args=["--a=1"]), pod(args=["--a=2"])),
-    "a repeated flag": (pod(args=["--a=1"]), pod(args=["--a=1", "--a=2"])),
-    "a negated flag": (pod(args=["--tls"]), pod(args=["--tls", "--no-tls"])),
-    "a value for an old flag": (pod(args=["--a"]), pod(args=["--a", "false"])),
-    "a flag before a value": (pod(args=["--a", "1"]), pod(args=["--a", "--b=2", "1"])),
+    "a new flag": (pod(args=["--a=1"]), pod(args=["--a=1", "--b"])),
+    "a different number": (env(("A", "1.0.0")), env(("A", "1.0.2"))),
+    "the release's number backwards": (env(("A", "1.0.1")), env(("A", "1.0.0"))),
+    "that number in an address": (env(("A", "10.1.0.0")), env(("A", "10.1.0.1"))),
+    "more than that number": (env(("A", "a-1.0.0")), env(("A", "b-1.0.1"))),
+    "a remote base": tuple(
+        {"kustomization.yaml": f"resources: ['https://a.example/b?ref=v1.0.{n}']"} for n in (0, 1)
+    ),
+    "a selector that loses its pod": (selecting("1.0.0", "1.0.0"), selecting("1.0.1", "1.0.0")),
+    "a selector of nodes": tuple(pod({"nodeSelector": {"a": f"1.0.{n}"}}) for n in (0, 1)),
+    "the default of other images": (pod(), pod(imagePullPolicy="Always")),
+    "the default of a different field": (pod(), pod(restartPolicy="Always")),
+    "a new probe with only defaults": (pod(), pod(livenessProbe={"periodSeconds": 10})),
+    "a variable from a missing key": reading(name="web", key="b"),
+    "a variable from a missing ConfigMap": reading(name="absent", key="a"),
     "the first arguments": (pod(), pod(args=["--a"])),
     "a subcommand": (pod(args=["--a=1"]), pod(args=["--a=1", "reset"])),
     "a port in a variable": (env(("A", "db.shop:5432")), env(("A", "db.shop:5433"))),
