@@ -235,8 +235,10 @@ class Job:
         branch.updated = updated
         reports, addon = branch.reports, updated[0].addon
         if len(reports) > 1 and branch.is_release and addon:
-            stages = abbreviate_names(sorted({outcome.stage for outcome in updated} - {""}), most=3)
-            title = release_title(reports, addon.name, stages)
+            stages = sorted({outcome.stage for outcome in updated})
+            # A copy without a stage may be a base that production uses too.
+            where = abbreviate_names(stages, most=3) if all(stages) else ""
+            title = release_title(reports, addon.name, where)
             branch.title = neutralize_prose(with_prefix(reports[0].subject_prefix, title))
         elif len(reports) > 1:
             branch.title = with_prefix(reports[0].subject_prefix, f"Update {len(reports)} packages")

@@ -174,9 +174,11 @@ class Selection:
         outcome.choice, outcome.held_back = choice, choice.held_back
         is_at_target = bool(package.lock and choice.target.commit.startswith(package.lock.commit))
         outcome.is_moving = not is_at_target
+        # A follower may wait for weeks, which must not delay its new values or `customize` rules.
+        keeps_own_work = leaders and choice.waiting and choice.ref == package.follows.ref
         if choice.is_waiting and not choice.waiting and (mismatch := status.mismatch):
             outcome.hold_back(mismatch.problem, mismatch.remedy)
-        elif choice.is_waiting:
+        elif choice.is_waiting and not keeps_own_work:
             outcome.hold_back(
                 choice.held_back, choice.remedy if choice.waiting else _NAME_A_VERSION
             )

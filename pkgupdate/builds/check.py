@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.builds.comparison import BuildComparison, BuildVersion, ChangedCrds
 from pkgupdate.builds.deployments import Deployments, checked_with_deployers
-from pkgupdate.builds.findings import BuildReport, Findings
+from pkgupdate.builds.findings import BuildReport, BuiltOutput, Findings
 from pkgupdate.builds.gitops_search import Users
 from pkgupdate.builds.image_pins import unmatched_image_pins
 from pkgupdate.builds.inputs import REMOTE, BuildInputs, find_build_inputs
@@ -114,7 +114,7 @@ class _BuildCheck:
         self._update, self._targets = update, targets
         self._policy, self._findings = policy, findings
         self.builder = Builder()
-        self.outputs: list[Sequence[Manifest]] = []
+        self.outputs: list[BuiltOutput] = []
         self._pool = ThreadPoolExecutor(min(os.cpu_count() or 1, 8))
         self._jobs: dict[Target, _Jobs] = {}
 
@@ -295,7 +295,7 @@ class _BuildCheck:
             crds = self._changed_crds
             warnings += comparison.resource_warnings(base, crds, self._policy, deployers)
         if comparison.changed_resource_count:
-            self.outputs.append(after.built)
+            self.outputs.append(BuiltOutput(target.after, after.built))
         self._findings.add_about_build(warnings, target)
         self._findings.add_review_reasons(self._review_reasons(target, comparison), target)
         for text in unknown_tags(comparison) if self._targets.is_customized(target) else ():

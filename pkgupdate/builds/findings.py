@@ -9,12 +9,14 @@ from typing import Final, NamedTuple
 
 from pkgupdate.builds.comparison import HIDDEN_CHANGE
 from pkgupdate.builds.gitops_search import Users
+from pkgupdate.builds.inputs import BuildInputs
 from pkgupdate.builds.outcome import Build
 from pkgupdate.builds.targets import Target
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
+from pkgupdate.package.model.stage_folders import is_production
 from pkgupdate.references.files import relative_path
 from pkgupdate.references.importance import important_first
 from pkgupdate.references.index import Manifest
@@ -33,12 +35,19 @@ _CONFIRMED_BY: Final = {
 """For checks that also predict kustomize from the files, the findings that replace a prediction."""
 
 
+class BuiltOutput(NamedTuple):
+    """What a build reads, and what it deploys."""
+
+    inputs: BuildInputs
+    resources: Sequence[Manifest]
+
+
 @dataclass
 class BuildReport:
     """The result of all builds. `warnings` includes those about the files that remain relevant.
 
     inputs: the files that builds read, if the output of all of them was compared.
-    outputs: what each changed build deploys after the update.
+    outputs: each changed build, after the update.
     """
 
     warnings: list[MergeWarning]
@@ -48,7 +57,7 @@ class BuildReport:
     inputs: set[str] = field(default_factory=set)
     undeployed_images: tuple[str, ...] = ()
     users: Users | None = None
-    outputs: Sequence[Sequence[Manifest]] = ()
+    outputs: Sequence[BuiltOutput] = ()
 
 
 class _Subject(NamedTuple):
@@ -136,6 +145,7 @@ class Findings:
         bases = {base for target in changed for base in target.after.folders - {target.folder}}
         names = sorted(f"`{target.name}`" for target in changed if target.folder not in bases)
         if len(names) > 1:
+            names.sort(key=is_production, reverse=True)  # the end of the list may be cut
             listed = abbreviate_names(names, most=_MAX_CLUSTERS)
             self.add_note(Note.SHARED_BASE, f"this changes {len(names)} builds at once: {listed}")
 

@@ -14,7 +14,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.onboarding.packages import TrackedPackage
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import is_below
-from pkgupdate.package.model.stage_folders import StageFolder, stage_folder
+from pkgupdate.package.model.stage_folders import StageFolder, is_production, stage_folder
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, read_file_state
 from pkgupdate.planning.versions.leaders import copied_source
 from pkgupdate.secrets.printable import printable
@@ -58,6 +58,9 @@ def plan_stages(packages: Sequence[TrackedPackage], uncommitted: Set[str]) -> Pl
         addresses = (f"{package.folder}/" for package in group)
         if not any(is_below(a, folder.as_posix()) for a in addresses for folder in plan.changes):
             plan.notes.append(printable(_advice(group)))
+        elif unstaged := [package.folder for package in group if not stage_folder(package.folder)]:
+            text = f"no stage is known for {abbreviate_names(unstaged, most=3)}"
+            plan.notes.append(printable(f"{text}; give `follows` to each that production uses"))
     return plan
 
 
@@ -101,11 +104,7 @@ def _policy_name(tree: Tree) -> str:
 
 
 def _advice(copies: Sequence[TrackedPackage]) -> str:
-    def is_production(package: TrackedPackage) -> bool:
-        stage = stage_folder(package.folder)
-        return stage is not None and stage.is_production
-
-    first, *_, last = sorted(copies, key=is_production)
+    first, *_, last = sorted(copies, key=lambda package: is_production(package.folder))
     root = Path(last.folder)
     # A folder would also lead to the other packages in it.
     own_file = first.files[:1] if first.folder == root.parent.as_posix() else []

@@ -5,7 +5,7 @@ from __future__ import annotations
 import glob
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from shlex import join
 from typing import Final, NamedTuple
 
@@ -25,7 +25,7 @@ from pkgupdate.report.verdict import decide_verdict, is_settled
 from pkgupdate.secrets.printable import redact
 from pkgupdate.util.listing import abbreviate_names
 
-_COPY: Final = "COPY"
+_COPY: Final = "EACH-COPY"
 _MAX_NAMED: Final = 10
 _MIN_OWN_WORDS: Final = 60
 """The room for what differs, even if what holds for all fills the screen."""
@@ -59,7 +59,10 @@ class _ReleasePage:
         changes = self._parts(_items(page.changes) for _, page in pages)
         folds = self._parts([*page.folds, render_choices([report])] for report, page in pages)
         words = max(count_words(page.text) for _, page in pages)
-        hidden = self._beyond_first_screen([*actions, *opening, *changes], words)
+        # One line on versions and one on images leave room for what to do.
+        hidden = [part for part, rank in self._variant_ranks(opening, _first_word).items() if rank]
+        words -= sum(count_words(part.text) for part in opening if part not in hidden)
+        hidden += self._beyond_first_screen([*actions, *changes], words)
 
         def shown(parts: Iterable[_Part]) -> list[str]:
             return [self._labelled(part) for part in parts if part not in hidden]
@@ -86,8 +89,8 @@ class _ReleasePage:
             f"**{self._names.of(p.copies)}:**\n\n{p.text}" for p in folds if p.text not in shared
         )
         text = join_blocks([*blocks, *_fitting(shared, most - len(join_blocks(blocks)))])
-        text = join_blocks([text, fold("What differs by copy", _fitting(own, most - len(text)))])
-        return join_blocks([text, f"{_COPY} stands for each copy's path." * (_COPY in text)]) + "\n"
+        by_copy = fold("What differs by copy", _fitting(own, most - len(text)))
+        return join_blocks([text, by_copy]) + "\n"
 
     def _parts(self, by_copy: Iterable[Iterable[str]]) -> list[_Part]:
         """Join the texts that are equal, or equal apart from the copy's path; shared ones first."""
@@ -109,17 +112,24 @@ class _ReleasePage:
         """Return what to fold, so that many copies take about the `words` of one."""
         shared_words = sum(count_words(part.text) for part in parts if self._is_shared(part))
         room, hidden = max(words - shared_words, _MIN_OWN_WORDS), []
-        # The variants of one item, such as "Images", must not crowd out all other items.
-        variants: Counter[str] = Counter()
-        ranks = {}
-        for part in (part for part in parts if not self._is_shared(part)):
-            variants[lead := part.text.partition(":")[0]] += 1
-            ranks[part] = variants[lead]
+        # The variants of one item must not crowd out all other items.
+        ranks = self._variant_ranks(parts, lambda item: item.partition(":")[0])
         for part in sorted(ranks, key=ranks.__getitem__):
             if room <= 0:
                 hidden.append(part)
             room -= count_words(self._labelled(part))
         return hidden
+
+    def _variant_ranks(
+        self, parts: Iterable[_Part], subject: Callable[[str], str]
+    ) -> dict[_Part, int]:
+        """Number the parts with one subject that only some copies have, the commonest first."""
+        earlier: Counter[str] = Counter()
+        ranks = {}
+        for part in (part for part in parts if not self._is_shared(part)):
+            ranks[part] = earlier[subject(part.text)]
+            earlier[subject(part.text)] += 1
+        return ranks
 
     def _is_shared(self, part: _Part) -> bool:
         return len(part.copies) == len(self._reports)
@@ -172,6 +182,10 @@ def _choose_options(report: Report) -> Iterator[str]:
             yield "--on-conflict upstream"
         else:  # a path can contain a secret
             yield join(["--protect", place]) if redact(place) == place else "--on-conflict local"
+
+
+def _first_word(line: str) -> str:
+    return "".join(re.findall("[A-Za-z]+", line)[:1])
 
 
 def _without_hint(actions: Iterable[str], report: Report) -> list[str]:

@@ -34,6 +34,12 @@ def stage_folder(path: str) -> StageFolder | None:
     return folders[0] if len({folder.rank for folder in folders}) == 1 else None
 
 
+def is_production(path: str) -> bool:
+    """Return whether a path names the last stage, and no other."""
+    folder = stage_folder(path)
+    return folder is not None and folder.is_production
+
+
 def are_in_different_clusters(one: str, other: str) -> bool:
     """Return True for `clusters/eu/crds` and `clusters/us/gate`, or for two stages."""
     ranks = {folder.rank for folder in map(stage_folder, (one, other)) if folder}

@@ -39,7 +39,8 @@ from pkgupdate.verdict.notes import NamedNote, Note
 from pkgupdate.verdict.versions import version_of
 
 if TYPE_CHECKING:
-    from pkgupdate.builds.findings import BuildReport
+    from pkgupdate.builds.findings import BuildReport, BuiltOutput
+    from pkgupdate.builds.inputs import BuildInputs
     from pkgupdate.builds.usage import Reader
     from pkgupdate.package.changes import FileChange
     from pkgupdate.planning.record import PackageRecord
@@ -67,14 +68,15 @@ def neighbour_notes(
         return notes
     pins = _Pins(package, step, old, new, changes, builds.outputs if builds else ())
     plain = dict.fromkeys((*pins.charts(), *pins.old_images_in_builds()) if changes else ())
-    for file, what in plain:
+    named = dict.fromkeys(file for file, _ in plain)
+    for file in named:
+        what = abbreviate_names([what for place, what in plain if place == file])
         text = f"the update does not raise {what} in `{file}`; raise it too"
         subject = posixpath.relpath(file, package.site.folder or ".")
         notes.append(NamedNote(Note.NEIGHBOUR_STAYS_BEHIND, printable(text), subject=subject))
     # A note on untracked copies covers their images.
     of_copies = (Note.UNTRACKED_COPY_STAYS_BEHIND, Note.UNTRACKED_PREREQUISITE_STAYS_BEHIND)
     likely = pins.likely_in_folder(has_images=not any(note.name in of_copies for note in known))
-    named = {file for file, _ in plain}
     places = (f"{what} in `./{n}`" for n, what in likely if package.site.path(n) not in named)
     if listed := abbreviate_names(list(dict.fromkeys(places)), most=3):
         text = (
@@ -95,7 +97,7 @@ class _Pins:
         old: Version,
         new: Version,
         changes: Sequence[FileChange],
-        outputs: Sequence[Sequence[Manifest]],
+        outputs: Sequence[BuiltOutput],
     ) -> None:
         self._package, self._step, self._old, self._new = package, step, old, new
         self._outputs, self._around = outputs, Surroundings(package)
@@ -120,7 +122,7 @@ class _Pins:
 
     def old_images_in_builds(self) -> Iterator[tuple[str, str]]:
         """Built output decides, since a kustomization may set the tag for all workloads."""
-        for output in self._outputs:
+        for inputs, output in self._outputs:
             others = [m for m in output if m.file and not self._is_own(m.file)]
             for manifest in others if others and self._old_images else ():
                 if not any(name in manifest.text for name in self._old_images):
@@ -129,7 +131,8 @@ class _Pins:
                 dropped = self._old_images - set(map(_short_name, _images(own)))
                 for name in dropped.intersection(map(_short_name, _images([manifest]))):
                     if self._is_untracked(manifest.file):
-                        yield manifest.file, f"`{name}` of {manifest.kind} `{manifest.name}`"
+                        file = _overriding_file(name, inputs) or manifest.file
+                        yield file, f"`{name}` of {manifest.kind} `{manifest.name}`"
 
     def likely_in_folder(self, *, has_images: bool) -> Iterator[tuple[str, str]]:
         """Heuristic: images and charts beside the tracked files that have their name or version."""
@@ -174,7 +177,7 @@ class _Pins:
         return any(n.startswith(f"{chart}-") or chart.startswith(f"{n}-") for n in self._names)
 
     def _is_in_same_cluster(self, file: str) -> bool:
-        if any(manifest.file == file for output in self._outputs for manifest in output):
+        if any(file in output.inputs.files for output in self._outputs):
             return True
         address = self._package.site.address
         # A package with workloads is an installation of its own.
@@ -221,6 +224,13 @@ def _release_pins(manifest: Manifest) -> Iterator[tuple[str, str, Version]]:
                 version = None if is_constraint(text) else version_of(text)
                 if version and version.has_patch_number:
                     yield f"{holder} ({version.number})", name, version
+
+
+def _overriding_file(image: str, inputs: BuildInputs) -> str:
+    """Return the patch or kustomization that sets an image; empty if there is none."""
+    paths = sorted(inputs.non_resource_files)
+    path = next((p for p in paths if image in decode_lenient(inputs.files[p].content)), "")
+    return path and (inputs.files[path].generated_from or path)
 
 
 def _images(manifests: Iterable[Manifest]) -> Iterator[ImageRef]:

@@ -121,6 +121,11 @@ def test_a_package_that_staging_lacks_needs_a_review_unless_it_opts_out(team):
     assert team.run_bot()[f"{PROD}@1.0.1"].may_auto_merge
 
 
+def test_a_waiting_follower_still_gets_its_own_new_rules(team):
+    team.policy(PROD, "customize: {labels: {team: blue}}")
+    assert f"{PROD}@1.0.0" in team.run_bot()
+
+
 def test_a_person_can_name_a_version(team):
     assert team.take(PROD, "1.0.1") == {"skipped-stage": "staging has not run v1.0.1"}
     team.run_bot()

@@ -1,7 +1,10 @@
 """An update names the other pins of its upstream, which it does not raise."""
 
+import os
+
 import pytest
 
+from tests.support.conda_programs import program
 from tests.support.copies import deployment, settings
 
 PACKAGE = "clusters/prod/crds"
@@ -84,3 +87,20 @@ def test_a_base_of_several_clusters_names_them(team):
     team.commit(overlays | {"all/kustomization.yaml": f"resources: [../{FILE}]\n"})
     text = team.ok("update", f"{PACKAGE}@v1.0.2", "--format=markdown").partition("<details>")[0]
     assert "This changes 2 builds at once: `eu`, `us`." in text
+
+
+def test_the_patch_that_sets_the_old_image_is_named(copies, processes, monkeypatch):
+    monkeypatch.setenv("PATH", os.path.dirname(program("kustomize")), prepend=os.pathsep)
+    monkeypatch.delenv("PKGUPDATE_BUILD")
+    for version in ("1.0.0", "1.0.1"):
+        copies.release(version, deployment(version))
+    copies.commit(
+        {
+            FILE: deployment("1.0.0"),
+            "eu/own.yaml": workload("gate:v0.1.0"),
+            "eu/tag.yaml": workload("gate:v1.0.0"),
+            "eu/kustomization.yaml": f"resources: [own.yaml, ../{FILE}]\npatches: [path: tag.yaml]",
+        }
+    )
+    copies.adopt(FILE)
+    assert "Deployment `own` in `eu/tag.yaml`" in copies.update(PACKAGE, "1.0.1")["not-applied"]
