@@ -10,6 +10,7 @@ from math import log2
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import Features, Key
+from pkgupdate.adoption.well_known import WORKLOAD_KINDS
 from pkgupdate.package.model.file_types import is_kustomization
 
 Documents = Mapping[str, Sequence[Features]]
@@ -194,12 +195,19 @@ def copied_files(local: Documents, versions: Iterable[Documents]) -> list[str]:
     chosen: list[str] = []
     for path in sorted(sorted(local), key=similarity, reverse=True):
         held = keys & {document.key for document in local[path]}
-        if held or not chosen:
+        is_patch = _IMAGE in lines and all(map(_is_workload_patch, local[path]))
+        if (held and not is_patch) or not chosen:
             chosen.append(path)
             keys -= held
     return chosen
 
 
+def _is_workload_patch(document: Features) -> bool:
+    """A folder may hold the patch for a component that only another cluster has copied."""
+    return document.key[0] in WORKLOAD_KINDS and _IMAGE not in document.masked
+
+
+_IMAGE: Final = "image: *"
 _NOTHING: Final = Features(("", ""), Counter(), Counter(), set())
 
 

@@ -136,6 +136,13 @@ def test_adopting_a_folder_names_a_second_copy_in_it(released):
     assert "same resources are in b.yaml" in released.ok("adopt", "x", f"{REPO}.git/p/door.yaml")
 
 
+def test_a_patch_for_a_workload_that_was_not_copied_is_not_tracked(fork):
+    extra = manifest("Deployment", "extra")
+    fork.release({"a.yaml": f"{installer('door')}---\n{extra}"}, "v1.0.0")
+    commit({"x/a.yaml": installer("door"), "x/patch.yaml": extra.partition("spec:")[0]})
+    assert pkgupdate.adopt("x", f"{fork.address}/a.yaml").files == ["a.yaml"]
+
+
 def test_the_images_supply_the_version_that_a_script_leaves_open(fork):
     script = f"curl {REPO}/releases/download/$1/door.yaml > a.yaml\n"
     commit({"a.yaml": installer("door"), "get.sh": script})
