@@ -1,6 +1,7 @@
 """An update names the other pins of its upstream, which it does not raise."""
 
 import os
+from pathlib import Path
 
 import pytest
 
@@ -90,7 +91,7 @@ def test_a_base_of_several_clusters_names_them(team):
 
 
 def test_the_patch_that_sets_the_old_image_is_named(copies, processes, monkeypatch):
-    monkeypatch.setenv("PATH", os.path.dirname(program("kustomize")), prepend=os.pathsep)
+    monkeypatch.setenv("PATH", str(Path(program("kustomize")).parent), prepend=os.pathsep)
     monkeypatch.delenv("PKGUPDATE_BUILD")
     for version in ("1.0.0", "1.0.1"):
         copies.release(version, deployment(version))
