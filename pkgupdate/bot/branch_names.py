@@ -56,10 +56,13 @@ class BranchNames:
 
     def release_history(self, outcome: Outcome) -> Iterator[PullRequest]:
         """Yield the pull requests of the `numbered` branches."""
-        gap = 0
+        # Only new ids count, so that the search also ends if a server ignores the filter.
+        gap, seen = 0, {request.id for request in self.requests_of(self.prefix)}
         for name in self.numbered(outcome):
-            yield from self.requests_of(name)
-            gap = 0 if self.requests_of(name) else gap + 1
+            requests = [request for request in self.requests_of(name) if request.id not in seen]
+            seen.update(request.id for request in requests)
+            yield from requests
+            gap = 0 if requests else gap + 1
             if gap > _MAX_GAP:
                 return
 

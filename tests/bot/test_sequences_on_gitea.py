@@ -1,5 +1,6 @@
 """Replay seeded sequences with the real job and a real fleet, on Gitea."""
 
+import re
 import time
 import urllib.error
 from concurrent.futures import ThreadPoolExecutor
@@ -95,7 +96,9 @@ class OnGitea(World):
 
     def snapshot(self):
         listed = self.ask("issues?state=all")  # and pull requests
-        texts = [(data["title"], data["body"], data["state"]) for data in listed]
+        # The dashboard's notes name a closed pull request only in the run that closes it.
+        notes = re.compile(r"(?s)<details><summary>Notes .*?</details>\s*")
+        texts = [(data["title"], notes.sub("", data["body"]), data["state"]) for data in listed]
         return texts, self.open_requests(), self.git("ls-remote", "--heads", "origin")
 
     def check_dashboard(self, requests):
