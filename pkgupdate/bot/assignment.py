@@ -26,7 +26,7 @@ class Assignment:
         """The packages that each open pull request has now, as far as the choice depends on it."""
 
     def read_requests(self, outcome: Outcome) -> None:
-        """Find the open pull requests of a package that moves. Raises PkgUpdateError."""
+        """Find the open pull requests of a package. Raises PkgUpdateError."""
         names = self._names
         is_release = self._mode == RELEASE
         for request in names.history(outcome) if is_release else names.release_history(outcome):
@@ -38,7 +38,7 @@ class Assignment:
         """Fill `updates`. Raises PkgUpdateError."""
         for name, members in self.earlier.items():
             if self._remote(name).owner is not Owner.BOT:
-                self._leave_with_reviewer(name, members)
+                self._leave_with_reviewer(name, [o for o in members if o.is_proposed])
         groups = group_updates(self._mode, (o for o in wanted if not o.is_with_reviewer))
         if self._mode == RELEASE:
             groups = [g for g in groups if not self._keep_request(g, needs_same_minor=True)]
@@ -74,7 +74,7 @@ class Assignment:
     def _keep_request(self, group: list[Outcome], *, needs_same_minor: bool) -> bool:
         """Continue the pull request of a release that has one of the members."""
         for name, members in self.earlier.items():
-            member = next((outcome for outcome in group if outcome in members), None)
+            member = next((o for o in group if o.is_proposed and o in members), None)
             is_free = is_numbered(name) and name not in (*self.updates, self._names.prefix)
             if not (member and member.choice and is_free and self._remote(name).owner is Owner.BOT):
                 continue

@@ -64,5 +64,15 @@ def missing_members(updated: Sequence[Outcome], outcomes: Iterable[Outcome]) -> 
         is_copy = outcome.addon is not None and outcome.addon.key == addon
         return is_copy and outcome.depth in (first.depth, None) and outcome.version != target
 
-    stopped = (o for o in outcomes if o.state is UpdateState.FAILED or o.is_with_reviewer)
-    return [o for o in stopped if is_member(o) and _package(o) not in present]
+    def is_missing(outcome: Outcome) -> bool:
+        if outcome.state is UpdateState.FAILED or outcome.is_with_reviewer:
+            return is_member(outcome)
+        # Another cluster's copy may stay behind, but not another part, such as the CRDs.
+        if any(outcome.source == member.source for member in updated) or not outcome.addon:
+            return False
+        if outcome.state is UpdateState.DECLINED:
+            return is_member(outcome)
+        position = outcome.addon.key, outcome.depth, outcome.version
+        return outcome.waits_for_leaders and position == (addon, first.depth, first.version)
+
+    return [o for o in outcomes if _package(o) not in present and is_missing(o)]

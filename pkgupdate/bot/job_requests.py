@@ -11,7 +11,7 @@ from typing import Final
 
 from pkgupdate.bot import branches
 from pkgupdate.bot.assignment import Assignment
-from pkgupdate.bot.branch_names import BranchNames
+from pkgupdate.bot.branch_names import BranchNames, is_numbered
 from pkgupdate.bot.branches import JobCheckout, Owner, RemoteBranch
 from pkgupdate.bot.description import describe, is_titled_like, verdict_of, with_paragraph
 from pkgupdate.bot.grouping import RELEASE, has_one_branch
@@ -129,7 +129,9 @@ class JobRequests:
         assignment = Assignment(self.names, self._checkout, mode)
         for outcome in outcomes:
             try:
-                if outcome.is_wanted and outcome.is_moving:
+                # Without its record, only this finds the pull request of a stopped package.
+                has_stopped = mode == RELEASE and (outcome.waits_for_leaders or outcome.error)
+                if outcome.is_proposed or has_stopped:
                     assignment.read_requests(outcome)
             except PkgUpdateError as error:
                 self._fail(outcome.folder, [outcome], error)
@@ -310,7 +312,12 @@ class JobRequests:
             leaving -= {outcome.folder for outcome in other.updated}
             # Of a package whose move Git does not show, only the title remains.
             has_moved = not other.outcomes and is_titled_like(request, branch.title, branch.reports)
-            if (leaving or has_moved) and is_held(self._host.read_auto_merge(request)):
+            # A package that left a release's pull request in an earlier run is not in its record.
+            is_other_release = other is not branch and is_numbered(other.name)
+            may_have_left = is_other_release and _releases(arriving) & _releases(other.updated)
+            if (leaving or has_moved or may_have_left) and is_held(
+                self._host.read_auto_merge(request)
+            ):
                 return True
         return any(
             _was_closed_while_held(request, version)
@@ -331,7 +338,11 @@ class JobRequests:
 
     def _goal_without_update(self, branch: UpdateBranch, versions: Set[str]) -> Goal:
         outcomes = branch.outcomes
-        if self._remote(branch.name).owner is not Owner.BOT:
+        owner = self._remote(branch.name).owner
+        waiting = next((outcome for outcome in outcomes if outcome.waits_for_leaders), None)
+        if waiting and owner is Owner.REVIEWER:  # they may not know that staging went back
+            return Pause(f"{waiting.folder}: {waiting.held_back}")
+        if owner is not Owner.BOT:
             return self._leave_to_person(branch.name, outcomes)
         if not outcomes:
             return Drop("its package no longer exists, or now uses a different branch")
@@ -416,6 +427,10 @@ def _was_closed_while_held(request: PullRequest, version: str) -> bool:
 def _recorded_packages(request: PullRequest, outcomes: Iterable[Outcome]) -> list[Outcome]:
     recorded = set(read_record(request).packages)
     return [o for o in outcomes if not recorded.isdisjoint(map(folder_key, (o.folder, *o.former)))]
+
+
+def _releases(outcomes: Iterable[Outcome]) -> set[object]:
+    return {(o.addon.key, o.choice.target.ref) for o in outcomes if o.addon and o.choice}
 
 
 def _linked_branches(update_branches: Iterable[UpdateBranch]) -> list[list[UpdateBranch]]:

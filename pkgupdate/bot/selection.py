@@ -23,6 +23,7 @@ from pkgupdate.planning.repositories import Repositories, for_each_upstream
 from pkgupdate.planning.versions.addons import addon_of
 from pkgupdate.planning.versions.answers import VersionChoice
 from pkgupdate.planning.versions.choice import VersionRequest, choose_version, has_edited_ref
+from pkgupdate.planning.versions.leaders import copied_source
 from pkgupdate.planning.versions.locks import abandoned_family_note
 from pkgupdate.planning.versions.version_range import KPTFILE_REF
 from pkgupdate.report.report import FORM_UNKNOWN
@@ -128,6 +129,7 @@ class Selection:
             try:
                 if status.upstream_section:
                     outcome.addon = addon_of(status.upstream_section.repo, version)
+                    outcome.source = copied_source(status.upstream_section)
                 if status.error:
                     raise status.error
                 if status.upstream_section:

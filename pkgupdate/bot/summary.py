@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -45,6 +45,7 @@ class Outcome:
     is_with_reviewer: it stays out of its group, because a person has added to its pull request.
     stage: the name of its stage, if it follows or leads. depth: the number of stages before that.
     former: the addresses from which it was moved. Known only if it has an update.
+    source: equal for the copies of one part of an add-on.
     """
 
     folder: str
@@ -68,6 +69,17 @@ class Outcome:
     stage: str = ""
     depth: int | None = None
     former: Sequence[str] = ()
+    source: Hashable = None
+
+    @property
+    def is_proposed(self) -> bool:
+        """Whether this run updates it to another version."""
+        return self.is_wanted and self.is_moving
+
+    @property
+    def waits_for_leaders(self) -> bool:
+        """Whether it is a follower, and none of the newer versions is ready for it."""
+        return bool(self.depth and self.choice and self.choice.is_waiting)
 
     def hold_back(self, why: str, hint: str = "") -> None:
         """Leave the package as it is, although it may not be up to date."""

@@ -67,7 +67,9 @@ def neighbour_notes(
     if not (old and new and old.has_patch_number):
         return notes
     pins = _Pins(package, step, old, new, changes, builds.outputs if builds else ())
-    plain = dict.fromkeys((*pins.charts(), *pins.old_images_in_builds()) if changes else ())
+    # Once the lock has left a pin's minor version, no later update would recognize the pin.
+    needs_review = changes or old.numbers[:2] != new.numbers[:2]
+    plain = dict.fromkeys((*pins.charts(), *pins.old_images_in_builds()) if needs_review else ())
     named = dict.fromkeys(file for file, _ in plain)
     for file in named:
         what = abbreviate_names([what for place, what in plain if place == file])

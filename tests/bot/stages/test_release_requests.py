@@ -178,3 +178,44 @@ def test_a_hundred_different_copies_fit_the_first_screen_and_the_limit(team, mon
     assert len(body) < description.BODY_LIMIT and "Truncated" not in body
     assert body.count("<details>") == body.count("</details>") and "Left out" in body
     assert count_words(body.partition("<details>")[0]) < 220
+
+
+@pytest.mark.parametrize("has_commit", [False, True])
+def test_a_revert_in_staging_also_pauses_what_a_person_has_edited(new_team, has_commit):
+    team = new_team("staging/gate", "prod/eu/gate", "prod/us/gate")
+    team.release("1.0.1")
+    team.take("staging/gate", "1.0.1")
+    team.wait()
+    (request,) = team.run_bot().values()
+    if has_commit:
+        team.add_commit(request)
+        team.run_bot()
+        team.host.change(request.id, may_auto_merge=True)
+    else:
+        team.host.change(request.id, body="Mine.")
+    team.git("revert", "--no-edit", "HEAD")
+    request = request_of("prod", team.run_bot())
+    assert not request.may_auto_merge and "waits for staging/gate" in request.body
+
+
+def test_a_member_that_returns_later_is_still_held(team):
+    team.add("dev/gate", "1.0.1")
+    team.host.cancel_auto_merge(team.run_bot()[BOTH].id)
+    team.policy("us", "follows: ../dev")
+    assert not request_of(US, team.run_bot())
+    team.wait()
+    assert not request_of(US, team.run_bot()).may_auto_merge
+
+
+def test_an_operator_waits_for_a_part_that_staging_lacks(new_team):
+    team = new_team("staging/gate", "prod/gate")
+    upstream = team.copies.upstream
+    upstream.commit({"crds/gate.yaml": deployment("1.0.1")})
+    team.release("1.0.1", "1.0.2")
+    for stage in ("staging", "prod"):
+        team.copies.ok("get", f"file://{upstream.path}/.git/crds@v1.0.1", f"{stage}/crds")
+        team.take(f"{stage}/gate", "1.0.1")
+    team.take("staging/gate", "1.0.2")
+    team.wait()
+    request = team.run_bot()["prod/gate@1.0.2"]
+    assert not request.may_auto_merge and "`prod/crds` does not get this release" in request.body

@@ -105,3 +105,9 @@ def test_the_patch_that_sets_the_old_image_is_named(copies, processes, monkeypat
     )
     copies.adopt(FILE)
     assert "Deployment `own` in `eu/tag.yaml`" in copies.update(PACKAGE, "1.0.1")["not-applied"]
+
+
+def test_the_lock_does_not_leave_a_pins_minor_version_unnoticed(team):
+    team.release("1.1.0", settings(1))
+    team.commit({"base/release.yaml": helm_release()})
+    assert "base/release.yaml" in team.update(PACKAGE, "1.1.0")["not-applied"]
