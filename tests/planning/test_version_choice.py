@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.planning.versions.release_age import first_old_enough
+from pkgupdate.planning.versions.release_age import ReleaseDates, first_old_enough
 from pkgupdate.upstream.refs import ResolvedRef
 from tests.support.command_fixtures import isolated_home, run  # noqa: F401
 from tests.support.conda_programs import program
@@ -218,7 +218,7 @@ class Releases:
 
     def choose(self):
         candidates = [ResolvedRef(ref, ref, "tag") for ref in reversed(self.hours_old)]
-        target, waiting = first_old_enough(self, candidates, 72 * HOUR)
+        target, waiting = first_old_enough(ReleaseDates(self), candidates, 72 * HOUR)
         return target and target.ref, waiting
 
 

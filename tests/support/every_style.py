@@ -122,4 +122,7 @@ def in_every_style(monkeypatch, request):
         (comparison, "compare_privileges", repeating_privileges),
         (change_list, "resource_changes", repeating_structure),
     ):
+        # These tests are about single fields, and try the styles themselves.
+        if module is change_list and request.path.parent.name == "routine":
+            continue
         monkeypatch.setattr(module, name, repeating(getattr(module, name)))
