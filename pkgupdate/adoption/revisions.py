@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -92,7 +93,8 @@ def default_branch_commit_at_time(upstream: Upstream, time: float) -> str:
 def read_revision(upstream: Upstream, commit: str, path: str, time: int = 0) -> Revision:
     """List the regular files of a path in a cached commit."""
     entries = upstream.tree(commit, path).values()
-    blobs = {e.path: e.oid for e in entries if e.kind in ("file", "exec")}
+    # Thousands of revisions may list the same paths.
+    blobs = {sys.intern(e.path): e.oid for e in entries if e.kind in ("file", "exec")}
     return Revision(commit, time, blobs, path)
 
 

@@ -8,6 +8,7 @@ import select
 import stat
 import subprocess
 from collections.abc import Callable, Iterable, Iterator
+from functools import lru_cache
 from itertools import islice
 from typing import Literal, NamedTuple, NoReturn
 
@@ -378,25 +379,31 @@ def _parse_tree(data: bytes, id_size: int) -> list[_Item]:
     items: list[_Item] = []
     position = 0
     while position < len(data):
-        blank = data.index(b" ", position)
-        end = data.index(b"\0", blank)
-        mode = int(data[position:blank], 8)
-        name = data[blank + 1 : end].decode("utf-8", "surrogateescape")
-        position = end + 1 + id_size
-        # Trees are untrusted, and Git rejects such entries only at checkout.
-        if stat.S_IFMT(mode) not in _FILE_TYPES:
-            raise UpstreamError(
-                "unsafe-path",
-                f"upstream has an entry of an unknown kind: '{printable(name)}'",
-                why=f"its mode is {mode:o}",
-            )
-        if name in ("", ".", "..") or "/" in name or name.lower() == ".git":
-            raise UpstreamError(
-                "unsafe-path",
-                f"upstream has an entry named '{printable(name)}'",
-                why="that file name is not allowed in a package",
-            )
-        items.append(_Item(name, mode, data[end + 1 : position].hex()))
+        end = data.index(b"\0", position) + 1 + id_size
+        items.append(_parse_entry(data[position:end]))
+        position = end
         if len(items) > LIMITS.max_entries:
             raise _too_many_files_error()
     return items
+
+
+# The thousands of versions of a busy folder repeat most entries, so they share them in memory.
+@lru_cache(maxsize=1 << 14)
+def _parse_entry(entry: bytes) -> _Item:
+    header, oid = entry.split(b"\0", 1)
+    digits, raw_name = header.split(b" ", 1)
+    mode, name = int(digits, 8), raw_name.decode("utf-8", "surrogateescape")
+    # Trees are untrusted, and Git rejects such entries only at checkout.
+    if stat.S_IFMT(mode) not in _FILE_TYPES:
+        raise UpstreamError(
+            "unsafe-path",
+            f"upstream has an entry of an unknown kind: '{printable(name)}'",
+            why=f"its mode is {mode:o}",
+        )
+    if name in ("", ".", "..") or "/" in name or name.lower() == ".git":
+        raise UpstreamError(
+            "unsafe-path",
+            f"upstream has an entry named '{printable(name)}'",
+            why="that file name is not allowed in a package",
+        )
+    return _Item(name, mode, oid.hex())
