@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import posixpath
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Set
+from collections.abc import Iterable, Iterator, Mapping, Set
 from typing import NamedTuple
 
 from pkgupdate import profiles
@@ -22,17 +22,42 @@ class Traits(NamedTuple):
     origin: str
 
 
-def probable_copies(manifests: Mapping[str, Traits]) -> dict[str, str]:
-    """Return the files that are probably copies, each with the reason."""
+def probable_copies(manifests: Mapping[str, Traits], left: Set[str]) -> dict[str, str]:
+    """Return those of the files `left` that are probably copies, each with the reason."""
     components: dict[str, dict[str, Set[str]]] = defaultdict(dict)
     for path, traits in manifests.items():
         folder = posixpath.dirname(path)
         is_part = posixpath.basename(folder) in profiles.names("upstreams", "part_folder")
         component = posixpath.dirname(folder) if is_part else folder
         components[component][path] = {kind for kind, _ in traits.keys}
-    reasons = dict(pair for kinds in components.values() for pair in _operator_files(kinds))
-    reasons |= {path: traits.origin for path, traits in manifests.items() if traits.origin}
+    reasons: dict[str, str] = {}
+    for kinds in components.values():
+        reasons.update(_left_roles(kinds, left))
+        reasons.update(_operator_files({path: kinds[path] for path in kinds if path in left}))
+    reasons |= {path: manifests[path].origin for path in left if manifests[path].origin}
     return dict(sorted(reasons.items()))
+
+
+def group_by_add_on(paths: Iterable[str], manifests: Mapping[str, Traits]) -> list[list[str]]:
+    """Group files by folder, and join the folders that have the same workloads and CRDs."""
+    by_folder = defaultdict(list)
+    for path in paths:
+        by_folder[posixpath.dirname(path)].append(path)
+    main_kinds = (*WORKLOAD_KINDS, "CustomResourceDefinition")
+    groups: dict[frozenset[Key], list[str]] = defaultdict(list)
+    for files in by_folder.values():
+        keys = frozenset(key for path in files for key in manifests[path].keys)
+        main_keys = frozenset((kind, name) for kind, name in keys if kind in main_kinds)
+        groups[main_keys or keys] += files
+    return list(groups.values())
+
+
+def _left_roles(kinds: Mapping[str, Set[str]], left: Set[str]) -> Iterator[tuple[str, str]]:
+    """If the copy has a ClusterRole already, a further one is probably the team's addition."""
+    copied = {kind for path in kinds if path not in left for kind in kinds[path]}
+    if "ClusterRole" not in copied and not copied.isdisjoint(WORKLOAD_KINDS):
+        roles = (path for path in kinds if "ClusterRole" in kinds[path])
+        yield from ((path, "a ClusterRole beside a copied workload") for path in roles)
 
 
 def _operator_files(kinds: Mapping[str, Set[str]]) -> Iterator[tuple[str, str]]:

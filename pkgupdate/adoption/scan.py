@@ -81,7 +81,7 @@ class Scan:
     candidates: the files that no package tracks, in the folder to scan.
     first_commits: returns the id and message of the commit that added each of some files.
     packages: the folders that follow an upstream already.
-    own_addresses: those of the repository itself.
+    own_addresses: those of the repository itself. tracked: the files that the packages own.
     """
 
     def __init__(
@@ -93,7 +93,9 @@ class Scan:
         packages: Set[str] = frozenset(),
         *,
         own_addresses: Sequence[str] = (),
+        tracked: Iterable[str] = (),
     ) -> None:
+        self._tracked = set(filter(is_manifest, tracked))
         self._packages, self._own_addresses = packages, own_addresses
         self._paths, self._read, self._first_commits = sorted(paths), read, first_commits
         self._charts = _chart_folders(self._paths)
@@ -154,7 +156,7 @@ class Scan:
         unknown = {posixpath.dirname(path) for path in left} - {*self._packages, *with_copy}
         outermost = [f for f in unknown if unknown.isdisjoint(ancestors(f))]
         proposals.sort(key=lambda proposal: proposal.path)
-        charts = self._rendered_charts(left)
+        charts = self._rendered_charts(left & self._deployed)
         return ScanResult(proposals, sorted(outermost), charts, unclaimed, self._traits(proposals))
 
     def _traits(self, proposals: Sequence[Proposal]) -> dict[str, Traits]:
@@ -298,8 +300,11 @@ class Scan:
                 continue
             # A path says more than a whole repository does.
             links = sorted(self._sources_in_text(path), key=lambda s: s[1].kind == "repository")
+            tracked = {file for file in self._tracked if is_below(file, folder)}
             for index, source, evidence in links:
                 command = self._commands[path][index]
+                if names_file(source) and self._supporting(source, command, tracked):
+                    continue  # that is its copy; the team's own Jobs may run the same images
                 if files := self._supporting(source, command, free & self._below[folder]):
                     copy = posixpath.commonpath([posixpath.dirname(file) for file in files])
                     free -= self._below[copy]

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import posixpath
 import shlex
-from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Any, Final
 
+from pkgupdate.adoption.probable import group_by_add_on
 from pkgupdate.cli import console
 from pkgupdate.operations.adopt.copy import Adoption
 from pkgupdate.operations.adopt.scan import ScanReport, Suggestion
@@ -79,17 +79,22 @@ def _probable_lines(report: ScanReport) -> Iterator[str]:
     reasons = report.probable_copies()
     if not reasons:
         return
-    by_folder = defaultdict(list)
-    for path in reasons:
-        by_folder[posixpath.dirname(path)].append(path)
     yield console.style("Probably copies, and not tracked", "title")
-    for folder, paths in by_folder.items():
-        names = abbreviate_names([*map(posixpath.basename, paths)], everybody=console.is_verbose())
-        place = f"{folder or '.'} ({names})" if len(paths) > 1 else paths[0]
+    for paths in group_by_add_on(reasons, report.untracked):
         why = "; ".join(dict.fromkeys(reasons[path] for path in paths))
-        yield console.wrap_for_terminal(printable(f"  {place}: {why}"))
-    yield "  To track one: pkgupdate adopt PATH ADDRESS"
-    yield "  To dismiss one, give it the Git attribute pkgupdate-ignore."
+        yield console.wrap_for_terminal(printable(f"  {_abbreviate_paths(paths)}: {why}"))
+    yield "  To list every file, add -v. To track one: pkgupdate adopt PATH ADDRESS"
+    yield "  To dismiss a file of your own, add `PATH pkgupdate-ignore` to .gitattributes."
+
+
+def _abbreviate_paths(paths: Sequence[str]) -> str:
+    if len(paths) == 1:
+        return paths[0]
+    top = posixpath.commonpath(paths)
+    names = [path.removeprefix(f"{top}/") for path in paths]
+    if not console.is_verbose():
+        names = list(dict.fromkeys(posixpath.dirname(name) or name for name in names))
+    return f"{top or '.'} ({abbreviate_names(names, everybody=console.is_verbose())})"
 
 
 def without_upstream_lines(report: ScanReport) -> Iterator[str]:

@@ -25,6 +25,7 @@ def summary_lines(result: SetupResult, *, is_dry_run: bool) -> Iterator[str]:
     sections = (
         _tracked(result, is_dry_run),
         _left(result),
+        _without_upstream(result),
         _written(result, is_dry_run),
         _printed_jobs(result),
         _problems(result),
@@ -93,6 +94,9 @@ def _left(result: SetupResult) -> Iterator[str]:
         if not suggestion.is_refused:
             yield f"    {printable(shlex.join([*suggestion.command, '--remember']))}"
     yield from _indented(f"{path}: not read: {why}" for path, why in result.left.unread.items())
+
+
+def _without_upstream(result: SetupResult) -> Iterator[str]:
     yield from without_upstream_lines(result.left._replace(unknown=[]))
     if result.left.unknown:
         folders = count(len(result.left.unknown), "folder")

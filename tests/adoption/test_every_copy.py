@@ -90,10 +90,10 @@ def generate(rng):
 
 
 def is_named(path, summary):
-    folder, _, name = path.rpartition("/")
     offered = re.findall(r"(?m)^  (\S+): ", summary)
-    is_listed = re.search(rf"(?m)^  {folder} \([^)]*{name}", summary)
-    return bool(is_listed) or any(map(Path(path).is_relative_to, offered))
+    groups = re.findall(r"(?m)^  (\S+) \(([^)]*)\)", summary)
+    listed = [Path(top, name.strip()) for top, names in groups for name in names.split(",")]
+    return Path(path) in listed or any(map(Path(path).is_relative_to, offered))
 
 
 @pytest.mark.parametrize("seed", [*range(8), 37, 47, 56, 73, 74, 76, 104])
@@ -192,6 +192,38 @@ def test_a_vendored_chart_is_found_by_its_name_and_follows_its_releases(fork):
     commit(chart)
     chosen = pkgupdate.adopt("door", fork.address.removesuffix("/p")).base
     assert (chosen.path, chosen.tag) == ("/p/door", "helm-chart-2.0.0")
+
+
+def test_a_probable_copy_in_many_clusters_takes_one_line(fork):
+    files = {f"x/{cluster}/a.yaml": installer("door") for cluster in "abcd"}
+    commit(files | {"x/e/a.yaml": installer("door"), "x/e/b.yaml": installer("lock")})
+    lines = [line for line in fork.ok("adopt", "--scan").splitlines() if "a CRD" in line]
+    assert lines == ["  x (a, b and 2 more): a CRD", "  x/e (a.yaml, b.yaml): a CRD"]
+
+
+@pytest.mark.parametrize(
+    ("copy", "expected"), [(parts("door")["operator"], ["x/rbac/a.yaml"]), (installer("door"), [])]
+)
+def test_a_later_scan_names_the_role_that_a_tracked_workload_lacks(fork, copy, expected):
+    fork.release({"a.yaml": copy}, "v1.0.0")
+    commit({"x/operator/a.yaml": copy, "x/rbac/a.yaml": manifest("ClusterRole", "reader")})
+    fork.ok("adopt", "x/operator", f"{fork.address}/a.yaml")
+    assert list(scan(fork)["probable"]) == expected
+
+
+def test_a_later_scan_does_not_offer_a_tracked_address_for_own_files(released):
+    own = manifest("Deployment", "gate-cleaner") + "---\n" + manifest("ClusterRole", "cleaner")
+    script = f"curl {RAW}/v1.0.0/p/gate.yaml > dev/a.yaml\n"
+    commit({"x/dev/a.yaml": installer("gate"), "x/own/a.yaml": own, "x/get.sh": script})
+    assert list(proposals(released)) == ["x/dev/a.yaml"]
+    released.ok("adopt", "--scan", "--all")
+    assert proposals(released) == {}
+
+
+def test_a_rendered_test_fixture_is_not_offered(fork):
+    rendered = manifest("Service", "door", label="helm.sh/chart: door-1.0.0")
+    commit({"x/a.yaml": rendered, "testdata/a.yaml": rendered})
+    assert list(scan(fork)["charts"]) == ["x"]
 
 
 def test_a_probable_copy_can_be_dismissed(fork):

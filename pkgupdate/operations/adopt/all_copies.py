@@ -72,7 +72,10 @@ def adopt_sure_copies(
         for path, traits in untracked.items():
             if 2 * len(traits.keys & resources) > len(traits.keys):
                 untracked[path] = traits._replace(origin=f"resources of {adoption.source}")
-    return adopted, report._replace(suggestions=left, untracked=untracked)
+    taken = {p: traits for p, traits in report.untracked.items() if p not in untracked}
+    return adopted, report._replace(
+        suggestions=left, untracked=untracked, tracked={**report.tracked, **taken}
+    )
 
 
 def plan_suggestion(

@@ -10,6 +10,7 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
+from pkgupdate.adoption.features import resource_keys_in_text
 from pkgupdate.adoption.mentions import UNKNOWN_VERSION
 from pkgupdate.adoption.probable import Traits, probable_copies
 from pkgupdate.adoption.proposals import Evidence, Proposal
@@ -70,7 +71,7 @@ class ScanReport(NamedTuple):
 
     unread: why each manifest could not be scanned.
     whole_folders: the packages in which no copy was looked for, since they have a whole folder.
-    untracked: the deployed manifests that get no updates.
+    untracked: the deployed manifests that get no updates. tracked: those that a package owns.
     """
 
     suggestions: list[Suggestion]
@@ -79,11 +80,12 @@ class ScanReport(NamedTuple):
     unread: Mapping[str, str] = {}
     whole_folders: Sequence[str] = ()
     untracked: Mapping[str, Traits] = {}
+    tracked: Mapping[str, Traits] = {}
 
     def probable_copies(self) -> dict[str, str]:
         """Return the files that look copied and are in no suggestion, each with the reason."""
         offered = {path for s in self.suggestions for path in filter(s.covers, self.untracked)}
-        return probable_copies({p: t for p, t in self.untracked.items() if p not in offered})
+        return probable_copies({**self.tracked, **self.untracked}, self.untracked.keys() - offered)
 
 
 def scan_for_copies(folder: Path) -> ScanReport:
@@ -115,20 +117,24 @@ def scan_for_copies(folder: Path) -> ScanReport:
 
     inside = "/".join(folder.resolve().relative_to(top.resolve()).parts)
     candidates = {path for path in paths if is_below(path, inside)}
+    owned: set[str] = set()
     followed, whole_folders = set(), []
     for site in filter(None, map(site_of_kptfile, paths)):
         text = read(site.path(KPTFILE))
-        candidates -= _files_of_package(site, text, candidates)
+        owned |= _files_of_package(site, text, candidates)
         with suppress(PkgUpdateError):
             kptfile = read_kptfile(text.encode())
             if kptfile.upstream:
                 followed.add(site.address)
                 if not kptfile.listed_files and is_below(site.path(KPTFILE), inside):
                     whole_folders.append(_from_here(top, site.address))
+    candidates -= owned
     if is_repository:
         candidates -= _dismissed(top, candidates)
     own_addresses = _origin_addresses(top) if is_repository else []
-    scan = Scan(paths, candidates, read, first_commits, followed, own_addresses=own_addresses)
+    scan = Scan(
+        paths, candidates, read, first_commits, followed, own_addresses=own_addresses, tracked=owned
+    )
     result = scan.run()
     proposals = result.proposals
     suggestions = []
@@ -142,7 +148,13 @@ def scan_for_copies(folder: Path) -> ScanReport:
     reasons = ((path, _why_unread(disk, path, read)) for path in sorted(_yaml_files(candidates)))
     unread = {_from_here(top, path): reason for path, reason in reasons if reason}
     untracked = {_from_here(top, path): traits for path, traits in result.traits.items()}
-    return ScanReport(suggestions, unknown, charts, unread, sorted(whole_folders), untracked)
+    tracked = {
+        _from_here(top, path): Traits(resource_keys_in_text(read(path)), "")
+        for path in _yaml_files(owned)
+    }
+    return ScanReport(
+        suggestions, unknown, charts, unread, sorted(whole_folders), untracked, tracked
+    )
 
 
 def _names_beside(file: str, paths: Iterable[str]) -> Iterator[str]:
