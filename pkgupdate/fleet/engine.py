@@ -251,11 +251,18 @@ def _connect_to_dask(
     else:
         address = f"tcp://{address}"
     try:
-        client = stack.enter_context(Client(address, set_as_default=False))
+        client = Client(address, set_as_default=False)
     except OSError as error:
         raise PkgUpdateError(
             "dask-unreachable", f"cannot reach a Dask scheduler at {address}", why=str(error)
         ) from error
+
+    @stack.callback
+    def close_client() -> None:
+        # This can fail while the client tries to reach a lost scheduler, which is reported already.
+        with suppress(RuntimeError, OSError):
+            client.close()
+
     if listener:
         client.subscribe_topic(_TOPIC, lambda event: listener(*event[1]))
     executor = client.get_executor(pure=False, retries=RETRIES)
