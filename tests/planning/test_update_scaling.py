@@ -163,6 +163,8 @@ def modules(*arguments: str, own: int = 197) -> set[str]:
     """Return the heavy modules that a run loads. `own` limits pkgupdate's, without its folders."""
     code = (
         "import sys; from pkgupdate.cli import main\n"
+        # How much is preloaded depends on how long Git takes.
+        "from pkgupdate.util import preload; preload.import_module = lambda name: None\n"
         f"code = main({list(arguments)!r})\n"
         f"print('loaded', *[name for name in {HEAVY!r} if name in sys.modules])\n"
         "own = [m for name, m in sys.modules.items() if name.startswith('pkgupdate.')]\n"
