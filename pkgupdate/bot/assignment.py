@@ -10,7 +10,7 @@ from pkgupdate.bot.branch_names import BranchNames, is_numbered
 from pkgupdate.bot.branches import JobCheckout, Owner, RemoteBranch
 from pkgupdate.bot.grouping import RELEASE, group_updates, has_one_branch
 from pkgupdate.bot.hosts.host import PullRequest
-from pkgupdate.bot.records import folder_key, read_record
+from pkgupdate.bot.records import folder_key, is_declined, read_record
 from pkgupdate.bot.summary import Outcome
 from pkgupdate.planning.versions.version_range import minor_version
 
@@ -94,7 +94,8 @@ class Assignment:
 
     def _is_unused(self, name: str) -> bool:
         history = self._names.requests_of(name)
-        if name in self.updates or any(request.state == "open" for request in history):
+        # Someone may reopen a declined pull request, which must not have become another stage's.
+        if name in self.updates or any(r.state == "open" or is_declined(r) for r in history):
             return False
         remote = self._remote(name)
         is_merged = any(r.state == "merged" and r.commit == remote.commit for r in history)

@@ -8,6 +8,7 @@ from typing import Final
 
 from pkgupdate.bot.states import UpdateState
 from pkgupdate.bot.summary import Outcome
+from pkgupdate.package.model.stage_folders import is_production
 from pkgupdate.upstream.versions import parse_version
 
 EACH: Final = "each"
@@ -18,15 +19,22 @@ def _package(outcome: Outcome) -> Hashable:
     return outcome.folder, outcome.is_patch
 
 
+def _stage(outcome: Outcome) -> Hashable:
+    """A follower has more stages before it than its leader, so the two never meet.
+
+    Production stays apart from other followers, such as `qa` after `dev`.
+    """
+    return outcome.depth, bool(outcome.depth) and is_production(outcome.folder)
+
+
 def _release(outcome: Outcome) -> Hashable:
-    """A follower has more stages before it than its leader, so the two never meet."""
     choice = outcome.choice
     if not (choice and outcome.addon and outcome.is_moving):
         return _package(outcome)
     # A release asset and its tag may differ by the `v`.
     version = parse_version(choice.target.ref)
     number = version.number if version else choice.target.commit
-    return outcome.addon.key, number, outcome.depth, choice.is_only_recorded
+    return outcome.addon.key, number, _stage(outcome), choice.is_only_recorded
 
 
 GROUP_KEYS: Final[Mapping[str, Callable[[Outcome], Hashable]]] = {
@@ -50,12 +58,13 @@ def group_updates(mode: str, outcomes: Iterable[Outcome]) -> list[list[Outcome]]
     return list(groups.values())
 
 
-def missing_members(updated: Sequence[Outcome], outcomes: Iterable[Outcome]) -> list[Outcome]:
+def missing_members(updated: Sequence[Outcome], outcomes: Sequence[Outcome]) -> list[Outcome]:
     """Return the packages that belong into a release's pull request, but cannot be in it."""
     first = updated[0]
     if not (first.addon and first.choice and first.is_moving):
         return []
     addon, target, present = first.addon.key, first.choice.target.ref, set(map(_package, updated))
+    with_release = {o.folder for o in outcomes if _release(o) == _release(first)}
 
     def is_member(outcome: Outcome) -> bool:
         if outcome.choice:
@@ -72,7 +81,10 @@ def missing_members(updated: Sequence[Outcome], outcomes: Iterable[Outcome]) -> 
             return False
         if outcome.state is UpdateState.DECLINED:
             return is_member(outcome)
-        position = outcome.addon.key, outcome.depth, outcome.version
-        return outcome.waits_for_leaders and position == (addon, first.depth, first.version)
+        position = outcome.addon.key, _stage(outcome), outcome.version
+        was_level = position == (addon, _stage(first), first.version)
+        # A part that staging lacks goes straight to upstream's newest version.
+        moves_apart = outcome.depth and outcome.report and outcome.folder not in with_release
+        return was_level and bool(outcome.waits_for_leaders or moves_apart)
 
     return [o for o in outcomes if _package(o) not in present and is_missing(o)]

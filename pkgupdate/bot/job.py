@@ -279,7 +279,7 @@ class Job:
 def _note_missing_members(updated: Sequence[Outcome], outcomes: Sequence[Outcome]) -> None:
     """An operator must not merge itself without its CRDs."""
     for member in missing_members(updated, outcomes):
-        why = member.reason or member.held_back
+        why = member.reason or member.held_back or "it takes a different version"
         if member.is_with_reviewer:
             why = "it waits in a pull request that has a reviewer's commit"
         message = f"`{member.folder}` does not get this release: {why}"

@@ -176,11 +176,13 @@ def declining_request(
     same = [request for request in requests if any(_proposes(request, form) for form in forms)]
     if any(request.state == "open" for request in same):
         return None
-    for request in same:
-        is_closed_by_us = read_record(request).status is Status.OBSOLETE
-        if request.state == "closed" and not is_closed_by_us and RETRY not in request.title:
-            return request
-    return None
+    return next(filter(is_declined, same), None)
+
+
+def is_declined(request: PullRequest) -> bool:
+    """Return whether a person has closed a pull request without a merge."""
+    is_closed_by_us = read_record(request).status is Status.OBSOLETE
+    return request.state == "closed" and not is_closed_by_us and RETRY not in request.title
 
 
 def merge_time(merged: Iterable[PullRequest], arrival: Arrival) -> int:

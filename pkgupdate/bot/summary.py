@@ -89,7 +89,8 @@ class Outcome:
     def fail(self, error: PkgUpdateError) -> None:
         """Record an error."""
         self.is_wanted, self.state, self.error = False, UpdateState.FAILED, error
-        text = ": ".join(filter(None, (f"error[{error.code}]", error.what, error.why)))
+        line = str(error.where) if error.where.line else ""
+        text = ": ".join(filter(None, (f"error[{error.code}]", error.what, line, error.why)))
         self.reason = " ".join(sanitize_lines(text).split())
         self.hint = " ".join(sanitize_lines(error.hint).replace("\n", "; ").split())
 

@@ -117,7 +117,8 @@ def error_line(status: PackageStatus) -> str:
     if error is None:
         return ""
     first = sanitize_lines(error.what).replace("\n", " ")
-    return f"error[{error.code}]: {first}"
+    line = printable(f": {error.where}") if error.where.line else ""
+    return f"error[{error.code}]: {first}{line}"
 
 
 def _table_row(status: PackageStatus) -> tuple[str, ...]:

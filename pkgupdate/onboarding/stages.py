@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import posixpath
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence, Set
+from collections.abc import Hashable, Iterable, Iterator, Sequence, Set
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import normalized_source
 from pkgupdate.onboarding.packages import TrackedPackage
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import is_below
@@ -21,6 +22,7 @@ from pkgupdate.secrets.printable import printable
 from pkgupdate.settings.field_reader import settings_text
 from pkgupdate.settings.policy_edit import with_follows
 from pkgupdate.settings.policy_file import (
+    NEW_POLICY,
     POLICY_FILE,
     UNDEPLOYED_POLICY,
     declares_policy,
@@ -67,9 +69,15 @@ def plan_stages(packages: Sequence[TrackedPackage], uncommitted: Set[str]) -> Pl
 def _unordered_copies(packages: Iterable[TrackedPackage]) -> Iterator[list[TrackedPackage]]:
     """Group the copies of each upstream, unless the team has set `follows` for one of them."""
     groups, decided = defaultdict(list), set()
+    namesakes: dict[Hashable, Hashable] = {}
     for package in packages:
         with suppress(PkgUpdateError):  # `check` reports it
-            source = copied_source(package.followed.follows)
+            upstream = package.followed.follows
+            source = copied_source(upstream)
+            # As for leaders, stages may take different files of one upstream under one name.
+            if stage := stage_folder(package.folder):
+                name = posixpath.dirname(stage.path), package.folder.removeprefix(stage.path)
+                source = namesakes.setdefault((normalized_source(upstream)[0], name), source)
             if any(file.follows is not None for file in read_policy_files(Path(package.folder))):
                 decided.add(source)
             groups[source].append(package)
@@ -111,7 +119,10 @@ def _advice(copies: Sequence[TrackedPackage]) -> str:
     leader = posixpath.join(first.folder, *own_file)
     path = posixpath.relpath(leader, package_folder(root))
     names = abbreviate_names([package.folder for package in copies], most=3)
+    policy = package_path(root, _policy_name(last.tree))
+    header = " and ".join(f"`{line}`" for line in NEW_POLICY.splitlines()[:2])
+    start = "" if policy.exists() else f", a new file that starts with {header}"
     return (
         f"{names} have one upstream, and are updated together; to let one wait for another, "
-        f"add a line such as `follows: {path}` to {package_path(root, _policy_name(last.tree))}"
+        f"add a line such as `follows: {path}` to {policy}{start}"
     )

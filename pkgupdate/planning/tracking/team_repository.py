@@ -102,6 +102,11 @@ class TeamRepository(ABC):
         options = ("-r", "-z", "--name-only", "--no-renames", "--diff-filter=a")
         return _split(self._query("diff-tree", *options, revision.parents[0], revision.id))
 
+    def differing_paths(self, folder: str, old: str, new: str) -> set[str]:
+        """Return the files in a folder that differ between two commits."""
+        options = ("-r", "-z", "--name-only", "--no-renames")
+        return set(_split(self._query("diff-tree", *options, old, new, "--", folder or ".")))
+
     @property
     def is_shallow(self) -> bool:
         """Whether some of the history is missing."""

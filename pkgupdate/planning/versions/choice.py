@@ -220,6 +220,8 @@ def _choose_among(
     candidates, dates = allowed, ReleaseDates(upstream)
     # Nobody has named the new commit of a branch, or of a tag such as `stable`.
     is_moving_ref = highest.kind == "branch" or highest.ref == lock.ref
+    if releases and choice.is_named and has_edited_ref(upstream, package):
+        is_moving_ref = False
     is_named = choice.is_named and not (is_moving_ref and request.ref is None)
     has_leaders = package.leaders and package.leaders.packages
     if releases and has_leaders and not (is_named or highest.commit.startswith(lock.commit)):

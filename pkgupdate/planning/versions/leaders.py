@@ -39,12 +39,14 @@ class Leaders(NamedTuple):
 
     places: the paths of `follows`, from the top of the repository.
     stage: the name of the follower's own stage. depth: the number of stages before it.
+    indirect: the leaders of its leaders, and so on.
     """
 
     packages: Sequence[Leader]
     places: Sequence[str]
     stage: str
     depth: int
+    indirect: Sequence[Leader]
 
 
 def find_leaders(
@@ -66,12 +68,15 @@ def find_leaders(
         return None
     depth = stages.depth(site, ())
     sites = dict.fromkeys(leader for place in places for leader in stages.leaders(site, place))
-    leaders = []
-    for leader in sites:
+
+    def read_leader(leader: PackageSite) -> Leader:
         locked = read_locked(repository, leader, repository.head)
         present = locked and Period(repository, locked, run)
-        leaders.append(Leader(leader.address, stage_name(leader.address, site.address), present))
-    return Leaders(leaders, list(places), stage_name(site.address, next(iter(places))), depth)
+        return Leader(leader.address, stage_name(leader.address, site.address), present)
+
+    indirect = [read_leader(leader) for leader in sorted(set(stages.reached) - set(sites))]
+    stage = stage_name(site.address, next(iter(places)))
+    return Leaders([*map(read_leader, sites)], list(places), stage, depth, indirect)
 
 
 def stage_name(address: str, other: str) -> str:
@@ -87,6 +92,8 @@ class _Stages:
         self._repository, self._package = repository, package
         self._upstream = package.kptfile.require_upstream()
         self._read = cache(repository.read)
+        self.reached: list[PackageSite] = []
+        """The packages that `depth` has passed."""
         self._depths: dict[PackageSite, int] = {}
 
     @cached_property
@@ -114,6 +121,7 @@ class _Stages:
             chain, depth = (*followers, site), 0
             for place, where in self.places(site).items():
                 leaders = list(self.leaders(site, place))
+                self.reached += leaders
                 for leader in leaders or [site_among(place, self._repository.paths)]:
                     if leader in chain:
                         raise _cycle_error([*chain[chain.index(leader) :], leader], where)

@@ -15,6 +15,7 @@ from pkgupdate.planning.tracking.team_repository import Revision, TeamRepository
 from pkgupdate.planning.update_options import RunOptions
 from pkgupdate.planning.versions.answers import Arrival
 from pkgupdate.planning.versions.locks import fetched_lock
+from pkgupdate.planning.versions.rollbacks import describe_rollback
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.util.package_site import PackageSite, site_of_kptfile
 
@@ -71,6 +72,15 @@ class Period:
         if arrival and self._run.merge_time:
             return arrival._replace(time=max(arrival.time, self._run.merge_time(arrival)))
         return arrival
+
+    @cached_property
+    def rollback(self) -> str:
+        """What of the update people had undone by the end of the period; empty if nothing."""
+        arrival, earlier = self._start
+        folder, end = self.locked.site.folder, self.locked.revision
+        if not (arrival and earlier) or arrival.commit == end:
+            return ""
+        return describe_rollback(self._repository, folder, arrival.commit, end)
 
     @cached_property
     def _start(self) -> tuple[Arrival | None, Period | None]:

@@ -35,6 +35,7 @@ class LeaderReleases(ReleaseDates):
     def __init__(self, upstream: Upstream, leaders: Leaders, lock: LockSection) -> None:
         super().__init__(upstream)
         self._leaders, self._places, self._lock = leaders.packages, leaders.places, lock
+        self._indirect = leaders.indirect
         self._stages = abbreviate_names(list(dict.fromkeys(p.stage for p in self._leaders)), most=3)
         self._step_targets: dict[ResolvedRef, ResolvedRef] = {}
 
@@ -63,7 +64,7 @@ class LeaderReleases(ReleaseDates):
         lines = {minor_version(version.ref) for version in listed}
         below = allowed[allowed.index(listed[0]) :]
         skipped = [v for v in below if minor_version(v.ref) not in {*lines, minor_version(present)}]
-        for step in minor_steps([v for v in skipped if not self._reverting(v)], present):
+        for step in minor_steps([v for v in skipped if not self._is_reverted(v)], present):
             self._step_targets[step] = [v for v in listed if version_order(v, step) > 0][-1]
         return [version for version in below if version in listed or version in self._step_targets]
 
@@ -108,7 +109,7 @@ class LeaderReleases(ReleaseDates):
         # A downgrade is not on the list, which starts at the follower's lock.
         periods = self._periods(version) or self._present_periods(version)
         if not periods:
-            did = "reverted" if self._reverting(version) else "has not run"
+            did = "reverted" if self._is_reverted(version) else "has not run"
             target = self._step_targets.get(version)
             purpose = f", which is a step on the way to {target.ref}" if target else ""
             return promotion(Note.NOT_IN_LEADER, f"{self._stages} {did} {version.ref}{purpose}")
@@ -120,7 +121,20 @@ class LeaderReleases(ReleaseDates):
         if age and _start_time(last) + age > time.time():
             text = f"{version.ref} is {text}, which is less than the minimum release age"
             return promotion(Note.NOT_IN_LEADER, text, last.locked.digest)
+        if doubt := self._doubt(version, periods):
+            text = f"{version.ref} is {text}, but {doubt}"
+            return promotion(Note.NOT_IN_LEADER, text, last.locked.digest)
         return promotion(Note.IN_LEADER, text, last.locked.digest)
+
+    def _doubt(self, version: ResolvedRef, periods: Sequence[Period]) -> str:
+        """Name a sign that a version failed, although the leaders' locks have kept it."""
+        for period in periods:
+            if period.rollback:
+                return f"{period.locked.site.address} has {period.rollback}"
+        for leader in self._indirect:
+            if self._has_reverted(leader, version):
+                return f"{leader.address} has reverted it"
+        return ""
 
     def _why_ahead(self) -> tuple[str, str] | None:
         """Name a leader that has gone back below the follower, and the remedy."""
@@ -141,12 +155,17 @@ class LeaderReleases(ReleaseDates):
             return "", ""
         lacking = [leader for leader in self._leaders if not self._period(leader, version)]
         for leader in lacking or self._leaders:
-            if leader.present is None or is_object_id(leader.present.lock.ref):
+            if leader.present is None:
                 continue
             lock, name = leader.present.lock, leader.address
+            if is_object_id(lock.ref):
+                if version.kind == "tag":
+                    why = f"{name} is at a commit, and has not run {version.ref}"
+                    return why, f"update {name} to a release"
+                continue
             order = version_order(version, lock)
             if order < 0:
-                remedy = f"widen the range, or run `pkgupdate update PKG@{version.ref}`"
+                remedy = f"allow {lock.ref} here too, or run `pkgupdate update PKG@{version.ref}`"
                 return f"{name} is at {lock.ref}, and has not run {version.ref}", remedy
             if order == 0 and lock.ref != version.ref:
                 return f"{name} follows {lock.ref}, not {version.ref}", "give both the same ref"
@@ -186,17 +205,17 @@ class LeaderReleases(ReleaseDates):
         periods = [period for period in present if self._is_same(version, period.lock)]
         return periods if len(periods) == len(self._leaders) else []
 
-    def _reverting(self, version: ResolvedRef) -> Leader | None:
-        """Return a leader that has gone back since it last had a version."""
-        for leader in self._leaders:
-            later: list[LockSection] = []
-            for period in leader.present.and_earlier() if leader.present else ():
-                if self._is_same(version, period.lock):
-                    if any(self._is_below(lock, period.lock) for lock in later):
-                        return leader
-                    break
-                later.append(period.lock)
-        return None
+    def _is_reverted(self, version: ResolvedRef) -> bool:
+        return any(self._has_reverted(leader, version) for leader in self._leaders)
+
+    def _has_reverted(self, leader: Leader, version: ResolvedRef) -> bool:
+        """Return whether a leader has gone back since it last had a version."""
+        later: list[LockSection] = []
+        for period in leader.present.and_earlier() if leader.present else ():
+            if self._is_same(version, period.lock):
+                return any(self._is_below(lock, period.lock) for lock in later)
+            later.append(period.lock)
+        return False
 
     def _version(self, lock: LockSection) -> ResolvedRef:
         return ResolvedRef(self._upstream.locked_commit(lock.commit), lock.ref, "tag")

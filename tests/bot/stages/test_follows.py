@@ -292,3 +292,73 @@ def test_setup_prints_the_line_where_paths_leave_a_doubt(new_team):
         "setup", "--host=gitea", "--install-from=git+https://a.example/p@v1"
     )
     assert "`follows: ../../blue/gate` to green/gate/pkgupdate.policy" in output
+    assert "a new file that starts with `apiVersion: " in output
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "doubt"),
+    [
+        ("gate.yaml", deployment("1.0.0"), "restored the earlier staging/gate/gate.yaml"),
+        ("gate.yaml", deployment("1.0.0", replicas=7), "set the image gate back to 1.0.0"),
+        ("kustomization.yaml", "images: [{name: gate, newTag: v1.0.0}]\n", "back to 1.0.0"),
+        ("gate.yaml", deployment("1.0.1", replicas=7), ""),
+    ],
+    ids=["file", "image", "pin", "other edit"],
+)
+def test_a_rollback_without_the_lock_asks_for_a_review(new_team, name, text, doubt):
+    team = new_team("staging/gate", "prod/gate")
+    team.release("1.0.1")
+    team.take("staging/gate", "1.0.1")
+    team.copies.commit({f"staging/gate/{name}": text})
+    team.wait()
+    request = team.run_bot()["prod/gate@1.0.1"]
+    assert request.may_auto_merge == (not doubt) and doubt in request.body
+
+
+def test_a_revert_two_stages_back_asks_for_a_review(new_team):
+    team = new_team("dev/gate", "staging/gate", "prod/gate")
+    team.policy("staging", "follows: ../dev")
+    team.release("1.0.1")
+    team.take("dev/gate", "1.0.1")
+    team.take("staging/gate", "1.0.1")
+    team.take("dev/gate", "1.0.0")
+    team.wait()
+    request = team.run_bot()["prod/gate@1.0.1"]
+    assert not request.may_auto_merge and "dev/gate has reverted it" in request.body
+
+
+def test_a_leader_at_a_commit_needs_a_person(new_team):
+    team = new_team("staging/gate", "prod/gate")
+    team.release("1.0.1")
+    commit = team.copies.upstream.commit({"deploy/gate.yaml": deployment("1.0.1", "--fix")})
+    team.wait()
+    team.copies.ok("update", f"staging/gate@{commit}", "--commit")
+    assert not team.run_bot()
+    assert "update staging/gate to a release" in team.needs_a_person
+
+
+def test_an_edited_ref_names_a_version(new_team):
+    team = new_team("staging/gate", "prod/gate")
+    team.release("1.0.1")
+    kptfile = team.copies.read("prod/gate/Kptfile").replace("v1.0.0", "v1.0.1")
+    team.copies.commit({"prod/gate/Kptfile": kptfile})
+    request = team.run_bot()["prod/gate@1.0.1"]
+    assert not request.may_auto_merge and "has not run v1.0.1" in request.body
+
+
+def test_listings_give_the_line_of_a_wrong_path(new_team):
+    team = new_team("staging/gate", "prod/gate")
+    team.policy("prod", "follows: ../stage")
+    team.run_bot(1)
+    assert "prod/pkgupdate.policy:" in team.dashboard
+    assert "prod/pkgupdate.policy:" in team.copies.output("outdated")
+
+
+def test_setup_pairs_stages_that_take_different_files(new_team):
+    team = new_team("staging/gate")
+    upstream = team.copies.upstream
+    upstream.commit({"ha/gate.yaml": deployment("1.0.1", replicas=3)}, "v1.0.1")
+    team.copies.ok("get", f"file://{upstream.path}/.git/ha@v1.0.1", "prod/gate")
+    team.copies.commit({})
+    words = ("setup", "--host=gitea", "--install-from=git+https://git.example.com/p@v1")
+    assert "prod follows staging" in team.copies.output(*words)

@@ -207,7 +207,8 @@ def test_a_member_that_returns_later_is_still_held(team):
     assert not request_of(US, team.run_bot()).may_auto_merge
 
 
-def test_an_operator_waits_for_a_part_that_staging_lacks(new_team):
+@pytest.mark.parametrize("has_package", [True, False])
+def test_an_operator_waits_for_a_part_that_staging_lacks(new_team, has_package):
     team = new_team("staging/gate", "prod/gate")
     upstream = team.copies.upstream
     upstream.commit({"crds/gate.yaml": deployment("1.0.1")})
@@ -216,6 +217,29 @@ def test_an_operator_waits_for_a_part_that_staging_lacks(new_team):
         team.copies.ok("get", f"file://{upstream.path}/.git/crds@v1.0.1", f"{stage}/crds")
         team.take(f"{stage}/gate", "1.0.1")
     team.take("staging/gate", "1.0.2")
+    if not has_package:
+        team.git("rm", "-r", "staging/crds")
+        team.copies.commit({})
+        upstream.commit({"crds/gate.yaml": deployment("1.0.3")}, "v1.0.3")
     team.wait()
     request = team.run_bot()["prod/gate@1.0.2"]
     assert not request.may_auto_merge and "`prod/crds` does not get this release" in request.body
+
+
+def test_production_shares_no_pull_request_with_another_follower(new_team):
+    team = new_team("staging/gate", "qa/gate", "prod/gate")
+    team.policy("qa", "follows: ../staging")
+    team.release("1.0.1")
+    team.take("staging/gate", "1.0.1")
+    team.wait()
+    assert set(team.run_bot()) == {"qa/gate@1.0.1", "prod/gate@1.0.1"}
+
+
+def test_a_declined_pull_request_keeps_its_branch(new_team):
+    team = new_team("eu/gate", "us/gate")
+    team.release("1.0.1")
+    (declined,) = team.run_bot().values()
+    team.host.close(declined)
+    team.release("1.0.2")
+    (request,) = team.run_bot().values()
+    assert request.branch != declined.branch
