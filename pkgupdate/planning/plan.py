@@ -411,9 +411,11 @@ def _set_reasons(plan: Plan, reasons: Sequence[MergeWarning]) -> None:
     if _is_own_change(plan):
         reasons = [reason for reason in reasons if reason.check != ReasonName.NOT_ROUTINE]
     if any(reason.check == ReasonName.NOT_ROUTINE for reason in reasons):
-        from pkgupdate.planning.findings.second_reasons import without_second_reasons
+        from pkgupdate.package.checks.routine.reasons import is_reported_by
 
-        reasons = without_second_reasons(reasons, plan.decisions, plan.warnings)
+        shown: list[Decision | MergeWarning] = [d for d in plan.decisions if d.is_unsettled]
+        shown += (warning for warning in plan.warnings if warning.path)
+        reasons = [r for r in reasons if not any(is_reported_by(other, r) for other in shown)]
     plan.found = replace(plan.found, review_reasons=tuple(reasons))
 
 
@@ -494,7 +496,7 @@ def _add_builds(
     steps = (*plan.record.version_steps(), *plan.packages[0].program_steps)
     planned = PlannedFiles(tree, plan.changes, originals, plan.warnings, steps)
     if report := check_builds(planned):
-        from pkgupdate.planning.findings.second_reasons import with_findings_of_builds
+        from pkgupdate.planning.findings.review_reasons import with_findings_of_builds
 
         for package in plan.packages:
             below = ((w, w.below(package.directory)) for w in package.warnings)

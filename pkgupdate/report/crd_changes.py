@@ -2,33 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Any, Final
+from collections.abc import Iterable, Iterator
+from typing import Final
 
+from pkgupdate.merge.resource_id import CRD_KIND
 from pkgupdate.package.checks.routine.crd_schemas import Aspect, compare_crds, served_versions
-from pkgupdate.references.fields import value_at_path
+from pkgupdate.package.checks.routine.differences import Difference
+from pkgupdate.package.checks.routine.table import is_routine
 from pkgupdate.report.content_summary import ContentSummary, CrdAspect, CrdChange
 from pkgupdate.report.display import format_line_counts
 from pkgupdate.secrets.printable import redact
 
-_BREAKING_SETTINGS: Final = {"spec.scope": "scope changed", "spec.conversion": "conversion changed"}
-_OTHER_SETTINGS: Final = {
-    "spec.names": "names changed",
-    "spec.preserveUnknownFields": "pruning changed",
-    "metadata.labels": "labels changed",
-    "metadata.annotations": "annotations changed",
-}
-_VERSION_SETTINGS: Final = {
-    "deprecated": "deprecation changed",
-    "subresources": "subresources changed",
-    "additionalPrinterColumns": "printer columns changed",
-    "selectableFields": "selectable fields changed",
+_SECTIONS: Final = ("metadata", "spec", "versions")
+_ABOUT_VERSIONS: Final = ("versions", "served", "storage")
+_WORDS: Final = {
+    "preserveUnknownFields": "pruning",
+    "deprecated": "deprecation",
+    "deprecationWarning": "deprecation",
+    "additionalPrinterColumns": "printer columns",
+    "selectableFields": "selectable fields",
 }
 
 
 def summarize_crd_change(old: str, new: str) -> ContentSummary:
     """Name the versions and fields that were removed, narrowed or added, then the rest."""
-    before, after, fields = comparison = compare_crds(old, new)
+    before, after, fields, settings = comparison = compare_crds(old, new)
     if not (before and after):
         return ContentSummary(format_line_counts(old, new))
 
@@ -56,11 +54,13 @@ def summarize_crd_change(old: str, new: str) -> ContentSummary:
         if names
     ]
     is_schema_described = bool(changes)
-    stored_before, stored_after = _storage_name(_versions(before)), _storage_name(_versions(after))
-    if stored_before and stored_after and stored_before != stored_after:
-        headline = redact(f"storage version {stored_before} → {stored_after}")
+    stored_before, stored_after = served_versions(before, "storage"), gained_versions("storage")
+    if stored_before and stored_after:
+        headline = redact(f"storage version {stored_before[0]} → {stored_after[0]}")
         changes.append(CrdChange(CrdAspect.STORAGE_VERSION.value, headline))
-    changes += _changed_settings(before, after)
+    if comparison.removed_versions or gained_versions() or (stored_before and stored_after):
+        settings = tuple(s for s in settings if _setting_name(s) not in _ABOUT_VERSIONS)
+    changes += _changed_settings(settings)
     if not is_schema_described and field_names(Aspect.DETAIL):
         changes.append(CrdChange(CrdAspect.DETAIL.value, "validation or defaults changed"))
     elif not changes and "openAPIV3Schema" in new:
@@ -68,23 +68,15 @@ def summarize_crd_change(old: str, new: str) -> ContentSummary:
     return ContentSummary(format_line_counts(old, new), tuple(changes))
 
 
-def _versions(outline: dict[str, Any]) -> list[dict[str, Any]]:
-    versions: Any = value_at_path(outline, "spec.versions")
-    return [v for v in versions if isinstance(v, dict)] if isinstance(versions, list) else []
+def _changed_settings(settings: Iterable[Difference]) -> Iterator[CrdChange]:
+    outside = [setting for setting in settings if "openAPIV3Schema" not in setting.path]
+    notable = {_setting_name(s) for s in outside if not is_routine("", CRD_KIND, s)}
+    for name in dict.fromkeys(map(_setting_name, outside)):
+        aspect = CrdAspect.BREAKING_SETTING if name in notable else CrdAspect.DETAIL
+        yield CrdChange(aspect.value, redact(f"{name} changed"))
 
 
-def _changed_settings(old: dict[str, Any], new: dict[str, Any]) -> Iterator[CrdChange]:
-    """Name what differs outside the schemas. An empty value is the same as none."""
-    for path, words in (_BREAKING_SETTINGS | _OTHER_SETTINGS).items():
-        if (value_at_path(old, path) or None) != (value_at_path(new, path) or None):
-            aspect = CrdAspect.BREAKING_SETTING if path in _BREAKING_SETTINGS else CrdAspect.DETAIL
-            yield CrdChange(aspect.value, words)
-    before = {str(version.get("name")): version for version in _versions(old)}
-    pairs = [(before[name], v) for v in _versions(new) if (name := str(v.get("name"))) in before]
-    for key, words in _VERSION_SETTINGS.items():
-        if any((earlier.get(key) or None) != (later.get(key) or None) for earlier, later in pairs):
-            yield CrdChange(CrdAspect.DETAIL.value, words)
-
-
-def _storage_name(versions: list[dict[str, Any]]) -> str:
-    return next((str(version.get("name")) for version in versions if version.get("storage")), "")
+def _setting_name(setting: Difference) -> str:
+    keys = [key for key in setting.path if isinstance(key, str)] or ["content"]
+    name = next((key for key in keys if key not in _SECTIONS), keys[-1])
+    return _WORDS.get(name, name)

@@ -1,4 +1,4 @@
-"""Classify the applied changes by their effect. The text and Markdown reports share the result."""
+"""Give each applied change its heading in the reports. `checks/routine` says what is routine."""
 
 from __future__ import annotations
 
@@ -237,17 +237,15 @@ def _classify_change(item: Item, sign: str) -> Topic:
         return Topic.ROUTINE
     if kind == CRD_KIND and item.summary:
         return _crd_topic(item.summary)
-    if kind == CRD_KIND:
-        # The plan of an earlier release has a note, but not the facts behind it.
-        is_unknown = decision.is_whole and decision.note
-        return Topic.SCHEMAS if sign == DELETED or is_unknown else Topic.ROUTINE
+    if kind == CRD_KIND:  # an item of a List, or from the plan of an earlier release
+        return Topic.SCHEMAS
     if field_name(decision.path) in VERSIONED or changed_image(decision):
         return Topic.VERSIONS
     # Only a ClusterRole's labels grant something, by aggregation.
     if resource_location(decision)[2][:2] == ("metadata", "labels") and kind != "ClusterRole":
         return Topic.REMOVED_SETTINGS if sign == DELETED else Topic.OTHER
-    if _is_in_table("permission", kind, decision):  # RBAC and network rules only add up
-        return Topic.ROUTINE if decision.subject is Subject.ORDER else Topic.PERMISSIONS
+    if _is_in_table("permission", kind, decision):
+        return Topic.PERMISSIONS
     if _is_in_table("exposure", kind, decision) or _is_exposure_flag(decision):
         return Topic.EXPOSURE
     return _classify_setting(decision, kind, sign)
@@ -266,16 +264,18 @@ def _classify_setting(decision: Decision, kind: str, sign: str) -> Topic:
 
 
 def _is_routine(decision: Decision) -> bool:
-    if decision.subject in COMMENTS or (decision.is_whole and decision.note == LAYOUT):
+    if decision.is_whole and decision.note == LAYOUT:
         return True
-    if differs_only_in_comments(decision.local, decision.result):
-        return True
+    from pkgupdate.package.checks.routine.conditions import directives
     from pkgupdate.package.checks.routine.differences import Difference
     from pkgupdate.package.checks.routine.table import is_only_counted
 
+    old, new = decision.local, decision.result
+    if decision.subject in COMMENTS or differs_only_in_comments(old, new):
+        return directives(old) == directives(new)
     _, resource, path = resource_location(decision)
     group, kind, _, _ = parse_resource_id(resource)
-    return is_only_counted(group, kind, Difference(path, decision.local, decision.result))
+    return is_only_counted(group, kind, Difference(path, old, new))
 
 
 def _is_in_table(table: str, kind: str, decision: Decision) -> bool:

@@ -44,8 +44,12 @@ spec:
     [
         ("Namespaced", "Cluster", "scope changed"),
         ("  versions:", "  conversion: {strategy: Webhook}\n  versions:", "conversion changed"),
-        ("served: true", "additionalPrinterColumns: [{name: Size}]", "printer columns changed"),
-        ("served: true", "deprecated: true", "1 deprecated version: v1; deprecation changed"),
+        (
+            "- name",
+            "- additionalPrinterColumns: [{name: Size}]\n    name",
+            "printer columns changed",
+        ),
+        ("- name", "- deprecated: true\n    name", "1 deprecated version: v1; deprecation changed"),
         ("default: 1", "default: 2", "validation or defaults changed"),
         ("How large.", "How big.", "descriptions or layout changed"),
     ],

@@ -70,3 +70,19 @@ def test_notes_that_the_parser_cannot_finish_are_unread(fork, text):
     fork.get("v1.0.0", {"pkgupdate.yaml": STRICT})
     fork.release({"../CHANGELOG.md": f"## v1.0.1\n\n{text}\n\n- A fix.\n"}, "v1.0.1")
     assert reasons(fork) == ["not-checked"]
+
+
+def test_a_collision_does_not_hide_the_change_of_a_different_variable(fork):
+    def pod(first, second):
+        env = f"[{{name: A, value: {first}}}, {{name: B, value: {second}}}]"
+        spec = f"{{template: {{spec: {{containers: [{{name: web, env: {env}}}]}}}}}}"
+        head = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: a}"
+        return {"a.yaml": f"{head}\nspec: {spec}\n"}
+
+    fork.release(pod("old", "old"), "v1.0.0")
+    fork.get("v1.0.0", {"pkgupdate.yaml": STRICT, **pod("own", "old")})
+    fork.release(pod("new", "new"), "v1.0.1")
+    lines = fork.ok("update", "p@v1.0.1", "--dry-run", "--format=markdown").splitlines()
+    (line,) = (line for line in lines if "**Not routine:**" in line)
+    assert "name=B" in line
+    assert "name=A" not in line

@@ -8,6 +8,7 @@ import yaml
 from jsonschema import Draft4Validator
 
 from pkgupdate.planning.record import PackageRecord
+from pkgupdate.report.effects import Topic, classify_changes
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import make_report
 from pkgupdate.report.verdict import decide_verdict
@@ -72,3 +73,32 @@ def test_a_constraint_stops_a_patch_only_when_it_is_added(constraint):
     free, bound = (yaml.safe_dump(pool_crd(size=schema)) for schema in ({}, constraint))
     assert not_routine(free, bound)
     assert not not_routine(bound, free)
+
+
+CRD = yaml.safe_dump(pool_crd(size={"type": "integer"}))
+LISTED = yaml.safe_dump({"apiVersion": "v1", "kind": "List", "items": [yaml.safe_load(CRD)]})
+SETTINGS = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  a: b # old\n"
+
+
+@pytest.mark.parametrize(
+    ("text", "old", "new", "stops"),
+    [
+        (CRD, "served: true", "served: true\n    subresources: {status: {}}", True),
+        (CRD, "served: true", "served: true\n    additionalPrinterColumns: [{name: a}]", False),
+        (CRD, "plural: pools", "plural: pools\n    shortNames: [po]", True),
+        (CRD, "plural: pools", "plural: pools\n    categories: [all]", False),
+        (CRD, "metadata:", "metadata:\n  annotations: {helm.sh/hook: pre-install}", True),
+        (CRD, "metadata:", "metadata:\n  labels: {version: a}", False),
+        (LISTED, "integer", "string", True),
+        (LISTED, "metadata:", "metadata:\n    labels: {version: a}", False),
+        (SETTINGS, "# old", "# kpt-set: ${a}", True),
+        (SETTINGS, "# old", "# new", False),
+    ],
+    ids=lambda value: str(value)[-20:],
+)
+def test_what_stops_a_patch_is_never_under_the_heading_for_routine_changes(text, old, new, stops):
+    before, after = {"a.yaml": text}, {"a.yaml": text.replace(old, new)}
+    merged = merge(before, after, before)
+    entries = classify_changes(make_report("update", merged.decisions, merged.changes))
+    assert bool(not_routine(before, after)) == stops
+    assert {entry.topic is not Topic.ROUTINE for entry in entries} == {stops}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode
@@ -59,6 +59,16 @@ def judge_changes(
         scope = Scope(before, after, (*steps, *program_steps), tuple(findings))
         findings += strict_findings(changes, scope)
     return findings, effect_of_changes(changes, tree, steps) if needs_effect else Effect.OTHER
+
+
+def with_findings_of_builds(
+    of_files: Iterable[MergeWarning], of_builds: Iterable[MergeWarning], built_files: Set[str]
+) -> list[MergeWarning]:
+    """Combine the reasons. built_files: those of which the builds show all that is deployed."""
+    kept = [r for r in of_files if r.check != ReasonName.NOT_ROUTINE or r.file not in built_files]
+    # A build repeats what its files already showed.
+    known = {(reason.check, reason.file) for reason in kept}
+    return [*kept, *(reason for reason in of_builds if (reason.check, reason.file) not in known)]
 
 
 def subpackage_steps(

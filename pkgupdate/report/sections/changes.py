@@ -33,7 +33,6 @@ from pkgupdate.report.sections.phrases import (
     routine_category,
     rule_phrases,
 )
-from pkgupdate.report.verdict import decide_verdict, has_verdict
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.reasons import ReasonName
 
@@ -205,17 +204,15 @@ def _routine_sentences(entries: Sequence[Entry], report: Report, has_list: bool)
     crds = [entry.described() for entry in entries if is_crd(entry.decision)]
     if grown := {_name(entry) for entry in crds if _gains_fields(entry)}:
         yield f"{count(len(grown), 'CRD gains', 'CRDs gain')} fields."
-    reasons = decide_verdict(report).reasons if has_verdict(report) else ()
-    # "Before you merge" describes these. A build may show a change that no file does.
-    stopping = {r.resource or r.file for r in reasons if r.name in _ABOUT_CHANGES}
-    entries = [e for e in entries if stopping.isdisjoint((e.resource_id, e.decision.file))]
+    # A build may show a change that no file does.
+    stops = any(reason.check in _ABOUT_CHANGES for reason in report.review_reasons)
     others = [entry for entry in entries if _name(entry) not in grown]
     if not others:
         return
     categories = [name for name, _ in Counter(map(routine_category, others)).most_common()]
     listed = escape(abbreviate_names(categories, most=_MAX_CATEGORIES))
-    subject = "The rest is routine" if has_list or grown or stopping else "Routine changes"
-    if len(others) == report.counts[Kind.APPLIED] and not stopping:
+    subject = "The rest is routine" if has_list or grown or stops else "Routine changes"
+    if len(others) == report.counts[Kind.APPLIED] and not stops:
         subject = "All changes are routine"
     yield f"{subject}: {listed} in {count(len(set(map(_name, others))), 'resource')}."
 

@@ -13,15 +13,16 @@ from itertools import zip_longest
 from posixpath import dirname
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.field_paths import Path
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.checks.routine.conditions import directives
 from pkgupdate.package.checks.routine.differences import Difference
 from pkgupdate.package.checks.routine.documents import (
     document_differences,
-    has_changed_directives,
     is_never_deployed,
     read_documents,
 )
@@ -96,7 +97,8 @@ class ChangeList:
         if old is None or new is None:
             self._add(path, f"the update {verb} this file")
             return [], []
-        if is_edit and has_changed_directives(file):
+        texts = [decode_lenient(side.content) for side in (file.before, file.after) if side]
+        if is_edit and directives(texts[0]) != directives(texts[1]):
             self._add(path, "a comment that a program reads changes")
         if not is_edit or sorted(m.key for m in old) != sorted(m.key for m in new):
             self.is_rearranged = True
@@ -116,9 +118,8 @@ def _compare(old: Manifest, new: Manifest) -> Edit:
         return Edit(old, new, list(document_differences(old, new)))
     from pkgupdate.package.checks.routine.crd_schemas import compare_crds, outline_of
 
-    in_schemas = compare_crds(old.text, new.text).fields
-    old, new = outline_of(old), outline_of(new)
-    return Edit(old, new, list(document_differences(old, new)), in_schemas)
+    comparison = compare_crds(old.text, new.text)
+    return Edit(outline_of(old), outline_of(new), comparison.settings, comparison.fields)
 
 
 def _is_resource(document: Manifest) -> bool:

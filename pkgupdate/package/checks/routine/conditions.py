@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Final
 
+from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, key_text, to_plain
 from pkgupdate.field_paths import Keyed
 from pkgupdate.package.checks.routine.differences import Difference
@@ -12,7 +13,17 @@ from pkgupdate.references.fields import default_value
 from pkgupdate.references.image_fields import image_words, without_image_versions
 from pkgupdate.references.image_ref import parse_image, release_line, split_prefixed_image
 from pkgupdate.util.lines import without_comment_lines
+from pkgupdate.util.regex import regex
 from pkgupdate.verdict.versions import is_patch_step
+
+_COMMENT: Final = regex(r"#(?<!\S#) ?(.*)")
+
+
+def directives(lines: MaybeValue) -> list[str]:
+    """Return the comments that a program acts on, such as the code of ytt."""
+    text = "\n".join(map(str, lines)) if isinstance(lines, list) else str(lines)
+    starts = profiles.names("routine", "directive")
+    return [comment.strip() for comment in _COMMENT.findall(text) if comment.startswith(starts)]
 
 
 def _strings(difference: Difference) -> tuple[str, str] | None:

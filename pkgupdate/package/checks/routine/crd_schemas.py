@@ -14,6 +14,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
+from pkgupdate.package.checks.routine.differences import Difference, differences
 from pkgupdate.package.model.excerpts import cut_block_schemas, without_shared_schemas
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest
@@ -104,11 +105,15 @@ def outline_of(crd: Manifest) -> Manifest:
 
 
 class CrdComparison(NamedTuple):
-    """old, new: the data of the two outlines. fields: the changes in the versions of both."""
+    """old, new: the data of the two outlines. fields: the changes in the versions of both.
+
+    settings: the differences between the outlines. One that cannot be parsed is one string.
+    """
 
     old: Any
     new: Any
     fields: tuple[SchemaChange, ...]
+    settings: tuple[Difference, ...]
 
     @property
     def removed_versions(self) -> list[str]:
@@ -139,7 +144,9 @@ def compare_crds(old_text: str, new_text: str) -> CrdComparison:
             changes.append(SchemaChange(Aspect.NARROWED, (), f"of {version} cannot be read"))
         else:
             changes += map(_as_detail_outside_spec, _field_changes(old_schema, new_schema, ()))
-    return CrdComparison(old.outline.data, new.outline.data, tuple(dict.fromkeys(changes)))
+    earlier, later = (m.value if m.data else m.text for m in (old.outline, new.outline))
+    fields, settings = tuple(dict.fromkeys(changes)), tuple(differences(earlier, later))
+    return CrdComparison(old.outline.data, new.outline.data, fields, settings)
 
 
 def _parse_block(block: str) -> Any:

@@ -5,22 +5,17 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterator
 from itertools import zip_longest
-from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.document.encoding import decode, decode_lenient
 from pkgupdate.document.values import Value
 from pkgupdate.kptfile import BASE_FILE, is_kptfile
-from pkgupdate.package.changes import FileChange
 from pkgupdate.package.checks.routine.differences import Difference, differences
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.tree import FileState, Tree
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.file_names import INSTALL_SUFFIX, MANIFEST_SUFFIXES
-from pkgupdate.util.regex import regex
-
-_COMMENT: Final = regex(r"#(?<!\S#) ?(.*)")
 
 
 def is_never_deployed(path: str, tree: Tree) -> bool:
@@ -50,17 +45,6 @@ def read_documents(path: str, file: FileState | None) -> list[Manifest] | None:
         for document, following in zip_longest(documents, documents[1:])
         if not (document.is_list and following and following.is_list_item)
     ]
-
-
-def has_changed_directives(change: FileChange) -> bool:
-    """Return whether the comments that a program acts on differ, such as the code of ytt."""
-    return _directives(change.before) != _directives(change.after)
-
-
-def _directives(file: FileState | None) -> list[str]:
-    text = decode_lenient(file.content) if file else ""
-    starts = profiles.names("routine", "directive")
-    return [comment.strip() for comment in _COMMENT.findall(text) if comment.startswith(starts)]
 
 
 def document_differences(old: Manifest, new: Manifest) -> Iterator[Difference]:

@@ -8,6 +8,8 @@ from functools import partial
 from itertools import islice
 from typing import Final
 
+from pkgupdate.field_paths import Keyed, Segment
+from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.namespace_moves import with_moves_matched
 from pkgupdate.package.checks.routine.change_list import ChangeList, Edit, not_routine
@@ -55,3 +57,18 @@ def _fields_not_routine(
         is_rename = any((difference.old, difference.new) == names for names in scope.renames)
         if not is_rename and not is_routine(new.group, new.kind, difference, meets, reasons):
             yield not_routine(new, describe_difference(old, new, difference), difference.path)
+
+
+def is_reported_by(other: Decision | MergeWarning, reason: MergeWarning) -> bool:
+    """Return whether a collision or warning is about the field that is not routine."""
+    is_same_object = (other.resource or other.file) == (reason.resource or reason.file)
+    goes_deeper = any(isinstance(key, str) for key in other.path[len(reason.path) :])
+    is_same_field = not goes_deeper and all(map(_may_be_same, other.path, reason.path))
+    return reason.check == ReasonName.NOT_ROUTINE and is_same_object and is_same_field
+
+
+def _may_be_same(one: Segment, other: Segment) -> bool:
+    """The merge may identify a list item differently, such as a port by its number."""
+    if isinstance(one, Keyed) and isinstance(other, Keyed):
+        return all(dict(one.pairs).get(key, value) == value for key, value in other.pairs)
+    return one == other or not (isinstance(one, str) or isinstance(other, str))

@@ -25,7 +25,11 @@ Meets = Callable[[str, Difference], bool]
 
 
 def is_routine(
-    group: str, kind: str, difference: Difference, meets: Meets, reasons: Iterable[str] = ()
+    group: str,
+    kind: str,
+    difference: Difference,
+    meets: Meets | None = None,
+    reasons: Iterable[str] = (),
 ) -> bool:
     """Return whether rows cover all of a difference.
 
