@@ -102,3 +102,8 @@ def test_what_stops_a_patch_is_never_under_the_heading_for_routine_changes(text,
     entries = classify_changes(make_report("update", merged.decisions, merged.changes))
     assert bool(not_routine(before, after)) == stops
     assert {entry.topic is not Topic.ROUTINE for entry in entries} == {stops}
+
+
+def test_a_field_with_several_new_constraints_is_named_once():
+    bound = yaml.safe_dump(pool_crd(size={"type": "integer", "minimum": 1, "maximum": 9}))
+    assert not_routine(CRD, bound) == ["the field `spec.size` is narrowed by `maximum`, `minimum`"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from posixpath import commonpath
@@ -20,27 +21,40 @@ from pkgupdate.planning.tracking.definitions import Definition, may_define_resou
 from pkgupdate.planning.tracking.package import Package
 from pkgupdate.references.files import relative_path
 from pkgupdate.references.index import Manifest
+from pkgupdate.secrets.printable import printable
+from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.notes import NamedNote, Note
 
 _WHAT: Final = "the CRDs, versions or fields that this update removes"
 
 
 class _Loss(NamedTuple):
-    """new: None if the CRD is removed. is_removal: false if it only may prune more fields."""
+    """new: None if the CRD is removed. is_removal: false if it only may prune more fields.
+
+    versions: if only these are affected.
+    """
 
     old: Manifest
     new: Manifest | None
     is_removal: bool = True
+    versions: Sequence[str] = ()
 
     @property
     def group(self) -> str:
         return self.old.name.partition(".")[2]
 
+    def is_mentioned_in(self, text: str) -> bool:
+        """For what is no document of its own, such as a template or an item of Helm values."""
+        version = "|".join(map(re.escape, self.versions)) or r"v\w+"
+        kind = re.escape(str(defined_kind(self.old)))
+        patterns = rf"(?<![\w.]){re.escape(self.group)}/(?:{version})\b", rf"kind\W+{kind}\b"
+        return self.is_removal and all(re.search(pattern, text) for pattern in patterns)
+
 
 def broken_crd_users(
     changes: Sequence[FileChange], package: Package
 ) -> tuple[list[MergeWarning], list[NamedNote]]:
-    """Return a warning for each use outside the package, or a note if there is no use at all."""
+    """Return a warning for each use outside the package, and a note on possible uses or on none."""
     losses = list(_losses(changes))
     if not (losses and package.repository):
         return [], []
@@ -51,14 +65,21 @@ def broken_crd_users(
         return [], [NamedNote(Note.CRD_USERS, text)]
     warnings: list[MergeWarning] = []
     is_unused = any(loss.is_removal for loss in losses)
-    for loss, resources in candidates:
+    unchecked: set[str] = set()
+    for loss, resources, embedding in candidates:
+        unchecked.update(embedding)
         for resource, uses in uses_of_removed_parts(resources, loss.old, loss.new):
             is_unused &= uses == {}
+            if uses is None and loss.is_mentioned_in(resource.text):
+                unchecked.add(resource.file)
             if uses and not package.ownership.owns_path(resource.file):  # the merge checks those
                 place = relative_path(resource.file, package.site.folder), resource.id
                 warnings += (MergeWarning("schema-violation", *place, *use) for use in uses.items())
-    text = f"no file here that relies on this copy uses {_WHAT}"
-    return warnings, [NamedNote(Note.CRD_USERS, text)] if is_unused else []
+    text = f"no file here uses {_WHAT}, among the YAML and JSON files that rely on this copy"
+    if unchecked:
+        files = abbreviate_names([f"`{printable(file)}`" for file in sorted(unchecked)])
+        text = f"{files} could not be checked, and may use {_WHAT}"
+    return warnings, [NamedNote(Note.CRD_USERS, text)] if is_unused or unchecked else []
 
 
 def _losses(changes: Sequence[FileChange]) -> Iterator[_Loss]:
@@ -69,8 +90,10 @@ def _losses(changes: Sequence[FileChange]) -> Iterator[_Loss]:
     for old, new in crds.edited:
         comparison = compare_crds(old.text, new.text)
         aspects = {change.aspect for change in comparison.fields}
-        if comparison.removed_versions or Aspect.REMOVED in aspects:
+        if Aspect.REMOVED in aspects:
             yield _Loss(old, new)
+        elif comparison.removed_versions:
+            yield _Loss(old, new, versions=comparison.removed_versions)
         elif Aspect.NARROWED in aspects:
             yield _Loss(old, new, is_removal=False)
 
@@ -82,8 +105,11 @@ def _crds(path: str, file: FileState | None) -> list[Manifest]:
 
 def _possible_users(
     losses: Sequence[_Loss], package: Package
-) -> Iterator[tuple[_Loss, list[Manifest]]]:
-    """A file that is nearer to a different copy of the CRD belongs to a different cluster."""
+) -> Iterator[tuple[_Loss, list[Manifest], list[str]]]:
+    """Yield the resources of each CRD, and the other files that may embed one.
+
+    A file that is nearer to a different copy of the CRD belongs to a different cluster.
+    """
     from pkgupdate.planning.tracking.surroundings import Surroundings
 
     repository, files = package.repository, Surroundings(package)
@@ -91,12 +117,16 @@ def _possible_users(
     paths = set(filter(may_define_resources, repository.search({loss.group for loss in losses})))
     by_kind: dict[tuple[str, str], list[Definition]] = defaultdict(list)
     copies: dict[str, list[str]] = defaultdict(list)
-    for path in sorted(paths - repository.ignored(paths)):
+    paths -= repository.ignored(paths)
+    for path in sorted(paths):
         for resource in files.definitions(path):
             group, kind, name = resource.key
             by_kind[resource.identity.group, kind].append(resource)
             if (group, kind) == ("", CRD) and not files.is_patch(resource):
                 copies[name].append(path)
+    without_crds = paths.difference(*copies.values())
+    outside = (path for path in without_crds if not package.ownership.owns_path(path))
+    texts = {path: decode_lenient(files.read(path) or b"") for path in outside}
     for loss in losses:
         others = copies[loss.old.name]
         if loss.new is None and any(map(package.ownership.owns_path, others)):
@@ -104,7 +134,10 @@ def _possible_users(
         own = package.site.path(loss.old.file)
         of_kind = by_kind[loss.group, str(defined_kind(loss.old))]
         users = (user for user in of_kind if _nearest(user.file, [own, *others]) == own)
-        yield loss, [m for user in users for m in split_manifests(user.file, user.text)]
+        resources = [m for user in users for m in split_manifests(user.file, user.text)]
+        remaining = texts.keys() - {user.file for user in of_kind}
+        embedding = (path for path in remaining if loss.is_mentioned_in(texts[path]))
+        yield loss, resources, [path for path in embedding if _nearest(path, [own, *others]) == own]
 
 
 def _nearest(path: str, candidates: Sequence[str]) -> str:

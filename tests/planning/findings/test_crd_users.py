@@ -50,3 +50,18 @@ def test_it_says_that_no_file_uses_it(fork, files):
 @pytest.mark.parametrize("files", [{"own.yaml": pool()}, {"../a.yaml": pool("{{ if a }} [")}])
 def test_it_does_not_say_so_of_a_user_in_the_package_or_an_unreadable_one(fork, files):
     assert UNUSED not in first_screen(fork, WITHOUT_FIELD, files)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        pytest.param(f"{{{{- if .Values.a }}}}\n{pool()}{{{{- end }}}}\n", id="template"),
+        pytest.param(yaml.safe_dump({"extraObjects": [yaml.safe_load(pool())]}), id="values"),
+    ],
+)
+def test_a_possible_user_that_cannot_be_checked_is_named(fork, text):
+    files = {"../old.yaml": text, "../current.yaml": text.replace("/v1", "/v2")}
+    screen = first_screen(fork, WITHOUT_VERSION, files)
+    assert "`old.yaml` could not be checked" in screen
+    assert "current.yaml" not in screen
+    assert UNUSED not in screen

@@ -180,17 +180,20 @@ def _field_changes(old: Any, new: Any, path: tuple[str, ...]) -> Iterator[Schema
             yield from _field_changes(old_fields[name], new_fields[name], field)
     for name in sorted(_required(new) - _required(old)):
         yield SchemaChange(Aspect.NARROWED, (*path, name), _REQUIRED)
+    stricter = []
     for keyword in old | new:
         before, after = old.get(keyword), new.get(keyword)
         if keyword in ("items", "additionalProperties"):
             yield from _field_changes(before, after, path)
-        elif keyword != "properties" and before != after:
+        elif before != after and _is_stricter(keyword, before, after):
+            stricter.append(f"`{keyword}`")
+        elif before != after and keyword != "properties":
             yield _keyword_change(keyword, before, after, path)
+    if stricter:
+        yield SchemaChange(Aspect.NARROWED, path, f"is narrowed by {', '.join(stricter)}")
 
 
 def _keyword_change(keyword: str, old: Any, new: Any, path: tuple[str, ...]) -> SchemaChange:
-    if _is_stricter(keyword, old, new):
-        return SchemaChange(Aspect.NARROWED, path, f"is narrowed by `{keyword}`")
     if keyword != "description":
         return SchemaChange(Aspect.DETAIL, path)
     if _DEPRECATED.search(str(new)) and not _DEPRECATED.search(str(old)):

@@ -6,6 +6,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import zip_longest
 from typing import Final, NamedTuple
 
+from pkgupdate import profiles
 from pkgupdate.document.values import to_plain
 from pkgupdate.field_paths import Path
 from pkgupdate.merge.warnings import MergeWarning
@@ -18,6 +19,7 @@ from pkgupdate.references.index import (
     Manifest,
     Reference,
     ReferenceIndex,
+    find_references,
     port_and_label_references,
 )
 from pkgupdate.util.regex import regex
@@ -58,9 +60,15 @@ def _moves_only_own_number(scope: Scope, edit: Edit, difference: Difference) -> 
     if not all(before == after or (before, after) in own for before, after in pieces):
         return False
     if not any(isinstance(key, str) and _SELECTOR.search(key) for key in path):
-        return path != ("metadata", "name")  # that is a different object
+        return not _names_object(edit.new, path, new)  # that is a different object
     selected = _selected_objects(edit.old, path, scope.before)
     return bool(selected) and selected == _selected_objects(edit.new, path, scope.after)
+
+
+def _names_object(owner: Manifest, path: Path, name: str) -> bool:
+    rows = profiles.rows("references", "reference")
+    references = (reference for row in rows for reference in find_references(owner, row))
+    return path == ("metadata", "name") or any(name in (r.name, r.key) for r in references)
 
 
 def _selected_objects(owner: Manifest, label: Path, index: ReferenceIndex) -> set[str]:

@@ -115,6 +115,7 @@ NOT_ROUTINE = {
     "the release's number backwards": (env(("A", "1.0.1")), env(("A", "1.0.0"))),
     "that number in an address": (env(("A", "10.1.0.0")), env(("A", "10.1.0.1"))),
     "more than that number": (env(("A", "a-1.0.0")), env(("A", "b-1.0.1"))),
+    "that number in a reference": tuple(reading(name=f"a-1.0.{n}", key="a")[1] for n in (0, 1)),
     "a remote base": tuple(
         {"kustomization.yaml": f"resources: ['https://a.example/b?ref=v1.0.{n}']"} for n in (0, 1)
     ),
