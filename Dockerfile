@@ -8,7 +8,7 @@ COPY pyproject.toml README.md LICENSE ./
 COPY docs ./docs
 COPY pkgupdate ./pkgupdate
 RUN python -m venv --without-pip /opt/pkgupdate \
-    && pip --python /opt/pkgupdate install --no-cache-dir .
+    && pip --python /opt/pkgupdate install --no-cache-dir ".[starlark]"
 
 FROM python:3.13-alpine
 # Git is unpinned to get security fixes. ssh is for upstreams like git@host:repository.

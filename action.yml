@@ -63,8 +63,8 @@ runs:
         WANTED: ${{ inputs.version }}
       run: |
         python -m pip install --quiet -- "${WANTED:-$GITHUB_ACTION_PATH}"
-        # The installed version satisfies this, so pip only adds what policy rules need.
-        python -m pip install --quiet "pkgupdate[rules]"
+        # The installed version satisfies this, so pip only adds what policy rules and scripts need.
+        python -m pip install --quiet "pkgupdate[rules,starlark]"
     - name: Find the programs that the packages need
       id: missing
       shell: bash

@@ -6,7 +6,8 @@ import json
 import os
 import subprocess
 import sys
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from importlib.util import find_spec
 from posixpath import join, normpath
@@ -20,8 +21,9 @@ from pkgupdate.functions.failures import InvalidConfig, ScriptFailed, Unsupporte
 from pkgupdate.functions.resources import FileResource, Resources
 from pkgupdate.functions.selection import identifying_fields, map_at_path
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.patch.json_values import Map
+from pkgupdate.patch.json_values import Data, Map, json_type
 from pkgupdate.patch.kubernetes_data import resource_identity
+from pkgupdate.settings.policy_file import is_policy_file
 
 MAX_SECONDS: Final = 30
 MAX_BYTES: Final = 1 << 30
@@ -47,6 +49,7 @@ def run_script(
         raise InvalidConfig("it has no source")
     if not find_spec("starlark"):
         raise Unsupported(f"it needs the `starlark` extra ({install_hint('starlark')})")
+    items = [item for item in items if not is_policy_file(item.path)]
     inputs = {str(number): item for number, item in enumerate(items)}
     resource_list = {
         "apiVersion": "config.kubernetes.io/v1",
@@ -112,6 +115,29 @@ def _remove_location(output: Map, old: Map) -> None:
         output.pop("metadata", None)
 
 
+def _restore_numbers(output: Map, old: Map) -> None:
+    """Give unchanged numbers such as 0644 and 1.10 their formatting back, which JSON drops."""
+    stored = defaultdict(list)
+    for path, parent, key in _number_fields(old):
+        stored[path, parent[key]].append(parent[key])
+    for path, parent, key in _number_fields(output):
+        number = parent[key]
+        if originals := stored[path, number]:
+            parent[key] = originals.pop(0)
+        elif isinstance(number, float) and number.is_integer():
+            parent[key] = int(number)  # as in kpt, so that `6 / 2` is valid for `replicas`
+
+
+def _number_fields(data: Data, path: str = "") -> Iterator[tuple[str, Data, str | int]]:
+    """Yield each number's path, parent and key. Paths have no indexes, since items may move."""
+    for key, value in data.items() if isinstance(data, dict) else enumerate(data):
+        field = f"{path}.{key}" if isinstance(data, dict) else path
+        if isinstance(value, dict | list):
+            yield from _number_fields(value, field)
+        elif json_type(value) in (int, float):
+            yield field, data, key
+
+
 def _output_path(output: Map, old_path: str, directory: str) -> str:
     """Return the file that the script asks for, else the item's own, else kpt's default."""
     annotations = map_at_path(output, "metadata", "annotations")
@@ -123,11 +149,19 @@ def _output_path(output: Map, old_path: str, directory: str) -> str:
     return next((path for path in in_package if path != old_path), old_path)
 
 
+def _reject_change_to_updates(path: str, old: Map, new: Map) -> None:
+    """Upstream's code must not weaken the package's policy, or redirect its next update."""
+    if is_policy_file(path):
+        raise ScriptFailed(f"a script cannot write the policy file {path}")
+    for key in ("upstream", "upstreamLock") if is_kptfile(path) else ():
+        if old.get(key) != new.get(key):
+            raise ScriptFailed(f"a script cannot change `{key}` in {path}")
+
+
 def _write_outputs(
     outputs: list[Map], inputs: dict[str, FileResource], resources: Resources, directory: str
 ) -> Resources:
     identities = {number: resource_identity(item.read()) for number, item in inputs.items()}
-    numbers = {identity: number for number, identity in identities.items()}
     remaining = set(map(resource_identity, outputs))
     dropped, added = dict(inputs), []
     for output in outputs:
@@ -136,10 +170,14 @@ def _write_outputs(
         is_renamed = number in dropped and identities[number] not in remaining
         if not is_renamed and identities.get(number) != identity:
             # A generated resource replaces that of the last run, so rendering twice is safe.
-            number = numbers.get(identity, "")
+            twins = [key for key in inputs if identities[key] == identity]
+            number = max(twins, key=lambda key: key in dropped, default="")
         item = inputs.get(number)
         path = _output_path(output, item.path if item else "", directory)
-        _remove_location(output, item.read() if item else {})
+        old = item.read() if item else {}
+        _remove_location(output, old)
+        _restore_numbers(output, old)
+        _reject_change_to_updates(path, old, output)
         if item and item.path == path:
             dropped.pop(number, None)
         else:

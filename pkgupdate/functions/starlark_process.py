@@ -9,6 +9,8 @@ import json
 import resource
 import sys
 from contextlib import suppress
+from ctypes import c_int32
+from traceback import walk_tb
 from typing import Any, Final
 
 import starlark
@@ -16,9 +18,9 @@ import starlark
 from pkgupdate.document.document import Document
 from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.values import from_plain
-from pkgupdate.document.write.render import block_lines
+from pkgupdate.document.write.render import block_lines, flow_text
 
-_ONLY_IN_KPT: Final = ("called recursively", "'open_api'", "is not built in")
+_ONLY_IN_KPT: Final = ("called recursively", "'open_api'", "is not built in", "specifier: %(")
 """Parts of the errors for what only the catalog's interpreter can do."""
 
 
@@ -28,7 +30,24 @@ def _to_starlark(data: Any) -> Any:
 
 def _dump_yaml(value: Any) -> str:
     with_sorted_keys = json.loads(json.dumps(starlark.from_value(value), sort_keys=True))
-    return "\n".join(block_lines(from_plain(with_sorted_keys))) + "\n"
+    data = from_plain(with_sorted_keys)
+    lines = block_lines(data) if isinstance(data, dict | list) and data else [flow_text(data)]
+    return "\n".join(lines) + "\n"
+
+
+def _hash(text: str) -> int:
+    """The hash of Starlark's specification. The library's differs in every process."""
+    total = 0
+    for character in text:
+        total = c_int32(31 * total + ord(character)).value
+    return total
+
+
+def _describe_failure(error: starlark.EvalError, source: str) -> str:
+    """The library locates only calls, so the failing statement is taken from its stack."""
+    statements = (frame.f_locals.get("stmt") for frame, _ in walk_tb(error.__traceback__))
+    lines = [source.count("\n", 0, statement.start) + 1 for statement in statements if statement]
+    return f"line {lines[-1]} of the script: {error.message}" if lines else str(error)
 
 
 def _has_type(item: Any, api_version: str, kind: str) -> bool:
@@ -69,7 +88,7 @@ def _run_script(source: str, resource_list: Any, max_bytes: int) -> str:
         starlark.exec_file(
             source,
             "source",
-            predeclared={"ctx": context},
+            predeclared={"ctx": context, "hash": starlark.BuiltinFunction("hash", _hash)},
             loader=_load_module,
             max_allocs=max_bytes,
         )
@@ -83,7 +102,7 @@ def _run_script(source: str, resource_list: Any, max_bytes: int) -> str:
     except starlark.EvalError as error:
         if any(part in error.message for part in _ONLY_IN_KPT):
             return json.dumps({"unsupported": error.message})
-        return json.dumps({"failure": str(error)})
+        return json.dumps({"failure": _describe_failure(error, source)})
     except Exception as error:  # as when a resource holds a function, or itself
         return json.dumps({"failure": str(error)})
 

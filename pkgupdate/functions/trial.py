@@ -9,9 +9,9 @@ from functools import cached_property
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.functions.rendering import Rendering, render
 from pkgupdate.functions.resources import Resources
-from pkgupdate.functions.selection import is_selected
+from pkgupdate.functions.selection import is_selected, map_at_path
 from pkgupdate.functions.steps import PipelineStep, read_items, steps_in_order
-from pkgupdate.kptfile import KPTFILE, RENDERED, is_kptfile
+from pkgupdate.kptfile import KPTFILE, PACKAGE_CONTEXT, RENDERED, is_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import Route, file_type
 from pkgupdate.package.model.sources import FilteredTree, is_below, path_in
@@ -56,7 +56,9 @@ class Trial:
             pending, untried = set(), ["the pipeline"] if self._changes else []
         if not (pending or untried):
             return [], []
-        is_rendered = self._is_rendered()
+        is_rendered = None
+        with suppress(PkgUpdateError):
+            is_rendered = self._is_rendered()
         if is_rendered or (is_strict and is_rendered is None):
             # The update is not why these need a render, but it may have added a second cause.
             unrelated = self._pending_before - (self._changes.keys() if is_strict else set())
@@ -77,27 +79,48 @@ class Trial:
         rendered = (self._pending_in_original() & self._before.entries.keys()) - pending
         if rendered:
             return True if len(rendered) >= len(pending) else None
-        if pending:
-            return False
+        if self._has_render_record():
+            return None if pending else True
+        if pending and self._run_before.skipped:
+            from pkgupdate.package.comparison import diff_trees
+
+            # A skipped function may have generated these files, or overwritten another's output.
+            original, local = (_only_files(t, pending) for t in (self._original, self._before))
+            pending = pending - {change.place.file for change in diff_trees(original, local)}
+        return False if pending else None
+
+    def _has_render_record(self) -> bool:
+        """kpt sets a condition. Porch, which renders every revision, writes `package-path`."""
+        contexts = read_items(self._before, PACKAGE_CONTEXT)
+        if any("package-path" in map_at_path(item.document.data, "data") for item in contexts):
+            return True
         condition = f"status.conditions.*.type={RENDERED}"
         kptfiles = read_items(self._before, KPTFILE)
-        return any(evaluate_condition(k.document.data, condition) for k in kptfiles) or None
+        return any(evaluate_condition(k.document.data, condition) for k in kptfiles)
 
     @cached_property
-    def _pending_before(self) -> set[str]:
+    def _run_before(self) -> Rendering:
         with suppress(PkgUpdateError):  # a pipeline that fails shows nothing either way
-            return render(self._before, best_effort=True, mirrors=self._mirrors).changed_paths
-        return set()
+            return render(self._before, best_effort=True, mirrors=self._mirrors)
+        return Rendering()
+
+    @property
+    def _pending_before(self) -> set[str]:
+        return self._run_before.changed_paths
+
+    @cached_property
+    def _original(self) -> Tree:
+        files = {
+            path_in(directory, path): tree.read(path)
+            for directory, tree in self._originals.items()
+            for path, entry in tree.entries.items()
+            if entry.kind.is_file and file_type(path) is Route.RESOURCES
+        }
+        return MemoryTree(files)
 
     def _pending_in_original(self) -> set[str]:
         with suppress(PkgUpdateError):
-            files = {
-                path_in(directory, path): tree.read(path)
-                for directory, tree in self._originals.items()
-                for path, entry in tree.entries.items()
-                if entry.kind.is_file and file_type(path) is Route.RESOURCES
-            }
-            run = render(MemoryTree(files), self._before, best_effort=True, mirrors=self._mirrors)
+            run = render(self._original, self._before, best_effort=True, mirrors=self._mirrors)
             return run.changed_paths
         return set()
 

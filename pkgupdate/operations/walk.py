@@ -161,7 +161,7 @@ def update_stepwise(
                 "the walk was interrupted between steps, so there is no step to skip",
                 hint=f"pkgupdate update {quote(str(root))} --continue",
             )
-        require_clean_work_tree(Checkout(root), allow_dirty=settings.allow_dirty)
+        require_clean_work_tree(Checkout(root), allow_dirty=settings.allow_dirty, is_update=True)
         ui.show_task(f"fetching the upstream history of {root}")
         pace = Pace.CHANGES if config["walk"] == "false" else Pace(config["walk"])
         kptfile = read_package_kptfile(root)

@@ -67,6 +67,29 @@ def test_a_script_without_effect_changes_nothing(annotations):
     assert changed(package("print(web)", {"web.yaml": text, "twin.yaml": text})) == {}
 
 
+def test_a_whole_quotient_is_written_as_an_integer():
+    text = WEB + "    weight: 2.0\n"
+    tree = package('web["spec"]["replicas"] = 6 / 2', {"web.yaml": text})
+    assert changed(tree) == {"web.yaml": text.replace(": 1", ": 3")}
+
+
+def test_numbers_keep_their_formatting():
+    text = WEB + "    defaultMode: 0644\nversions: [1.10, 1.1, 1e3, 0x1F]\n"
+    tree = package('web["versions"].insert(0, 5)', {"web.yaml": text})
+    assert changed(tree) == {"web.yaml": text.replace("[", "[5, ")}
+
+
+def test_twins_stay_in_their_files_if_a_script_replaces_their_annotations():
+    source = 'for r in items[2:]: r["metadata"]["annotations"] = {}'
+    assert changed(package(source, {"twin.yaml": WEB.replace(": 1", ": 7")})) == {}
+
+
+def test_a_script_that_filters_resources_leaves_the_policy():
+    policy = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata: {name: p}\n"
+    tree = package('ctx.resource_list["items"] = [web]', {"pkgupdate.yaml": policy})
+    assert changed(tree) == {"run.yaml": None}
+
+
 def test_eval_takes_the_source_as_an_argument():
     source = f'source={START}web["metadata"]["name"] = "shop"'
     call = Invocation("starlark:v0.5.0", arguments=(source,))
@@ -83,6 +106,8 @@ def test_eval_takes_the_source_as_an_argument():
         ("ctx.environment", {}),
         ("sorted(set([2, 1, 2]))", [1, 2]),
         ("depth(web)", 3),
+        ('[hash("abc"), hash("Hello World")]', [96354, -862545276]),
+        ('[yaml.dumps(v) for v in ({}, [], "a", 1)]', ["{}\n", "[]\n", "a\n", "1\n"]),
     ],
 )
 def test_what_a_script_can_use(expression, value):
@@ -130,7 +155,10 @@ def test_a_script_writes_only_resource_files_of_its_package(path):
 @pytest.mark.parametrize(
     ("source", "why"),
     [
-        ('fail("no owner")', "source:6"),
+        ('fail("no owner")', "line 6 of the script: no owner"),
+        ('def read():\n  return web["status"]\nread()', "line 7 of the script"),
+        (MOVE + '"pkgupdate.yaml"', "cannot write the policy file"),
+        ('items[0]["upstream"] = {"type": "git"}', "cannot change `upstream` in Kptfile"),
         ("items.append(1)", "a list of resources"),
         ('web["self"] = web', "cyclic"),
         ("def again(): again()\nagain()", "recursion"),
@@ -158,6 +186,7 @@ def test_a_script_is_stopped_at_its_limits(monkeypatch):
     [
         ('load("re.star", "re")', "re.star"),
         ("ctx.open_api", "open_api"),
+        ('"%(kind)s" % web', "format"),
         ("while 0: pass", "while"),
     ],
 )

@@ -77,6 +77,12 @@ def needs_render(plan):
         ([NAMESPACE, SCRIPT], True, True, True),
         ([NAMESPACE, SCRIPT], False, False, False),
         ([SCRIPT], True, False, True),
+        (
+            [SETTERS, SCRIPT | {"configMap": {"source": SOURCE.replace("seen", "pool")}}],
+            True,
+            False,
+            True,
+        ),
         ([NAMESPACE, SCRIPT | {"selectors": [{"name": "a"}]}], True, False, False),
         ([NAMESPACE, {"exec": "pkgupdate fn"}], True, False, False),
     ],
@@ -89,6 +95,13 @@ def test_a_step_that_was_not_tried_needs_a_review(
     monkeypatch.delattr("pkgupdate.functions.starlark.run_script")  # a plain update runs none
     assert needs_render(pkgupdate.plan("base", "v2")) is standard
     assert needs_render(pkgupdate.plan("base", "v2", verdict="strict")) is strict
+
+
+def test_a_copy_that_porch_made_seems_rendered(site):
+    prepare(site, with_steps(SCRIPT))
+    context = config_map("kptfile.kpt.dev", **{"package-path": "base"})
+    site.use.commit({"base/package-context.yaml": context})
+    assert needs_render(pkgupdate.plan("base", "v2"))
 
 
 def test_a_change_to_no_resource_needs_no_render(site):

@@ -31,6 +31,19 @@ def test_an_edited_ref_is_followed_and_undo_restores_the_edit(site):
     assert KPTFILE.read_text() == edited and not Path("b.yaml").exists()
 
 
+@pytest.mark.parametrize("back", [("undo", "--walk"), ("update", "--abort")])
+def test_a_walk_follows_an_edited_ref_and_can_restore_the_edit(site, back):
+    collides = "--abort" in back
+    if collides:
+        site.use.commit({"base/b.yaml": config_map("b", k="mine")})
+    edited = KPTFILE.read_text().replace("ref: v1", "ref: v2", 1)
+    KPTFILE.write_text(edited)
+    walk = site.run("update", "--walk", "--on-conflict=fail")
+    assert "walk-stopped" in walk.err if collides else walk.code == 0 and Path("b.yaml").exists()
+    assert site.run(*back).code == 0
+    assert KPTFILE.read_text() == edited
+
+
 def test_any_further_edit_must_be_committed(site):
     KPTFILE.write_text(KPTFILE.read_text().replace("ref: v1", "ref: v2"))
     assert "package-dirty" in site.run("update").err
