@@ -94,8 +94,10 @@ def _scan(folder: str, ignore: str, repository: Repository) -> Listing:
     """Follow `scanManifests`. It fails on YAML that is no resource, and so does our build."""
     ignored = _ignore_rules(ignore, repository)
     listed: dict[str, None] = {}
-    for path in repository.files_below(folder):
-        if ignored.is_ignored(path):
+    for path in repository.paths:
+        if not is_below(path, folder) or not listed.keys().isdisjoint(ancestors(path)):
+            continue
+        if ignored.is_ignored(path) or not repository.read(path):
             continue
         subfolders = sorted(f for f in ancestors(path) if is_below(f, folder))
         # The outermost subfolder with a kustomization is included instead of its files.

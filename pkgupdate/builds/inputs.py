@@ -5,10 +5,9 @@ from __future__ import annotations
 import json
 import os
 import posixpath
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
-from functools import lru_cache
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from pkgupdate.builds.old_syntax import in_current_syntax
 from pkgupdate.builds.usage import DeployerBuild, Reader, RepositoryFile
@@ -25,8 +24,8 @@ from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.references.files import join_path
-from pkgupdate.references.index import Manifest
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import once_per_text
 
 REMOTE: Final = "references a remote address"
 _BINARY_TAG: Final = regex(r"!(?:\w*!|<tag:yaml\.org,2002:)binary\b")
@@ -94,7 +93,7 @@ def find_build_inputs(folder: str, read: Reader) -> BuildInputs:
 
 def without_old_syntax(path: str, file: RepositoryFile) -> RepositoryFile:
     """Rewrite a kustomization for today's kustomize. Any other file stays as it is."""
-    documents = _parse_documents(decode_lenient(file.content)) if is_kustomization(path) else ()
+    documents = split_manifests("", decode_lenient(file.content)) if is_kustomization(path) else ()
     for data in (kubernetes_data(m.value) for m in documents if isinstance(m.data, dict)):
         if isinstance(data, dict) and (current := in_current_syntax(data)) != data:
             text = json.dumps(current, default=str, ensure_ascii=False)
@@ -114,26 +113,29 @@ class _InputCollector:
             return
         self._seen.add((folder, user))
         for path in kustomization_paths(folder):
-            if (text := self._add_file(self._resolve_symlinks(path))) is None:
+            if (file := self._add_file(self._resolve_symlinks(path))) is None:
                 continue
+            text = decode_lenient(file.content)
             self.inputs.folders.add(folder)
-            for data in self._read_mappings(text):
+            for data, references, has_old_syntax in self._read_mappings(text):
                 if folder == self.inputs.folder:
                     self.inputs.is_component = Kustomization(path, data).is_component
-                self.inputs.has_old_syntax |= in_current_syntax(data) != data
+                self.inputs.has_old_syntax |= has_old_syntax
                 if data.keys() - _ONLY_LISTS:
                     self.inputs.changes_resources = True
                     if user is not None:  # it could compose an address
                         self.inputs.obstacle = "generates the configuration of a plugin"
                 if "helmcharts" in (str(key).casefold() for key in data):
                     self.inputs.charts.add(folder)
-                self._add_references(data, folder, user, is_plugin=user is not None)
+                self._add_references(references, folder, user, is_plugin=user is not None)
             # The outermost call comes last.
             file = self._read(path)
             self.inputs.kustomization = (file and file.generated_from) or path
 
-    def _add_references(self, data: Any, folder: str, user: str | None, *, is_plugin: bool) -> None:
-        for reference in path_references(in_current_syntax(data)):
+    def _add_references(
+        self, references: Iterable[PathReference], folder: str, user: str | None, *, is_plugin: bool
+    ) -> None:
+        for reference in references:
             name = reference.name
             is_inline = "kind" in name and ":" in name
             if reference.is_plugin and is_inline:
@@ -150,14 +152,14 @@ class _InputCollector:
         if path is None:
             return
         self.inputs.named.add(path)
-        text = self._add_file(path)
-        if text is None:
+        file = self._add_file(path)
+        if file is None:
             self.add_folder(path, user)
             return
         if not is_below(path, folder):
             self.inputs.is_unrestricted = True
         if user is not None:
-            self._add_plugins(text, user)
+            self._add_plugins(decode_lenient(file.content), user)
         elif reference.is_resource:
             self.inputs.resources.add(path)
         elif "secretgenerator" in reference.keys:
@@ -166,23 +168,20 @@ class _InputCollector:
     def _add_plugins(self, text: str, folder: str) -> None:
         if (text, folder) not in self._seen:
             self._seen.add((text, folder))
-            for data in self._read_mappings(text):
+            for data, *_ in self._read_mappings(text):
                 config = {str(value_at_path(data, "kind")): data}
-                self._add_references(config, folder, None, is_plugin=True)
+                self._add_references(path_references(config), folder, None, is_plugin=True)
 
-    def _read_mappings(self, text: str) -> list[dict[str, Any]]:
-        documents = _parse_documents(text)
-        if any(m.data is None and not m.part.is_empty and "://" in m.text for m in documents):
-            self.inputs.obstacle = "cannot be parsed, and may reference a remote address"
-        if _BINARY_TAG.search(text):  # kustomize decodes such a path, and this scan does not
-            self.inputs.obstacle = "has a `!!binary` value, which may be a remote address"
-        return [m.data for m in documents if isinstance(m.data, dict)]
+    def _read_mappings(self, text: str) -> Sequence[_Mapping]:
+        mappings, obstacle = _parse_mappings(text)
+        self.inputs.obstacle = obstacle or self.inputs.obstacle
+        return mappings
 
-    def _add_file(self, path: str | None) -> str | None:
+    def _add_file(self, path: str | None) -> RepositoryFile | None:
         if not path or not (file := self._read(path)):
             return None
         self.inputs.files[path] = file
-        return decode_lenient(file.content)
+        return file
 
     def _resolve_symlinks(self, path: str) -> str | None:
         """Follow and record the symlinks in a path. Return None if it leaves the repository."""
@@ -209,6 +208,21 @@ class _InputCollector:
         return None
 
 
-@lru_cache(maxsize=1024)  # overlays share their bases, and most are the same in all versions
-def _parse_documents(text: str) -> Sequence[Manifest]:
-    return split_manifests("", text)
+class _Mapping(NamedTuple):
+    data: dict[str, Any]
+    references: Sequence[PathReference]
+    has_old_syntax: bool
+
+
+@once_per_text
+def _parse_mappings(text: str) -> tuple[Sequence[_Mapping], str]:
+    """Return the documents of a kustomization or plugin, and why it must not be built."""
+    documents, mappings, obstacle = split_manifests("", text), [], ""
+    if any(m.data is None and not m.part.is_empty and "://" in m.text for m in documents):
+        obstacle = "cannot be parsed, and may reference a remote address"
+    if _BINARY_TAG.search(text):  # kustomize decodes such a path, and this scan does not
+        obstacle = "has a `!!binary` value, which may be a remote address"
+    for data in (m.data for m in documents if isinstance(m.data, dict)):
+        current = in_current_syntax(data)
+        mappings.append(_Mapping(data, list(path_references(current)), current != data))
+    return mappings, obstacle

@@ -26,6 +26,7 @@ from pkgupdate.package.model.kustomization import (
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest
+from pkgupdate.util.text_cache import once_per_text
 
 _RESOURCE_LISTS: Final = ("resources", "bases")
 _PATCH_LISTS: Final = ("patches", "patchesstrategicmerge")
@@ -46,7 +47,7 @@ def add_stand_ins(
     if not any(inputs.remote or inputs.charts for inputs in (before, after)):
         return
     # The same patches must stay in both versions, or one that loses its target would go unseen.
-    local = [*_local_names(before), *_local_names(after)]
+    local = cache(lambda: {*_local_names(before), *_local_names(after)})
     old, new = (_PartialBuild(inputs, is_in_package, local) for inputs in (before, after))
     if old.steering_files() != new.steering_files():
         return
@@ -63,8 +64,13 @@ def _local_names(inputs: BuildInputs) -> Iterator[_Name]:
         if base.remote or base.charts or base.is_component:
             continue  # its patches may be for what is left out
         for path in base.non_resource_files:
-            for document in split_manifests(path, decode_lenient(base.files[path].content)):
-                yield from _assigned_names(document.data)
+            yield from _names_in_file(base.files[path].content)
+
+
+@once_per_text
+def _names_in_file(content: bytes) -> set[_Name]:
+    documents = split_manifests("", decode_lenient(content))
+    return {name for document in documents for name in _assigned_names(document.data)}
 
 
 def _assigned_names(data: Any) -> Iterator[_Name]:
@@ -83,7 +89,10 @@ class _PartialBuild:
     """One version of a build. local: the resources that it has in either version."""
 
     def __init__(
-        self, inputs: BuildInputs, is_in_package: Callable[[str], bool], local: list[_Name]
+        self,
+        inputs: BuildInputs,
+        is_in_package: Callable[[str], bool],
+        local: Callable[[], set[_Name]],
     ) -> None:
         self._inputs, self._is_in_package, self._local = inputs, is_in_package, local
         _, self._files = inputs.as_deployed()
@@ -165,7 +174,7 @@ class _PartialBuild:
         return bool(documents) and not any(
             not document.name or (kind in ("", document.kind) and name in document.name)
             for document in documents
-            for kind, name in self._local
+            for kind, name in self._local()
         )
 
     def _documents(self, path: str) -> list[Manifest]:

@@ -28,6 +28,7 @@ from pkgupdate.references.fields import (
 )
 from pkgupdate.references.mentions import scalar_tokens
 from pkgupdate.schema.lists import is_list
+from pkgupdate.util.text_cache import once_per_text
 
 _YAML = (".yaml", ".yml", "Kustomization")
 Labels: TypeAlias = frozenset[tuple[str, str]]
@@ -36,6 +37,12 @@ Labels: TypeAlias = frozenset[tuple[str, str]]
 def is_built_in_group(group: str) -> bool:
     """Return whether an API group is part of Kubernetes, which moves kinds between its groups."""
     return "." not in group or group.endswith(".k8s.io")
+
+
+@once_per_text
+def _parse(text: str) -> tuple[Value, bool]:
+    document = Part(text, "", 1).document  # keep no syntax tree: it is many times the data's size
+    return document.data, bool(document.duplicate_keys)
 
 
 class Manifest:
@@ -49,9 +56,8 @@ class Manifest:
 
     @cached_property
     def _parsed(self) -> tuple[Value, bool]:
-        with suppress(DocumentError):  # keep no syntax tree: it is many times the data's size
-            document = Part(self.text, self.file, 1).document
-            return document.data, bool(document.duplicate_keys)
+        with suppress(DocumentError):
+            return _parse(self.text)
         return NULL, False
 
     @property

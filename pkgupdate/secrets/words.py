@@ -11,6 +11,7 @@ from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.secrets.documents import Mask, secret_spans
 from pkgupdate.secrets.lines import unescape_text
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import once_per_text
 
 _SHORTEST: Final = 4
 """Shorter words also occur by chance."""
@@ -25,13 +26,18 @@ def secret_words(files: Iterable[bytes], secret_files: Iterable[bytes] = ()) -> 
     for text in map(decode_lenient, secret_files):
         words |= _words_of(text)
         words.update(line.partition("=")[2].strip() for line in text.split("\n"))
-    for text in map(decode_lenient, files):
-        shown = Mask().mask_text(text)
-        if shown != text:
-            words |= _words_of(text) - _words_of(shown)
-            values = (text[start:end] for start, end in secret_spans(text) or ())
-            words.update(value for value in values if value not in shown)
+    words.update(*map(_masked_words, files))
     return {form for word in words if len(word) >= _SHORTEST for form in _quoted_forms(word)}
+
+
+@once_per_text
+def _masked_words(content: bytes) -> set[str]:
+    text = decode_lenient(content)
+    shown = Mask().mask_text(text)
+    if shown == text:
+        return set()
+    values = (text[start:end] for start, end in secret_spans(text) or ())
+    return (_words_of(text) - _words_of(shown)) | {value for value in values if value not in shown}
 
 
 def _words_of(text: str) -> set[str]:

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import lru_cache
+from hashlib import sha256
 from typing import Any, Final
 
 from pkgupdate.document.kubernetes_values import kubernetes_data
+from pkgupdate.document.values import NULL
 from pkgupdate.field_paths import Path
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.patches import is_patch
@@ -18,6 +20,7 @@ from pkgupdate.references.fields import field_values, find_fields, value_at_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import TextCache
 
 CRD: Final = "CustomResourceDefinition"
 _WORD: Final = regex(r"\w+")
@@ -29,11 +32,10 @@ _ABOUT_CONTENT: Final = ("anyOf", "oneOf", "not", "enum", "x-kubernetes-list-typ
 """The keywords that blame a map or list for a value inside it."""
 _MAX_SHOWN: Final = 200
 _UNKNOWN: Final = "the CRD has no such field, so the server drops or refuses it"
-_NOT_SERVED: Final = "the CRD does not serve"
-_REMOVALS: Final = (_UNKNOWN, _NOT_SERVED)
 
 Violations = dict[tuple[Path, str], str]
 """A message for each field and violated keyword."""
+_CHECKED: Final[TextCache[Violations]] = TextCache()
 
 
 def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
@@ -59,12 +61,12 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
             continue
         if not is_deployed(resource):
             continue
-        violations = _find_violations(resource, _parse_crd(new_crds[name], keys))
+        violations = _violations(resource, new_crds[name], keys)
         if not violations or is_patch(resource, ctx.result):
             continue
         known: Violations = {}
         if resource in earlier and name in old_crds:
-            known = _find_violations(earlier[resource], _parse_crd(old_crds[name], keys))
+            known = _violations(earlier[resource], old_crds[name], keys)
         for (field, keyword), message in violations.items():
             if (field, keyword) not in known:
                 yield Finding(place_of(resource), message, field)
@@ -81,12 +83,12 @@ def uses_of_removed_parts(
     for resource in resources:
         if new is None:
             yield resource, {("kind",): "the update removes its CRD"}
-        elif not resource.data or not _is_current_format(_parse_crd(new, keys)):
+        elif resource.value == NULL or not _is_current_format(_parse_crd(new, keys)):
             yield resource, None
         else:
-            before, after = (_find_violations(resource, _parse_crd(c, keys)) for c in (old, new))
-            added = ((key[0], text) for key, text in after.items() if key not in before)
-            yield resource, {at: text for at, text in added if text.startswith(_REMOVALS)}
+            after = _violations(resource, new, keys, validates=False)
+            before = _violations(resource, old, keys, validates=False) if after else {}
+            yield resource, {key[0]: text for key, text in after.items() if key not in before}
 
 
 def _is_current_format(definition: Any) -> bool:
@@ -145,7 +147,23 @@ def defined_kind(crd: Manifest) -> Any:
     return value_at_path(crd.reduced_to(abridge_manifest(crd.text)).data, "spec.names.kind")
 
 
-def _find_violations(resource: Manifest, definition: Any) -> Violations:
+def _violations(
+    resource: Manifest, crd: Manifest, keys: frozenset[str], *, validates: bool = True
+) -> Violations:
+    """Check a resource once, however many builds and copies have it. keys: see `_parse_crd`."""
+    return _CHECKED.get(
+        (resource.text, _digest(crd), validates),
+        len(resource.text),
+        lambda: _find_violations(resource, _parse_crd(crd, keys), validates=validates),
+    )
+
+
+@lru_cache(maxsize=128)
+def _digest(crd: Manifest) -> bytes:
+    return sha256(crd.text.encode(errors="surrogatepass")).digest()
+
+
+def _find_violations(resource: Manifest, definition: Any, *, validates: bool) -> Violations:
     data = kubernetes_data(resource.value)
     if not isinstance(data, dict) or not _is_current_format(definition):
         return {}
@@ -153,17 +171,19 @@ def _find_violations(resource: Manifest, definition: Any) -> Violations:
     served = [v for v in field_values(definition, "spec.versions.*") if value_at_path(v, "served")]
     entry = next((v for v in served if version.endswith(f"/{value_at_path(v, 'name')}")), None)
     if entry is None:
-        return {(("apiVersion",), version): f"{_NOT_SERVED} {version}"} if served else {}
+        return {(("apiVersion",), version): f"the CRD does not serve {version}"} if served else {}
     schema = value_at_path(entry, "schema.openAPIV3Schema")
     if value_at_path(entry, "subresources.status") is not None:
         data.pop("status", None)
-    from pkgupdate.schema.validation import schema_errors
-
     found: Violations = {}
     stored = _prune_and_default(data, schema, (), found) if isinstance(schema, dict) else None
+    if not (stored and validates):
+        return found
+    from pkgupdate.schema.validation import schema_errors
+
     # The server refuses a malformed schema, which jsonschema reports with arbitrary errors.
     with suppress(Exception):
-        for error in schema_errors(schema, stored) if stored else ():
+        for error in schema_errors(schema, stored):
             if not _depends_on_placeholder(error):
                 at = _path_with_item_names(stored, list(error.absolute_path))
                 is_missing = error.validator == "required"

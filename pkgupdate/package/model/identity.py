@@ -17,6 +17,7 @@ from pkgupdate.document.template_tags import TAG, is_statement
 from pkgupdate.document.values import NULL, MaybeValue, parse_plain_scalar, to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import once_per_text
 
 
 class Identity(NamedTuple):
@@ -98,12 +99,17 @@ def identity_in_template(part: Part) -> Identity | None:
     """Like `document_identity`, for a document that Go or Jinja tags may make invalid YAML."""
     if "{" not in part.text:
         return document_identity(part)
+    return _identity_without_tags(part.text)
+
+
+@once_per_text
+def _identity_without_tags(template: str) -> Identity | None:
     # An expression may be the whole `apiVersion` or namespace, so a word must take its place.
-    text = TAG.sub(lambda tag: "" if is_statement(tag[0]) else "expression", part.text)
-    if text != part.text:
+    text = TAG.sub(lambda tag: "" if is_statement(tag[0]) else "expression", template)
+    if text != template:
         # The lines below may be alternatives, which are not valid YAML once their tags are gone.
         text = "".join(_IDENTIFYING_BLOCKS.findall(text)) or text
-    return document_identity(Part(text, part.name, part.first_line))
+    return document_identity(Part(text, "", 1))
 
 
 def identity_when_fetched(part: Part, current: Identity | None) -> Identity | None:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from functools import cache, partial
 from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode_lenient
@@ -62,6 +63,9 @@ class IgnorePattern(NamedTuple):
         """Return whether the pattern matches exactly this path."""
         if self.only_directories and not is_directory:
             return False
+        last = self.segments[-1]
+        if last is not _ANY_DEPTH and not last.fullmatch(parts[-1]):
+            return False  # nearly all paths end here
         end = len(self.segments)
         reached = {0}
         for part in parts:
@@ -84,6 +88,7 @@ class Rules:
 
     def __init__(self, lines: Iterable[str]) -> None:
         self._rules = [rule for line in lines if (rule := parse_rule(line))]
+        self._excludes_directory = cache(partial(self._excludes, is_directory=True))
 
     def is_ignored(self, path: str) -> bool:
         """Return whether a path, relative to the ignore file, is ignored.
@@ -91,15 +96,13 @@ class Rules:
         A file in an ignored directory is ignored, whatever a later rule says of the file.
         """
         parts = tuple(path.split("/"))
-        for size in range(1, len(parts) + 1):
-            is_directory = size < len(parts)
-            verdicts = (
-                rule.excludes
-                for rule in reversed(self._rules)
-                if rule.matches(parts[:size], is_directory=is_directory)
-            )
-            if next(verdicts, False):
-                return True
+        directories = (parts[:size] for size in range(1, len(parts)))
+        return any(map(self._excludes_directory, directories)) or self._excludes(parts)
+
+    def _excludes(self, parts: tuple[str, ...], *, is_directory: bool = False) -> bool:
+        for rule in reversed(self._rules):
+            if rule.matches(parts, is_directory=is_directory):
+                return rule.excludes
         return False
 
 

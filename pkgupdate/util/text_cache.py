@@ -1,0 +1,49 @@
+"""Compute a fact about a text once, although checks, builds and equal copies each ask for it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable
+from functools import wraps
+from typing import Final, Generic, TypeVar
+
+_Result = TypeVar("_Result")
+_Text = TypeVar("_Text", str, bytes)
+
+MAX_CHARACTERS: Final = 2_000_000
+"""Of one cache. Texts differ too much in size for a limit on their number, as in `lru_cache`."""
+_ENTRY_OVERHEAD: Final = 100
+
+
+class TextCache(Generic[_Result]):
+    """Shares results, which callers must not change. A full cache starts again.
+
+    It has no lock, which a forked worker would inherit. Threads at worst compute a result twice.
+    """
+
+    def __init__(self) -> None:
+        self._results: dict[Hashable, tuple[_Result]] = {}
+        self._size = 0
+
+    def get(self, key: Hashable, size: int, compute: Callable[[], _Result]) -> _Result:
+        """Return the result for a key that keeps `size` characters in memory."""
+        if known := self._results.get(key):
+            return known[0]
+        result = compute()
+        size += _ENTRY_OVERHEAD
+        if size <= MAX_CHARACTERS // 4:
+            if self._size + size > MAX_CHARACTERS:
+                self._results, self._size = {}, 0
+            self._results[key] = (result,)
+            self._size += size
+        return result
+
+
+def once_per_text(function: Callable[[_Text], _Result]) -> Callable[[_Text], _Result]:
+    """Give a function that depends only on its text a `TextCache`."""
+    results: TextCache[_Result] = TextCache()
+
+    @wraps(function)
+    def cached(text: _Text) -> _Result:
+        return results.get(text, len(text), lambda: function(text))
+
+    return cached
