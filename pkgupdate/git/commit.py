@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import shutil
-from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from pathlib import Path
 from tempfile import NamedTemporaryFile
@@ -70,9 +70,9 @@ def check_commit(root: Path) -> None:
     """
     top = work_tree_root(root)
     git = Git(top)
-    for name, what in _IN_PROGRESS.items():
+    for (name, what), path in zip(_IN_PROGRESS.items(), _git_paths(git, _IN_PROGRESS), strict=True):
         is_ref = name.endswith("_HEAD")  # with reftable, refs are not files
-        if has_state_file_or_ref(git, name) if is_ref else _git_path(git, name).exists():
+        if has_state_file_or_ref(git, name) if is_ref else path.exists():
             raise _cannot_commit_error(
                 f"{what} is in progress", f"finish it first: git {what} --continue"
             )
@@ -252,7 +252,7 @@ def _distinct_lines(content: bytes) -> set[bytes]:
 
 def _commit_hooks(git: Git) -> list[Path]:
     """Return the executable hooks that Git runs before a commit."""
-    places = (_git_path(git, f"hooks/{name}") for name in _HOOKS)
+    places = _git_paths(git, [f"hooks/{name}" for name in _HOOKS])
     return [hook for hook in places if os.access(hook, os.X_OK)]
 
 
@@ -272,6 +272,13 @@ def _why_hook_cannot_start(hook: Path, top: Path) -> str:
 def _git_path(git: Git, name: str) -> Path:
     """Resolve a path inside this work tree's Git directory."""
     return Path(git.run_checked("rev-parse", "--path-format=absolute", "--git-path", name).text)
+
+
+def _git_paths(git: Git, names: Collection[str]) -> list[Path]:
+    """Resolve several paths with one process, unless a folder's name has a line break."""
+    options = (word for name in names for word in ("--git-path", name))
+    lines = git.run_checked("rev-parse", "--path-format=absolute", *options).text.split("\n")
+    return [*map(Path, lines)] if len(lines) == len(names) else [_git_path(git, n) for n in names]
 
 
 def _restore_index(index: Path, content: bytes | None) -> None:

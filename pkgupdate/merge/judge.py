@@ -32,7 +32,6 @@ from pkgupdate.merge.decisions import (
     Then,
 )
 from pkgupdate.merge.policy import OnConflict, Policy
-from pkgupdate.merge.policy_rules import Asked
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, Winner
 
@@ -216,6 +215,8 @@ def matching_policy_rule(outcome: Outcome, policy: Policy, case: Case) -> Ruling
     """Return the first matching policy rule, if it can affect this outcome."""
     if not policy.rules or outcome.kind is Kind.AGREED:
         return None
+    from pkgupdate.merge.policy_rules import Asked
+
     found = policy.ruling(Asked(case.place, case.path, case.values, outcome.rule.value))
     is_kept = outcome.kind is Kind.KEPT
     return None if is_kept and found and found.then is not Then.UPSTREAM else found

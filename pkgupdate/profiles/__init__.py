@@ -6,7 +6,7 @@ tables. Every row has a `source`, which names the API or tool that defines its f
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from pathlib import Path
 from typing import Any, TypeAlias
@@ -14,14 +14,39 @@ from typing import Any, TypeAlias
 Row: TypeAlias = Mapping[str, Any]
 
 
+class _Tables(Mapping[str, Sequence[Row]]):
+    """The tables of a file. Each is parsed on first use, since an update needs few of them."""
+
+    def __init__(self, text: str) -> None:
+        import tomllib  # commands that merge nothing need no profile
+
+        self._parse = tomllib.loads
+        head, *table_rows = f"\n{text}".split("\n[[")
+        self._parsed: dict[str, Sequence[Row]] = self._parse(head)
+        self._texts = dict.fromkeys(self._parsed, "")
+        for row in table_rows:
+            table = row.partition("]]")[0]
+            self._texts[table] = f"{self._texts.get(table, '')}\n[[{row}"
+
+    def __getitem__(self, table: str) -> Sequence[Row]:
+        if table not in self._parsed:
+            self._parsed[table] = self._parse(self._texts[table])[table]
+        return self._parsed[table]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._texts)
+
+    def __len__(self) -> int:
+        return len(self._texts)
+
+
 @cache
 def load(subject: str) -> Mapping[str, Sequence[Row]]:
     """Return the tables of `subject.toml`."""
-    import tomllib  # commands that merge nothing need no profile
-
     file = str(Path(__file__).with_name(f"{subject}.toml"))
     # The loader also reads from a zipapp, and is cheaper to use than importlib.resources.
-    return tomllib.loads(__loader__.get_data(file).decode())  # type: ignore[name-defined]
+    text = __loader__.get_data(file).decode()  # type: ignore[name-defined]
+    return _Tables(text.replace("\r\n", "\n"))
 
 
 def rows(subject: str, table: str) -> Sequence[Row]:

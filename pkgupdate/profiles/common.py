@@ -2,5 +2,9 @@
 
 from pkgupdate.profiles import load
 
-for _subject in ("merge_rules", "matching", "images", "lifecycle", "references", "reports"):
-    load(_subject)
+_OF_MERGES = ("merge_rules", "matching", "images", "credentials", "functions")
+_OF_CHECKS = ("lifecycle", "references", "privileges", "built_in_roles", "validation")
+_OF_REPORTS = ("routine", "verdict", "reports", "release_notes")
+
+for _subject in (*_OF_MERGES, *_OF_CHECKS, *_OF_REPORTS):
+    dict(load(_subject))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from itertools import repeat
 from typing import Any
 
 from pkgupdate import profiles
@@ -30,13 +31,14 @@ def field_values(data: Any, *patterns: str) -> list[Any]:
 
 def nested_values(data: Any, key: str = "") -> Iterator[tuple[str, Any]]:
     """Yield data and every value in it, each with its key. A list's items have the list's key."""
-    yield key, data
-    if isinstance(data, dict):
-        for name, child in data.items():
-            yield from nested_values(child, str(name))
-    elif isinstance(data, list):
-        for item in data:
-            yield from nested_values(item, key)
+    pending = [(key, data)]  # nested generators would pass each value up through every level
+    while pending:
+        key, data = entry = pending.pop()
+        yield entry
+        if isinstance(data, dict):
+            pending += zip(map(str, reversed(data)), reversed(data.values()), strict=True)
+        elif isinstance(data, list):
+            pending += zip(repeat(key), reversed(data))
 
 
 def evaluate_condition(data: Any, condition: str) -> bool:

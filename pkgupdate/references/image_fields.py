@@ -104,6 +104,8 @@ def parsed_tagged_images(data: Any) -> list[ImageRef]:
     """Like `tagged_images`, for a parsed document."""
     images = []
     for key, value in _strings_except_prose(data):
+        if ":" not in value:
+            continue
         is_image = key.endswith(tuple(profiles.names("images", "reference")))
         image = parse_image(value.strip()) if is_image else None
         images += [image] if image else tagged_images(value)

@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from pkgupdate.upstream import web_pages
-
 LocalFiles = Iterable[tuple[str, bytes]]
 """The paths and contents of a copy, in which the names in release notes are looked up."""
 
@@ -48,13 +46,17 @@ class ProjectStep(NamedTuple):
     @property
     def release_url(self) -> str:
         """The page of the new release, or else of all releases; empty on an unknown host."""
-        return web_pages.release_url(self.repo, self.new)
+        from pkgupdate.upstream.web_pages import release_url
+
+        return release_url(self.repo, self.new)
 
     @property
     def comparison_url(self) -> str:
         """The page that compares the tags; empty without both, or on an unknown host."""
+        from pkgupdate.upstream.web_pages import comparison_url
+
         has_tags = self.old and self.new
-        return web_pages.comparison_url(self.repo, self.old, self.new) if has_tags else ""
+        return comparison_url(self.repo, self.old, self.new) if has_tags else ""
 
 
 class ReleaseNote(NamedTuple):

@@ -37,6 +37,7 @@ from pkgupdate.report.message import DOCUMENT, LAYOUT
 from pkgupdate.util.garbage import collect_after
 from pkgupdate.util.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import TextCache
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -62,6 +63,10 @@ _Versions: TypeAlias = tuple[str, str]
 """A resource's text before and after the update."""
 _Paths: TypeAlias = tuple[str, str]
 """A file's path before and after the update."""
+_Compared: TypeAlias = tuple[
+    dict[_Paths, Mapping[Hashable, list[Decision]]], dict[_Versions, ContentSummary]
+]
+_COMPARED: Final[TextCache[_Compared]] = TextCache()
 
 
 def expand_to_fields(
@@ -119,7 +124,7 @@ def expand_to_fields(
         if change and _is_crd_id(decision.resource) and _is_replaced_by_upstream(decision)
     ]
     files = _files_to_compare(entries, summarized)
-    compared, crd_summaries = _diff_files_by_field(files, crds if has_notes else ())
+    compared, crd_summaries = _compare_once(files, crds if has_notes else ())
     counted: set[tuple[str, str]] = set()
     found: list[Decision] = []
     for decision, change in entries:
@@ -290,9 +295,16 @@ def _files_to_compare(
     return files
 
 
+def _compare_once(files: Mapping[_Paths, FileChange], crds: Sequence[_Versions]) -> _Compared:
+    """The copies of one release mostly replace the same resources."""
+    texts = (text for versions in (*map(_texts, files.values()), *crds) for text in versions)
+    key, size = (*files.items(), *crds), sum(map(len, texts))
+    return _COMPARED.get(key, size, lambda: _diff_files_by_field(files, crds))
+
+
 def _diff_files_by_field(
     files: Mapping[_Paths, FileChange], crds: Iterable[_Versions]
-) -> tuple[dict[_Paths, Mapping[Hashable, list[Decision]]], dict[_Versions, ContentSummary]]:
+) -> _Compared:
     """Return the field decisions of the files within the size limits, and each CRD's summary."""
     # Named resources were limited one by one.
     parsed = _within_size_limits({paths: _unnamed_size(change) for paths, change in files.items()})

@@ -20,7 +20,6 @@ from pkgupdate.references.image_fields import (
 from pkgupdate.references.image_ref import ImageRef
 from pkgupdate.references.index import Manifest
 from pkgupdate.releases.notes_step import Numbers, version_numbers_in
-from pkgupdate.report.image_steps import image_step, short_image_name
 from pkgupdate.report.report import Report
 from pkgupdate.secrets.documents import hide_secrets, secret_locations
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
@@ -35,6 +34,8 @@ class ImageInventory(NamedTuple):
 
 def compare_images(changes: Sequence[FileChange]) -> ImageInventory:
     """Compare the images of all changed files together, so that one that moves is not new."""
+    from pkgupdate.report.image_steps import short_image_name
+
     before = [
         manifest for change in changes for manifest in manifests_of(change.path, change.before)
     ]
@@ -57,6 +58,8 @@ def images_behind_release(report: Report) -> Iterator[tuple[str, str]]:
     """
     if not report.packages:
         return
+    from pkgupdate.report.image_steps import image_step
+
     old = _first_version(report.packages[0].from_ref)
     new = _first_version(report.packages[0].to_ref)
     steps = (image_step(item.decision) for item in report.items_of_kind(Kind.APPLIED))
@@ -72,6 +75,8 @@ def images_behind_release(report: Report) -> Iterator[tuple[str, str]]:
 
 def _images_at_version(report: Report, version: Numbers) -> dict[str, str]:
     """Find the images of the changed files that keep a version, unless a collision shows them."""
+    from pkgupdate.report.image_steps import short_image_name
+
     number = ".".join(map(str, version))
     collided = {str(item.decision.result) for item in report.items_of_kind(Kind.COLLISION)}
     manifests = (m for change in report.changes for m in manifests_of(change.path, change.after))

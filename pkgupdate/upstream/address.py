@@ -11,7 +11,6 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple
 
-from pkgupdate.upstream.hosts import file_routes_of
 from pkgupdate.upstream.remote import (
     Remote,
     absolute_path,
@@ -99,6 +98,8 @@ def from_web_url(text: str) -> str:
 
 def _split_at_file_route(hostname: str, path: str) -> tuple[str, str]:
     """Split `OWNER/REPO/ROUTE/REF/PATH` around the first route; empty strings if it has none."""
+    from pkgupdate.upstream.hosts import file_routes_of
+
     routes, parts = file_routes_of(hostname), path.split("/")
     for size in range(2, len(parts)):
         repo, rest = "/".join(parts[:size]), "/".join(parts[size:])

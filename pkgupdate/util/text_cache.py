@@ -30,7 +30,7 @@ class TextCache(Generic[_Result]):
             return known[0]
         result = compute()
         size += _ENTRY_OVERHEAD
-        if size <= MAX_CHARACTERS // 4:
+        if size <= MAX_CHARACTERS // 2:
             if self._size + size > MAX_CHARACTERS:
                 self._results, self._size = {}, 0
             self._results[key] = (result,)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from fnmatch import fnmatchcase
 from typing import Final
 
@@ -17,6 +18,12 @@ def steered_by(path: str) -> str:
     for row in profiles.rows("verdict", "tool_file"):
         if name in row.get("anywhere", ()):
             return str(row["steers"])
-        if any(fnmatchcase(path, pattern) for pattern in row.get("from_top", ())):
+        if any(_matches(path, pattern) for pattern in row.get("from_top", ())):
             return str(row["steers"])
     return ""
+
+
+def _matches(path: str, pattern: str) -> bool:
+    """Compiling all patterns would take longer than the rest of a verdict."""
+    start = re.split(r"[*?\[]", pattern)[0]
+    return path.startswith(start) and fnmatchcase(path, pattern)

@@ -6,6 +6,8 @@ from pathlib import Path
 
 import pytest
 
+from pkgupdate import profiles
+
 PROGRAM = Path(__file__).parents[2] / "pkgupdate"
 GENERIC = [*sorted((PROGRAM / "matching").glob("*.py")), PROGRAM / "merge/walk.py"]
 PYTHON_WORDS = {"Node", "List", "Event", "Status", "Rule", "Subject", "Counter", "Policy", "Match"}
@@ -24,3 +26,8 @@ def test_every_profile_row_names_its_source(file):
     rows = [row for table in tomllib.loads(file.read_text()).values() for row in table]
     assert rows
     assert not [row for row in rows if not row.get("source")]
+
+
+@pytest.mark.parametrize("file", sorted(PROGRAM.glob("profiles/*.toml")), ids=lambda f: f.name)
+def test_a_profile_is_the_same_if_it_is_parsed_table_by_table(file):
+    assert dict(profiles.load(file.stem)) == tomllib.loads(file.read_text())

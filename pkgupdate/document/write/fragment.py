@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
 
 from pkgupdate.document.document import Document, edit_before_final_newline, last_block_scalar
 from pkgupdate.document.geometry import SpliceError, is_block_scalar
@@ -27,7 +28,6 @@ from pkgupdate.document.write.changeset import source_document, source_node
 from pkgupdate.document.write.edits import Content, FromData, FromEntry, FromRoot, InsertEntry
 from pkgupdate.document.write.intent import Intent
 from pkgupdate.document.write.json_style import is_json
-from pkgupdate.document.write.relocate import SourceCopier
 from pkgupdate.document.write.render import (
     block_lines,
     entry_lines,
@@ -40,6 +40,9 @@ from pkgupdate.document.write.render import (
 )
 from pkgupdate.document.write.texts import Written, format_in_old_style
 from pkgupdate.util.regex import regex
+
+if TYPE_CHECKING:
+    from pkgupdate.document.write.relocate import SourceCopier
 
 _ENDS_PLAIN_IN_FLOW = regex(r"[,\[\]{}]|:\Z|^\Z")
 
@@ -331,6 +334,8 @@ class FragmentBuilder:
     ) -> SourceCopier | None:
         if source.has_unusual_line_breaks:
             return None
+        from pkgupdate.document.write.relocate import SourceCopier
+
         # Files may mix indents. If both have the same style, keep the source's indentation.
         indents = zip(style, source.style, strict=True)
         other = Style(*(None if its in (None, mine) else mine for mine, its in indents))

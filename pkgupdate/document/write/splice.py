@@ -13,7 +13,6 @@ from pkgupdate.document.write.block_edits import BlockEditor, empty_collection_t
 from pkgupdate.document.write.changeset import Changes, ChangeSet, source_node
 from pkgupdate.document.write.comment_edits import CommentEditor
 from pkgupdate.document.write.edits import Content, FromData
-from pkgupdate.document.write.flow_edits import FlowEditor
 from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.intent import Intent
 from pkgupdate.document.write.render import scalar_text
@@ -106,6 +105,8 @@ class Splicer:
         if not collection.entries:
             self._fill_empty_collection(changes, depth)
         elif collection.flow:
+            from pkgupdate.document.write.flow_edits import FlowEditor
+
             editor = FlowEditor(self.geometry, self.builder, self.splices, changes, depth)
             editor.apply_flow_edits(keeps_comments=self._keeps_comments(collection))
         else:
@@ -192,6 +193,8 @@ class Splicer:
         whole = self.builder.whole_source_collection(inserts)
         if all(isinstance(insert.content, FromData) for insert in inserts):
             whole = FromData(self.intent.node_value(collection))
+        from pkgupdate.document.write.flow_edits import FlowEditor
+
         has_comment = "#" in self.geometry.text[collection.start : collection.end]
         if place and place[0].flow and whole is not None and not has_comment:
             self.intent.anchors.register_content_offset(whole, collection.start)

@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Value
-from pkgupdate.merge.comments.examples import omitted_examples
 from pkgupdate.merge.comments.gaps import is_comment, line_counts
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, note_decision, pick_winner
@@ -88,6 +87,8 @@ def line_merge_decisions(
 
     Return None if the policy withholds them.
     """
+    from pkgupdate.merge.comments.examples import omitted_examples
+
     reported = _reported_lines(decisions)
     found = [
         note_decision(

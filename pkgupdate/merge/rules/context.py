@@ -13,7 +13,6 @@ from pkgupdate.merge.decisions import Rule, Subject
 from pkgupdate.merge.match.lists import combine_setter_matchings, match_list_items
 from pkgupdate.merge.match.rows import ListMatching
 from pkgupdate.merge.record import Record
-from pkgupdate.merge.rules.embedded import Combined
 from pkgupdate.merge.rules.in_use import mounted_volumes
 from pkgupdate.merge.rules.setters import Setters, Substitution
 from pkgupdate.merge.sides import Sides
@@ -22,6 +21,7 @@ from pkgupdate.merge.three_way import Outcome
 from pkgupdate.schema import Schema
 
 if TYPE_CHECKING:
+    from pkgupdate.merge.rules.embedded import Combined
     from pkgupdate.merge.text.keys import MergeData
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, NULL, Missing, restore_null_fields
@@ -17,7 +17,6 @@ from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
 from pkgupdate.merge.judge import PROTECTED, Restriction, Verdict
 from pkgupdate.merge.rules import expressions, scalars
 from pkgupdate.merge.rules.context import Node, Proposal
-from pkgupdate.merge.rules.embedded import Combined
 from pkgupdate.merge.rules.in_use import why_port_needed, why_volume_needed
 from pkgupdate.merge.rules.maps import is_deleted_and_lost_entries
 from pkgupdate.merge.rules.secrets import is_sealed_for_other_target
@@ -34,6 +33,9 @@ from pkgupdate.merge.slots import (
 from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.util.lines import may_be_comment
+
+if TYPE_CHECKING:
+    from pkgupdate.merge.rules.embedded import Combined
 
 
 def _compare_three_versions(node: Node) -> Outcome | None:

@@ -25,12 +25,6 @@ from pkgupdate.document.write.joined_check import check_joined_documents, expect
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.comments.attachment import became_json
-from pkgupdate.merge.comments.by_line import (
-    has_unchanged_comments,
-    has_unexplained_spacing,
-    merge_comments_by_line,
-    needs_comment_line_merge,
-)
 from pkgupdate.merge.comments.by_node import merge_comment, removed_comments_note
 from pkgupdate.merge.comments.gaps import (
     full_line_comments,
@@ -45,8 +39,6 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
-from pkgupdate.package.assemble.reordering import is_reordered, moves_comments_between_documents
-from pkgupdate.package.assemble.settled import SettledDocuments
 from pkgupdate.package.combine.resources import Merged
 from pkgupdate.package.load.document_text import has_local_margin_changes
 from pkgupdate.package.load.headers import comment_lines, local_header_comments
@@ -197,10 +189,19 @@ def _place_comments(
     whole = sources.map(lambda source: source.text(path) or "")
     if not all(whole) or _is_upstream_copy(whole, joined.text):
         return joined
+    from pkgupdate.merge.comments.by_line import (
+        has_unchanged_comments,
+        merge_comments_by_line,
+        needs_comment_line_merge,
+    )
+    from pkgupdate.package.assemble.settled import SettledDocuments
+
     settled = SettledDocuments(path, items, whole)
     texts, merged = settled.abridge_versions(whole), settled.abridge_result(joined.text)
     if has_unchanged_comments(*texts, merged) or not needs_comment_line_merge(texts, merged):
         return joined
+    from pkgupdate.package.assemble.reordering import is_reordered, moves_comments_between_documents
+
     decisions = [*joined.decisions, *(d for item in items for d in item.decisions)]
     undecided = [
         settled.abridge_local(item.unit.local.part.text)
@@ -231,6 +232,8 @@ def _is_upstream_copy(texts: Sides[str], merged: str) -> bool:
         return False
     if is_fetched_copy(merged, texts.upstream):
         return True
+    from pkgupdate.merge.comments.by_line import has_unexplained_spacing
+
     (header, body), (upstream_header, upstream_body) = map(split_header, (merged, texts.upstream))
     return (
         comment_lines(header) == comment_lines(upstream_header)

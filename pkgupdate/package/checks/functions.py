@@ -9,7 +9,6 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.kptfile.function_identity import program_name
 from pkgupdate.kptfile.functions import pipeline_functions
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.rules.setter_patterns import MARK, substitutable_slots
@@ -140,4 +139,6 @@ def mutator_names(index: ReferenceIndex, kptfile: str) -> set[str]:
     mutators: list[Value] = []
     for manifest in split_manifests(kptfile, text) if "mutators" in text else ():
         mutators += pipeline_functions(manifest.value, "mutators")
+    from pkgupdate.kptfile.function_identity import program_name
+
     return {program_name(function) for function in mutators}

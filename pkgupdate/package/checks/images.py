@@ -12,7 +12,6 @@ from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.document.values import Missing
 from pkgupdate.field_paths import Keyed, Path
 from pkgupdate.merge.decisions import Decision, Kind, Place
-from pkgupdate.merge.versions import raised_container_images
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
 from pkgupdate.package.model.file_types import Route, file_type, is_kustomization
 from pkgupdate.package.model.images import containers_by_name, images_that_run
@@ -146,6 +145,8 @@ def moved_containers(ctx: CheckContext) -> Iterator[Finding]:
     for decision in ctx.decisions:
         if decision.kind is not Kind.KEPT or not isinstance(decision.local, Missing):
             continue
+        from pkgupdate.merge.versions import raised_container_images
+
         for raised in raised_container_images(decision.original, decision.upstream, decision.path):
             name = base_name(raised.name)
             released = {_version(image) for _, image in _uses_of_image(ctx.upstream, name)}

@@ -9,11 +9,9 @@ from typing import Any, Final, NamedTuple
 from pkgupdate import profiles
 from pkgupdate.field_paths import Path, covers_path, parse_pattern
 from pkgupdate.merge.policy import Policy
-from pkgupdate.package.checks.combinations import new_violations
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.deployers import JOB_REMEDIES, DeployersOf, annotated_tools, is_marked
 from pkgupdate.package.checks.patches import is_patch
-from pkgupdate.package.checks.selectors import SELECTOR
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import (
@@ -53,7 +51,11 @@ class ImmutableFieldCheck(NamedTuple):
         is_whole: false for a patch, which need not be a valid resource.
         """
         changes = self._changes_that_need_recreation(old, new)
-        violations = new_violations(old, new) if changes and is_whole(new) else []
+        if not (changes and is_whole(new)):
+            return changes
+        from pkgupdate.package.checks.combinations import new_violations
+
+        violations = new_violations(old, new)
         return [_without_recreation(c, violations) for c in changes] if violations else changes
 
     def _changes_that_need_recreation(self, old: Manifest, new: Manifest) -> list[Finding]:
@@ -97,6 +99,8 @@ class ImmutableFieldCheck(NamedTuple):
 
 def _without_recreation(change: Finding, violations: list[Finding]) -> Finding:
     """Whoever deletes an invalid resource to recreate it is left with nothing."""
+    from pkgupdate.package.checks.selectors import SELECTOR
+
     for violation in violations:
         if violation.path == change.path == SELECTOR:
             return violation

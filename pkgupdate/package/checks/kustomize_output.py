@@ -6,10 +6,8 @@ from collections.abc import Iterator, Set
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
-from pkgupdate.package.checks.cloud_resources import pruning_finding
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
 from pkgupdate.package.checks.patches import is_patch
-from pkgupdate.package.checks.unlisted import newly_unlisted_paths
 from pkgupdate.package.model.kustomization import included_resources, kustomizations_in
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at_path
@@ -104,8 +102,12 @@ def _selectors(index: ReferenceIndex, path: str, kinds: Set[str]) -> dict[str, d
 
 def unlisted_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report resources that hold data, and whose file remains but is no longer built."""
+    from pkgupdate.package.checks.unlisted import newly_unlisted_paths
+
     effects = profiles.rows("lifecycle", "destructive")[0]["effects"]
     for old, _ in included_resources(ctx.local, sorted(newly_unlisted_paths(ctx))):
+        from pkgupdate.package.checks.cloud_resources import pruning_finding
+
         cause = "is no longer built by kustomize"
         finding = pruning_finding(old, ctx.local, cause)
         if old.kind in effects and old.is_built_in and not is_patch(old, ctx.local):

@@ -2,38 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
+from importlib import import_module
 from typing import Final, NamedTuple
 
 from pkgupdate.merge.decisions import Rule, Subject
-from pkgupdate.package.checks import (
-    cloud_resources,
-    combinations,
-    conditions,
-    dangling,
-    dangling_items,
-    dangling_names,
-    files,
-    functions,
-    guesses,
-    helm_values,
-    images,
-    immutable,
-    kustomize_output,
-    lifecycle,
-    namespaces,
-    patches,
-    permissions,
-    possible_renames,
-    refusals,
-    successors,
-    syntax,
-    unlisted,
-    unparsable,
-    versions,
-)
 from pkgupdate.package.checks import preconditions as when
-from pkgupdate.package.checks.context import CheckContext, Detector, Finding
+from pkgupdate.package.checks import refusals
+from pkgupdate.package.checks.context import Detector
 from pkgupdate.package.checks.preconditions import Precondition
 
 
@@ -53,39 +29,23 @@ class Note(NamedTuple):
 class Probe(NamedTuple):
     """A detector, and a cheap precondition that avoids parsing when it can find nothing.
 
+    detect: a function, or `module.function` of this folder, which loads only if `when` holds.
     is_slow: when to run the detector in a worker. Its findings then cannot explain a decision, and
         other detectors cannot see them.
     """
 
-    detect: Detector
+    detect: Detector | str
     when: Precondition
     note: Note | None = None
     is_slow: Precondition | None = None
 
-
-# Few merges need these modules, so they load on first use.
-def _check_schemas(ctx: CheckContext) -> Iterator[Finding]:
-    from pkgupdate.package.checks import crds
-
-    return crds.schema_violations(ctx)
-
-
-def _check_function_targets(ctx: CheckContext) -> Iterator[Finding]:
-    from pkgupdate.package.checks import function_targets
-
-    return function_targets.unmatched_functions(ctx)
-
-
-def _check_generators(ctx: CheckContext) -> Iterator[Finding]:
-    from pkgupdate.package.checks import generators
-
-    return generators.unapplied_generators(ctx)
-
-
-def _check_template_braces(ctx: CheckContext) -> Iterator[Finding]:
-    from pkgupdate.package.checks import template_braces
-
-    return template_braces.unclosed_openings(ctx)
+    def load(self) -> Detector:
+        """Return the detector."""
+        if not isinstance(self.detect, str):
+            return self.detect
+        module, _, name = self.detect.partition(".")
+        detector: Detector = getattr(import_module(f"{__package__}.{module}"), name)
+        return detector
 
 
 _ACCESS = Note("follows_contents", Rule.EXCLUSIVE)
@@ -99,102 +59,106 @@ _NAMESPACE = Note("fills_setters", Rule.DERIVED)
 
 CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "immutable-field": [
-        Probe(immutable.changed_immutable_fields, when.edits_resources),
+        Probe("immutable.changed_immutable_fields", when.edits_resources),
         Probe(
-            kustomize_output.changed_selector_labels,
+            "kustomize_output.changed_selector_labels",
             when.changes_file_with_word("commonLabels", "includeSelectors"),
         ),
     ],
     "destructive-removal": [
-        Probe(lifecycle.destructive_removals, when.removes_resources_or_generators),
-        Probe(cloud_resources.removed_cloud_resources, when.removes_resources),
-        Probe(lifecycle.dropped_crd_versions, when.edits_kind("CustomResourceDefinition")),
-        Probe(kustomize_output.unlisted_resources, when.changes_kustomization),
+        Probe("lifecycle.destructive_removals", when.removes_resources_or_generators),
+        Probe("cloud_resources.removed_cloud_resources", when.removes_resources),
+        Probe("lifecycle.dropped_crd_versions", when.edits_kind("CustomResourceDefinition")),
+        Probe("kustomize_output.unlisted_resources", when.changes_kustomization),
     ],
     "invalid-combination": [
-        Probe(combinations.invalid_combinations, when.mixes_both_sides_of_resource),
-        Probe(kustomize_output.lost_selectors, when.edits_resources),
+        Probe("combinations.invalid_combinations", when.mixes_both_sides_of_resource),
+        Probe("kustomize_output.lost_selectors", when.edits_resources),
     ],
-    "schema-violation": [Probe(_check_schemas, when.involves_crds, is_slow=when.has_large_crds)],
-    "removed-api": [Probe(refusals.removed_apis, refusals.may_add_removed_api)],
-    "too-large-to-apply": [Probe(refusals.oversized_resources, when.no_precondition)],
+    "schema-violation": [
+        Probe("crds.schema_violations", when.involves_crds, is_slow=when.has_large_crds)
+    ],
+    "removed-api": [Probe("refusals.removed_apis", refusals.may_add_removed_api)],
+    "too-large-to-apply": [Probe("refusals.oversized_resources", when.no_precondition)],
     "dangling-reference": [
         Probe(
-            dangling.dangling_ports_and_selectors, when.changes_file_with_word("spec"), _DANGLING
+            "dangling.dangling_ports_and_selectors", when.changes_file_with_word("spec"), _DANGLING
         ),
-        Probe(dangling_items.dangling_item_references, when.merges_both_sides_of_file, _DANGLING),
+        Probe("dangling_items.dangling_item_references", when.merges_both_sides_of_file, _DANGLING),
         Probe(
-            dangling_items.dangling_container_references,
+            "dangling_items.dangling_container_references",
             when.changes_file_with_word("container", "Container"),
             _DANGLING,
         ),
-        Probe(dangling_names.references_to_removed_resources, when.removes_resources_or_generators),
-        Probe(dangling_names.references_to_removed_keys, when.edits_kind("ConfigMap", "Secret")),
-        Probe(dangling_names.new_dangling_references, when.restructures_resources),
-        Probe(dangling_names.unexpanded_variables, when.mixes_both_sides_of_resource),
-        Probe(functions.invalid_pipelines, when.may_break_pipeline),
-        Probe(functions.dangling_config_refs, when.has_config_refs),
+        Probe(
+            "dangling_names.references_to_removed_resources", when.removes_resources_or_generators
+        ),
+        Probe("dangling_names.references_to_removed_keys", when.edits_kind("ConfigMap", "Secret")),
+        Probe("dangling_names.new_dangling_references", when.restructures_resources),
+        Probe("dangling_names.unexpanded_variables", when.mixes_both_sides_of_resource),
+        Probe("functions.invalid_pipelines", when.may_break_pipeline),
+        Probe("functions.dangling_config_refs", when.has_config_refs),
     ],
     "stale-namespace": [
         Probe(
-            namespaces.vacated_namespaces,
+            "namespaces.vacated_namespaces",
             when.writes_word_in_customized_package("namespace", "NAMESPACE", ".svc"),
         )
     ],
     "stale-override": [
-        Probe(images.stale_overrides, when.changes_file_with_word("image"), _IMAGE),
-        Probe(images.unused_overrides, when.kustomization_contains("images")),
-        Probe(patches.shifted_indexes, when.kustomization_contains("target")),
-        Probe(patches.patches_without_target, when.removes_resources),
-        Probe(helm_values.moved_values, when.touches_values),
-        Probe(helm_values.unused_values, when.touches_values),
-        Probe(patches.dangling_replica_overrides, when.removes_resources),
-        Probe(_check_function_targets, when.has_own_pipeline),
+        Probe("images.stale_overrides", when.changes_file_with_word("image"), _IMAGE),
+        Probe("images.unused_overrides", when.kustomization_contains("images")),
+        Probe("patches.shifted_indexes", when.kustomization_contains("target")),
+        Probe("patches.patches_without_target", when.removes_resources),
+        Probe("helm_values.moved_values", when.touches_values),
+        Probe("helm_values.unused_values", when.touches_values),
+        Probe("patches.dangling_replica_overrides", when.removes_resources),
+        Probe("function_targets.unmatched_functions", when.has_own_pipeline),
     ],
     "delete-hook": [],  # these four come from rendering a source
     "generated-value": [],
     "stale-certificate": [],
     "upgrade-only": [],
     "deleted-returns": [
-        Probe(possible_renames.readded_deleted_files, when.has_unmatched_resources, _RENAME),
-        Probe(possible_renames.readded_deleted_resources, when.has_unmatched_resources),
-        Probe(possible_renames.partly_restored_files, when.adds_files),
+        Probe("possible_renames.readded_deleted_files", when.has_unmatched_resources, _RENAME),
+        Probe("possible_renames.readded_deleted_resources", when.has_unmatched_resources),
+        Probe("possible_renames.partly_restored_files", when.adds_files),
     ],
     "broken-file": [
-        Probe(syntax.duplicate_keys, when.changes_files),
-        Probe(unparsable.unparsable_manifests, when.no_precondition),
-        Probe(syntax.unbalanced_templates, when.changes_file_with_word("{{")),
+        Probe("syntax.duplicate_keys", when.changes_files),
+        Probe("unparsable.unparsable_manifests", when.no_precondition),
+        Probe("syntax.unbalanced_templates", when.changes_file_with_word("{{")),
     ],
     # Restoring a template reports the other causes.
     "local-template": [
-        Probe(conditions.partly_updated_entries, when.changes_files),
-        Probe(_check_template_braces, when.changes_file_with_word("{#", "{%", "{{")),
+        Probe("conditions.partly_updated_entries", when.changes_files),
+        Probe("template_braces.unclosed_openings", when.changes_file_with_word("{#", "{%", "{{")),
     ],
-    "permissions": [Probe(permissions.changed_permissions, when.merges_resources, _ACCESS)],
-    "heuristic-match": [Probe(guesses.heuristic_matches, when.has_heuristic_matches)],
+    "permissions": [Probe("permissions.changed_permissions", when.merges_resources, _ACCESS)],
+    "heuristic-match": [Probe("guesses.heuristic_matches", when.has_heuristic_matches)],
     "possible-rename": [
-        Probe(possible_renames.renamed_on_both_sides, when.has_unmatched_resources, _RENAME),
-        Probe(possible_renames.possible_successors, when.has_unmatched_resources),
-        Probe(successors.superseded_resources, when.has_delete_edit_conflict),
+        Probe("possible_renames.renamed_on_both_sides", when.has_unmatched_resources, _RENAME),
+        Probe("possible_renames.possible_successors", when.has_unmatched_resources),
+        Probe("successors.superseded_resources", when.has_delete_edit_conflict),
     ],
     "possible-duplicate": [],  # the merge itself reports these
     "stale-copy": [
-        Probe(files.stale_copies, when.has_local_files, _COPY),
-        Probe(images.moved_containers, when.no_precondition),
+        Probe("files.stale_copies", when.has_local_files, _COPY),
+        Probe("images.moved_containers", when.no_precondition),
     ],
-    "unmirrored-image": [Probe(images.unmirrored_images, when.changes_files, _IMAGE)],
+    "unmirrored-image": [Probe("images.unmirrored_images", when.changes_files, _IMAGE)],
     "unlisted-file": [
-        Probe(unlisted.unlisted_files, when.has_local_files, _UNLISTED),
-        Probe(unlisted.unlisted_additions, when.adds_files),
-        Probe(unlisted.manifests_omitted_by_upstream, when.adds_files),
+        Probe("unlisted.unlisted_files", when.has_local_files, _UNLISTED),
+        Probe("unlisted.unlisted_additions", when.adds_files),
+        Probe("unlisted.manifests_omitted_by_upstream", when.adds_files),
     ],
-    "version-downgrade": [Probe(versions.version_downgrades, when.has_collisions)],
+    "version-downgrade": [Probe("versions.version_downgrades", when.has_collisions)],
     "render-pending": [
-        Probe(functions.unapplied_setters, when.changes_files, _SETTERS),
-        Probe(functions.unapplied_namespace, when.changes_file_with_word("name"), _NAMESPACE),
-        Probe(_check_generators, when.has_mutators),
+        Probe("functions.unapplied_setters", when.changes_files, _SETTERS),
+        Probe("functions.unapplied_namespace", when.changes_file_with_word("name"), _NAMESPACE),
+        Probe("generators.unapplied_generators", when.has_mutators),
         Probe(
-            namespaces.placeholder_namespaces, when.writes_word_in_customized_package("namespace")
+            "namespaces.placeholder_namespaces", when.writes_word_in_customized_package("namespace")
         ),
     ],
 }

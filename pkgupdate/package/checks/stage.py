@@ -16,8 +16,9 @@ from pkgupdate.package.load.links import report_outside_links
 
 
 def _run_detector(probe: Probe, ctx: CheckContext) -> list[Finding]:
-    found = list(probe.detect(ctx))
-    ctx.reported.update((probe.detect, finding.place.file) for finding in found)
+    detect = probe.load()
+    found = list(detect(ctx))
+    ctx.reported.update((detect, finding.place.file) for finding in found)
     return found
 
 

@@ -49,7 +49,6 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, decide_three_way, forced_collision
 from pkgupdate.merge.walk import DocumentMerge
-from pkgupdate.package.combine.apply import apply_decisions
 from pkgupdate.package.combine.descriptions import (
     descriptive_fields,
     settle_descriptive_fields,
@@ -80,7 +79,6 @@ from pkgupdate.package.load.normalize import (
     update_kpt_identifier,
     without_fetch_metadata,
 )
-from pkgupdate.package.load.pipeline_edits import revert_pipeline_edits
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import unfollowed_move_note
@@ -332,6 +330,8 @@ class UnitMerger:
         )
 
     def _without_pipeline_edits(self, path: str, original: MaybeValue, local: Value) -> Value:
+        from pkgupdate.package.load.pipeline_edits import revert_pipeline_edits
+
         return revert_pipeline_edits(self._loaded.pipeline_edits(path), original, local)
 
     @cached_property
@@ -503,6 +503,8 @@ class UnitMerger:
         place, policy = resource_location(local, self._policy), self._policy
         if policy.choices:  # a merge looks for them more than once
             policy = replace(policy, choices=self._choices.get(place[:2], {}))
+        from pkgupdate.package.combine.apply import apply_decisions
+
         walk = DocumentMerge(
             documents,
             place,
