@@ -21,6 +21,8 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, settings
 
+from pkgupdate.util.text_cache import TextCache
+
 # How long an example takes says how busy the machine is. Every run has the same examples: a fault
 # found by chance would blame a change that has nothing to do with it. To look for new ones there is
 # `--hypothesis-profile random`.
@@ -151,3 +153,10 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
         terminalreporter.section("figures")
         for line in sorted(figures):
             terminalreporter.line(line)
+
+
+@pytest.fixture(autouse=True)
+def empty_text_caches():
+    """Some tests count parses, or lower a limit."""
+    for cache in TextCache.instances:
+        cache.clear()

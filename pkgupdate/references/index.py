@@ -28,21 +28,16 @@ from pkgupdate.references.fields import (
 )
 from pkgupdate.references.mentions import scalar_tokens
 from pkgupdate.schema.lists import is_list
-from pkgupdate.util.text_cache import once_per_text
+from pkgupdate.util.text_cache import TextCache
 
 _YAML = (".yaml", ".yml", "Kustomization")
+_PARSED: TextCache[tuple[Value, bool]] = TextCache()
 Labels: TypeAlias = frozenset[tuple[str, str]]
 
 
 def is_built_in_group(group: str) -> bool:
     """Return whether an API group is part of Kubernetes, which moves kinds between its groups."""
     return "." not in group or group.endswith(".k8s.io")
-
-
-@once_per_text
-def _parse(text: str) -> tuple[Value, bool]:
-    document = Part(text, "", 1).document  # keep no syntax tree: it is many times the data's size
-    return document.data, bool(document.duplicate_keys)
 
 
 class Manifest:
@@ -57,8 +52,13 @@ class Manifest:
     @cached_property
     def _parsed(self) -> tuple[Value, bool]:
         with suppress(DocumentError):
-            return _parse(self.text)
+            return _PARSED.get(self.text, len(self.text), self._parse)
         return NULL, False
+
+    def _parse(self) -> tuple[Value, bool]:
+        """Keep no syntax tree: it is many times the data's size."""
+        document = Part(self.text, self.file, 1).document
+        return document.data, bool(document.duplicate_keys)
 
     @property
     def value(self) -> Value:

@@ -33,6 +33,7 @@ class _Undecided(Exception):
     """The pattern is not RE2, or takes too many steps."""
 
 
+@lru_cache(maxsize=1024)  # resources repeat values such as `5m`
 def matches_pattern(pattern: str, text: str) -> bool | None:
     """Return whether an RE2 pattern matches somewhere in the text; None if that is unknown."""
     if _NOT_PYTHON.search(pattern):

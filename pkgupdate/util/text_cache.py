@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable
 from functools import wraps
-from typing import Final, Generic, TypeVar
+from typing import Any, ClassVar, Final, Generic, TypeVar
 
 _Result = TypeVar("_Result")
 _Text = TypeVar("_Text", str, bytes)
@@ -20,7 +20,14 @@ class TextCache(Generic[_Result]):
     It has no lock, which a forked worker would inherit. Threads at worst compute a result twice.
     """
 
+    instances: ClassVar[list[TextCache[Any]]] = []
+
     def __init__(self) -> None:
+        self.instances.append(self)
+        self.clear()
+
+    def clear(self) -> None:
+        """Forget all results."""
         self._results: dict[Hashable, tuple[_Result]] = {}
         self._size = 0
 
@@ -32,7 +39,7 @@ class TextCache(Generic[_Result]):
         size += _ENTRY_OVERHEAD
         if size <= MAX_CHARACTERS // 2:
             if self._size + size > MAX_CHARACTERS:
-                self._results, self._size = {}, 0
+                self.clear()
             self._results[key] = (result,)
             self._size += size
         return result

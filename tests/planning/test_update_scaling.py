@@ -221,7 +221,7 @@ def test_driver_loads_only_what_it_needs(tmp_path: Path) -> None:
 def test_comments_are_merged_by_line_only_if_one_changed(monkeypatch, comment, line_merges):
     calls = []
     monkeypatch.setattr(
-        "pkgupdate.package.assemble.layout.merge_comments_by_line", lambda *a: calls.append(a)
+        "pkgupdate.merge.comments.by_line.merge_comments_by_line", lambda *a: calls.append(a)
     )
     text = "a: {}\nb: 0\n{}\nc: 0\nd: {}\n".format
     merged = merge_yaml(text(1, "# old", 1), text(2, comment, 1), text(1, "# old", 2))

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Set
+from functools import cache
 from typing import Final
 
 from pkgupdate.util.regex import regex
@@ -103,13 +104,18 @@ def without_shared_schemas(old: str, new: str, *, has_fields: bool = False) -> t
     return old, new
 
 
+@cache
+def _entry_start(indent: str) -> re.Pattern[str]:
+    return re.compile(rf"\n {{{len(indent)}}}(?=[^\s#-])")
+
+
 def _schema_entries(block: str) -> dict[str, str] | None:
     """Split a map into its keys, each with its line break and indentation, and their values."""
     if not (first := _FIRST_ENTRY.match(block)):
         return None
-    _, *entries = re.split(rf"(?=\n{first[1]}[^\s#-])", block)
-    parts = [entry.partition(":") for entry in entries]
-    by_key = {key: value for key, colon, value in parts if colon and "\n" not in key[1:]}
+    _, *entries = _entry_start(first[1]).split(block)
+    parts, start = [entry.partition(":") for entry in entries], f"\n{first[1]}"
+    by_key = {start + key: value for key, colon, value in parts if colon and "\n" not in key}
     return by_key if len(by_key) == len(entries) else None
 
 
@@ -128,7 +134,7 @@ def _reduce_schema(block: str, names: Set[str], *, has_fields: bool = False) -> 
     if not (first := _FIRST_ENTRY.match(block)):
         return block
     kept, separator = [], f"\n{first[1]}"
-    for entry in re.split(rf"{separator}(?=[^\s#-])", block):
+    for entry in _entry_start(first[1]).split(block):
         key, colon, value = entry.partition(":")
         name = key.strip()
         if has_fields and name.isalnum() and name not in names and not _has_default(value):
