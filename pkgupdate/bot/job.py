@@ -123,7 +123,7 @@ class Job:
         outcomes, versions = self._choose_targets(repositories)
         commit, for_review = bool(self._options.branch), bool(self._requests)
         updates = JobUpdates(repositories, commit=commit, for_review=for_review)
-        updates.prepare(outcomes)
+        updates.prepare(outcomes, self._options.requests)
         without_target = [(outcome.folder, outcome.error) for outcome in outcomes if outcome.error]
         if self._options.merge_method and any(map(_has_default_verdict, outcomes)):
             self.notes.append(_DEFAULT_VERDICT)

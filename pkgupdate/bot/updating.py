@@ -8,6 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from pkgupdate.bot.grouping import group_updates
 from pkgupdate.git.commit import read_changelog
 from pkgupdate.operations.batch import PlanInputs, plan_in_parallel, shares_a_build
 from pkgupdate.operations.keyword_frontend import KeywordFrontend
@@ -51,17 +52,26 @@ class JobUpdates:
         self._commit, self._for_review = commit, for_review
         self._plans: dict[tuple[str, bool], Plan] = {}
 
-    def prepare(self, outcomes: Iterable[Outcome]) -> None:
+    def prepare(self, outcomes: Iterable[Outcome], mode: str) -> None:
         """Fetch and plan all new versions at once, from the commit that every branch starts at."""
         moving = {(o.folder, o.is_patch): o for o in outcomes if o.is_wanted and o.is_moving}
         if len(moving) < 2:
             return
         targets = [(Path(o.folder), o.choice.target.ref) for o in moving.values() if o.choice]
         self._repositories.fetch_in_advance(targets, lambda root: False)
+        earlier = {
+            outcome: [Path(other.folder) for other in group[:position]]
+            for group in group_updates(mode, moving.values())
+            for position, outcome in enumerate(group)
+        }
 
         def inputs(key: tuple[str, bool]) -> PlanInputs | None:
             updates, target = self._updates_of(moving[key])
-            return updates.single_step_inputs(target)
+            given = updates.single_step_inputs(target)
+            if not (given and self._commit):
+                return given
+            settings, request = given
+            return settings, request._replace(pending=earlier[moving[key]])
 
         roots = {key: Path(outcome.folder) for key, outcome in moving.items()}
         self._plans = plan_in_parallel(roots, inputs, self._repositories)

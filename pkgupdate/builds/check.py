@@ -39,6 +39,8 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.checks.privileges import new_privileges
 from pkgupdate.package.checks.unlisted import NOT_LISTED, new_files_not_listed
+from pkgupdate.package.model.sources import is_below
+from pkgupdate.package.workers import OnlyInParent
 from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
@@ -61,12 +63,14 @@ def check_builds(
     builds_all: bool = False,
     is_strict: bool = False,
     steps: Sequence[VersionStep] = (),
+    pending: Sequence[str] = (),
 ) -> BuildReport:
     """Build the affected kustomizations among the package's `users`.
 
     known: the warnings about the package's files. All warnings have paths from the package.
     builds_all: also build the package's kustomizations that the repository does not use.
     is_strict: also find the changes that only a strict verdict asks about. steps: see `Scope`.
+    pending: the addresses of `UpdateRequest.pending`. A build that uses one would be repeated.
     """
     targets, deployments = Targets(update, users.folders), Deployments(users)
     known = checked_with_deployers(known, update, deployments, policy)
@@ -82,6 +86,9 @@ def check_builds(
         why = "neither kustomize nor kubectl is on PATH" if is_enabled else "`build` is off"
         findings.note_nothing_built(why)
         return replace(findings.report([]), users=users)
+    inputs = {path for target in affected for path in target.after.files}
+    if any(is_below(f"{path}/", address) for address in pending for path in inputs):
+        raise OnlyInParent
     builds = check.build_and_compare(affected)
     if is_enabled:
         findings.note_unused(list(filter(check.is_affected, unused)))

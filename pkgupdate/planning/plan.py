@@ -437,7 +437,7 @@ def plan_in_checkout(
 
         if request.root is None:
             return None
-        return check_deployment(checkout, planned, settings, request.planned)
+        return check_deployment(checkout, planned, settings, request.planned, request.pending)
 
     return plan_and_build(tree, settings, request, check_builds, repositories, narrow)
 

@@ -20,6 +20,7 @@ from pkgupdate.upstream.remote import is_non_git_source, parse_remote, same_repo
 
 if TYPE_CHECKING:
     from pkgupdate.sources.helm_repositories import ChartRepositories
+    from pkgupdate.sources.source import Download
     from pkgupdate.upstream.repository import Upstream
 
 _T = TypeVar("_T")
@@ -38,6 +39,8 @@ class Repositories:
         self.run, self._parent = run, parent
         self._open: dict[tuple[str, str, str], Upstream] = {}
         self._charts: ChartRepositories | None = parent._charts if parent else None
+        self.downloads: dict[Hashable, Download] = parent.downloads if parent else {}
+        """The latest ones of URLs and registries, which the copies of a release share."""
         self._stack = ExitStack()
         self._opening = threading.RLock()
         self.lookup = ReleaseLookup(run, self.open)

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping
 from contextlib import suppress
 from functools import cache, partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Protocol, cast
+from typing import TYPE_CHECKING, Final, Protocol, cast
 
 from pkgupdate.errors import Location, PackageError, UpstreamError, UsageError
 from pkgupdate.kptfile.kptfile import Kptfile
@@ -27,12 +27,15 @@ if TYPE_CHECKING:
     from pkgupdate.sources.helm import HelmSource
     from pkgupdate.sources.helm_repositories import ChartRepositories
 
+_MAX_KEPT_DOWNLOADS: Final = 32
+
 
 class _Repositories(Protocol):
     """The parts of a run's `Repositories` that adapters share."""
 
     run: RunOptions
     lookup: ReleaseLookup
+    downloads: dict[Hashable, Download]
 
     @property
     def charts(self) -> ChartRepositories: ...
@@ -107,7 +110,7 @@ def fetch_source(
         return chart_source(tracking, request, repositories).fetch(version)
     if tracking["type"] != "generator":
         address = SourceAddress(tracking["type"], tracking.get("source", ""), "", given.userinfo)
-        return _make_adapter(address, repositories).fetch(version)
+        return _download_once(address, version, repositories)
     from pkgupdate.sources.content import read_input
 
     if len(given.paths) not in (1, 2):
@@ -118,6 +121,15 @@ def fetch_source(
         )
     first, *others = map(read_input, given.paths)
     return first._replace(second=others[0].files if others else None)
+
+
+def _download_once(address: SourceAddress, version: str, repositories: _Repositories) -> Download:
+    downloads, key = repositories.downloads, (address, version)
+    download = downloads.get(key) or _make_adapter(address, repositories).fetch(version)
+    if len(downloads) >= _MAX_KEPT_DOWNLOADS:
+        downloads.clear()
+    downloads[key] = download
+    return download
 
 
 def _make_adapter(address: SourceAddress, repositories: _Repositories) -> Source:

@@ -28,6 +28,7 @@ from pkgupdate.releases.project_tags import holds_charts, tags_of_step
 from pkgupdate.releases.vocabulary import says
 from pkgupdate.upstream.versions import parse_version
 from pkgupdate.upstream.web_pages import file_url
+from pkgupdate.util.text_cache import TextCache
 
 if TYPE_CHECKING:
     from pkgupdate.kptfile.kptfile import LockSection
@@ -36,6 +37,8 @@ if TYPE_CHECKING:
 
 _MAX_FETCHED: Final = 12
 _CHART_DEPTH: Final = 4
+
+_EXCERPTS: TextCache[list[Excerpt]] = TextCache()
 
 
 class _File(NamedTuple):
@@ -53,12 +56,13 @@ class _File(NamedTuple):
 
 
 def find_excerpts(documents: Sequence[NotesDocument], step: NotesStep) -> list[Excerpt]:
-    """Return what documents say about a step. Without any, no parser is loaded."""
+    """Return what documents say about a step, once for all copies. Without any, no parser loads."""
     if not documents:
         return []
     from pkgupdate.releases.excerpts import select_excerpts
 
-    return select_excerpts(documents, step)
+    size = sum(len(document.new) for document in documents)
+    return _EXCERPTS.get((*documents, step), size, lambda: select_excerpts(documents, step))
 
 
 class NotesFinder:
@@ -68,7 +72,6 @@ class NotesFinder:
         self._old, self._new, self._scope, self._step = old, new, scope, step
         self._files: list[_File] | None = None
         self._documents: list[NotesDocument] | None = None
-        self._excerpts: dict[tuple[NotesDocument, ...], list[Excerpt]] = {}
 
     def places(self, upstream: Upstream) -> list[tuple[str, str]]:
         """Return the commits and paths that `read` needs. The trees must be cached."""
@@ -97,11 +100,8 @@ class NotesFinder:
     def excerpts(
         self, files: Sequence[NotesDocument], pages: Sequence[NotesDocument]
     ) -> list[Excerpt]:
-        """Select the sections of the step, once for all forks of a package."""
-        documents = (*files, *pages)
-        if documents not in self._excerpts:
-            self._excerpts[documents] = find_excerpts(documents, self._step)
-        return self._excerpts[documents]
+        """Select the sections of the step."""
+        return find_excerpts((*files, *pages), self._step)
 
     def _changed_files(self, upstream: Upstream) -> list[_File]:
         if self._files is None:

@@ -58,11 +58,13 @@ class RepositoryFiles(NamedTuple):
 
     kustomizations: its kustomizations and symlinks.
     add_gitops_users: adds Flux and Argo CD resources, given the paths in the package.
+    pending: see `check_builds`.
     """
 
     read: Reader
     kustomizations: Iterable[str]
     add_gitops_users: Callable[[Users, list[str]], Users]
+    pending: Sequence[str] = ()
 
 
 def check_deployment(
@@ -70,10 +72,11 @@ def check_deployment(
     planned: PlannedFiles,
     settings: PackageSettings,
     others: Mapping[Path, Sequence[FileChange]],
+    pending: Sequence[Path] = (),
 ) -> BuildReport | None:
     """Build the kustomizations that use the package. Return None if there are none.
 
-    others: the unwritten changes to other packages, by folder.
+    others: the unwritten changes to other packages, by folder. pending: see `UpdateRequest`.
     """
     owner, repository, top = planned.ownership(checkout.site), checkout.repository, checkout.top
     listing = checkout.ls_files_output
@@ -89,7 +92,8 @@ def check_deployment(
         all_paths = (*all_listed_paths(listing), *in_package)
         return with_gitops_users(users, owner, all_paths, checkout.search_output)
 
-    files = RepositoryFiles(disk, paths, add_gitops_users)
+    addresses = [site_in_repository(other).address for other in pending]
+    files = RepositoryFiles(disk, paths, add_gitops_users, addresses)
     return check_in_repository(owner, files, planned, settings)
 
 
@@ -126,4 +130,5 @@ def check_in_repository(
         builds_all=settings.build_all,
         is_strict=settings.is_strict,
         steps=planned.steps,
+        pending=files.pending,
     )

@@ -38,12 +38,12 @@ class ReleaseLookup:
     def __init__(self, run: RunOptions, open_git: Callable[[str], Upstream]) -> None:
         self._run, self._open_git = run, open_git
         self._unreachable: dict[str, PkgUpdateError] = {}
+        self._other: ReleaseLookup | None = None
 
     def take_answers_of(self, other: ReleaseLookup) -> None:
         """Do not ask again for what another look-up of this run has found, or failed to find."""
         self._unreachable = other._unreachable
-        if "pages" in vars(other):
-            self.pages = other.pages
+        self._other = other
 
     @property
     def is_allowed(self) -> bool:
@@ -59,7 +59,7 @@ class ReleaseLookup:
         """The reader of release pages."""
         from pkgupdate.sources.release_pages import ReleasePages
 
-        return ReleasePages(self._run.timeout)
+        return self._other.pages if self._other else ReleasePages(self._run.timeout)
 
     @contextmanager
     def repository(self, repo: str) -> Iterator[Upstream]:
