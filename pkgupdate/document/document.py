@@ -23,8 +23,10 @@ from pkgupdate.document.style import Style, detect_style
 from pkgupdate.document.values import NULL, Typed, Value
 from pkgupdate.errors import DocumentError, Location
 from pkgupdate.util.regex import regex
+from pkgupdate.util.text_cache import TextCache
 
 BOM = "\ufeff"
+_PARSED: TextCache[tuple[Value, bool]] = TextCache()
 _ODD_BREAK = regex("\r(?!\n|\\Z)|[\x85\u2028\u2029]")
 
 
@@ -172,7 +174,19 @@ class Document:
     @cached_property
     def has_unusual_line_breaks(self) -> bool:
         """Whether the text has YAML 1.1 line breaks other than LF and CRLF."""
+        if self.text.isascii() and "\r" not in self.text:
+            return False
         return _ODD_BREAK.search(self.text) is not None
+
+
+def parse_value(text: str, name: str = "") -> tuple[Value, bool]:
+    """Return a document's shared data, and whether it repeats a key. Raises DocumentError."""
+
+    def parse() -> tuple[Value, bool]:
+        document = Document(text, name=name)  # keep no syntax tree: it is many times as large
+        return document.data, bool(document.duplicate_keys)
+
+    return _PARSED.get(text, len(text), parse)
 
 
 def _key_text(key: Value) -> str:

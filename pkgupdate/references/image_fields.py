@@ -10,7 +10,7 @@ from functools import cache, lru_cache
 from typing import Any, Final, TypeGuard
 
 from pkgupdate import profiles
-from pkgupdate.document.document import Document
+from pkgupdate.document.document import parse_value
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MaybeValue, Value
 from pkgupdate.errors import DocumentError
@@ -168,7 +168,7 @@ def _parsed_images(text: str, keys: tuple[str, ...]) -> Iterator[str]:
 @lru_cache(maxsize=4096)  # the versions of a file share most of their documents
 def _images_in_document(text: str, keys: tuple[str, ...]) -> list[str]:
     try:
-        data = Document(text).data
+        data, _ = parse_value(text)
     except DocumentError:  # a template, which is only a string
         data = text
     images = []

@@ -13,6 +13,7 @@ from functools import cached_property
 from typing import Any, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
+from pkgupdate.document.document import parse_value
 from pkgupdate.document.stream import Part
 from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.document.values import NULL, Value, to_plain
@@ -28,10 +29,8 @@ from pkgupdate.references.fields import (
 )
 from pkgupdate.references.mentions import scalar_tokens
 from pkgupdate.schema.lists import is_list
-from pkgupdate.util.text_cache import TextCache
 
 _YAML = (".yaml", ".yml", "Kustomization")
-_PARSED: TextCache[tuple[Value, bool]] = TextCache()
 Labels: TypeAlias = frozenset[tuple[str, str]]
 
 
@@ -52,13 +51,8 @@ class Manifest:
     @cached_property
     def _parsed(self) -> tuple[Value, bool]:
         with suppress(DocumentError):
-            return _PARSED.get(self.text, len(self.text), self._parse)
+            return parse_value(self.text, self.file)
         return NULL, False
-
-    def _parse(self) -> tuple[Value, bool]:
-        """Keep no syntax tree: it is many times the data's size."""
-        document = Part(self.text, self.file, 1).document
-        return document.data, bool(document.duplicate_keys)
 
     @property
     def value(self) -> Value:

@@ -97,7 +97,7 @@ def document_identity(part: Part) -> Identity | None:
 
 def identity_in_template(part: Part) -> Identity | None:
     """Like `document_identity`, for a document that Go or Jinja tags may make invalid YAML."""
-    if "{" not in part.text:
+    if not _TAG_START.search(part.text):
         return document_identity(part)
     return _identity_without_tags(part.text)
 
@@ -126,6 +126,7 @@ _END = r"[ \t]*(?:[ \t]#[^\n]*)?\r?$"
 _TOP = regex(rf"\n(?P<key>apiVersion|kind):[ \t]+{_SCALAR.format('v')}{_END}", re.MULTILINE)
 _METADATA = regex(rf"\nmetadata:{_END}\n(?P<body>(?:(?:[ \t]+[^\n]*|#[^\n]*|\r?)\n)*+)", re.M)
 _IDENTIFYING_BLOCKS = regex(r"(?m)^(?:apiVersion|kind|metadata):.*\n?(?:(?:[ \t#].*|\r?)\n)*+")
+_TAG_START = regex(r"\{[{%#]")
 _ODD_TOP_KEY = regex(r"\n(?:metadata|[\"'?&!*<{,\ufeff])")
 """A top-level line that may define `metadata` in a form that `_METADATA` does not read."""
 _FIELD = regex(rf"(?P<key>name|namespace|generateName):[ \t]+{_SCALAR.format('v')}{_END}")
