@@ -57,7 +57,8 @@ def known_copies(
             names_file = bool(others) or has_others_below or not folder or folder in packages
             names_file = names_file or _is_one_file_among_others(recognition, folder, layout)
             path = posixpath.commonpath(list(recognition.files)) if names_file else folder
-            if proposal := _proposal(path, recognition, read):
+            holds_others = path == folder and (bool(others) or has_others_below)
+            if proposal := _proposal(path, recognition, read, holds_others):
                 yield proposal._replace(competes=is_shared)
 
 
@@ -200,7 +201,9 @@ def _recognize_by_folder(
     return by_folder
 
 
-def _proposal(path: str, recognition: Recognition, read: Callable[[str], str]) -> Proposal | None:
+def _proposal(
+    path: str, recognition: Recognition, read: Callable[[str], str], holds_others: bool
+) -> Proposal | None:
     upstream, files = recognition.upstream, frozenset(recognition.files)
     evidence = (Evidence(min(files), recognition.describe()),)
     if chart := rendered_chart(map(read, sorted(files)), recognition):
@@ -229,6 +232,9 @@ def _proposal(path: str, recognition: Recognition, read: Callable[[str], str]) -
         )
     doubts += (upstream.note,) if upstream.note else ()
     has_variants = bool(variants and recognition.version)
+    if has_variants and holds_others:  # without an address, `adopt` would not know which is meant
+        has_variants = False
+        doubts += (f"{upstream.name} publishes several files; check that you copied this one",)
     may_be_in_git = source.kind == "download" and upstream.paths and not doubts
     repository = f"{upstream.source}.git" if may_be_in_git else ""
     return Proposal(path, source, evidence, files, doubts, has_variants, repository=repository)

@@ -12,7 +12,7 @@ from pkgupdate.git.commit import commit_title
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import HINTS, MergeWarning
 from pkgupdate.planning.record import PackageRecord
-from pkgupdate.releases.project import BreakingItem, ReleaseNote, UnreadNotes
+from pkgupdate.releases.project import BreakingItem, ProjectStep, ReleaseNote, UnreadNotes
 from pkgupdate.report.markup import count_words
 from pkgupdate.report.reason_words import PLAIN_WORDS
 from pkgupdate.report.report import make_report
@@ -588,8 +588,10 @@ def test_a_removed_list_that_is_cut_short_says_how_long_it_was():
 @pytest.mark.parametrize(
     ("directory", "is_named"), [("kube-system", True), ("apps/gateway", False)]
 )
-def test_the_upstream_is_named_unless_the_title_has_its_name(directory, is_named):
-    package = PACKAGE._replace(repo="https://github.com/o/gateway.git")
+@pytest.mark.parametrize("form", ["%s.git", "url::%s/releases/download/{version}/install.yaml"])
+def test_the_upstream_is_named_unless_the_title_has_its_name(directory, is_named, form):
+    project = ProjectStep("https://github.com/o/gateway", "v1.0.0", "v2.0.0")
+    package = PACKAGE._replace(repo=form % project.repo, projects=(project,))
     text = unfolded(report_of({}, {}, package=package, directory=directory))
     assert ("`gateway` v1.0.0 → v2.0.0" in text) == is_named
 

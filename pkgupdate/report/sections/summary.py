@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pkgupdate.planning.record import PackageRecord
+from pkgupdate.planning.versions.addons import addon_of
 from pkgupdate.planning.versions.copy_notes import update_command
 from pkgupdate.report.markup import as_sentence, escape, escape_prose, inline_code
 from pkgupdate.report.reason_words import plain_words
 from pkgupdate.report.report import Report, package_line
 from pkgupdate.report.title import abbreviate_hashes, update_title
 from pkgupdate.report.verdict import decide_verdict, shows_verdict
-from pkgupdate.upstream.remote import repository_name
 from pkgupdate.verdict.decide import UpdateVerdict
 from pkgupdate.verdict.notes import Note
 from pkgupdate.verdict.versions import version_of
@@ -88,7 +88,7 @@ def _version_step(package: PackageRecord) -> str:
 
 def _project(package: PackageRecord, directory: str) -> str:
     """Name the upstream, unless the title does. A folder may be called `kube-system`."""
-    project = repository_name(package.repo)
+    project = addon_of(package.repo, package.to_ref).name
     is_named = project.casefold() in f"{directory}/{package.directory}".casefold()
     return f"{inline_code(project)} " if package.comparison_url and not is_named else ""
 
