@@ -74,10 +74,12 @@ def shorten(
     return "".join(kept)
 
 
-def with_notice(text: str, notice: str) -> str:
+def with_notice(text: str, notice: str, *, is_outdated: bool = False) -> str:
     """Replace the first line, which says why a pull request is not merged or is closed."""
     text = _NOTICE.sub("", text)
-    return f"> **pkgupdate:** {escape_prose(notice[:_MAX_NOTICE])}\n\n{text}" if notice else text
+    warning = "<br>**Do not rely on the report below: it may be out of date.**" * is_outdated
+    line = escape_prose(notice[:_MAX_NOTICE]) + warning
+    return f"> **pkgupdate:** {line}\n\n{text}" if notice else text
 
 
 def is_titled_like(request: PullRequest, title: str, reports: Sequence[Report]) -> bool:

@@ -341,7 +341,7 @@ class JobRequests:
         owner = self._remote(branch.name).owner
         waiting = next((outcome for outcome in outcomes if outcome.waits_for_leaders), None)
         if waiting and owner is Owner.REVIEWER:  # they may not know that staging went back
-            return Pause(f"{waiting.folder}: {waiting.held_back}")
+            return Pause(_why_paused(waiting))
         if owner is not Owner.BOT:
             return self._leave_to_person(branch.name, outcomes)
         if not outcomes:
@@ -352,8 +352,7 @@ class JobRequests:
             return Drop("a different pull request replaces it")
         for outcome in outcomes:
             if outcome.state not in (UpdateState.CURRENT, UpdateState.AVAILABLE):
-                why = outcome.reason or outcome.held_back
-                return Pause(f"{outcome.folder}: {outcome.state}: {why}", versions)
+                return Pause(_why_paused(outcome), versions)
         return Drop("the package is up to date")
 
     def _report(
@@ -385,6 +384,14 @@ class JobRequests:
 
     def _push(self, name: str, commit: str) -> None:
         self._remotes[name].push(commit)
+
+
+def _why_paused(outcome: Outcome) -> str:
+    why = f"{outcome.folder}: {outcome.state}: {outcome.reason or outcome.held_back}"
+    # To be sure of the revert, every run with level stages would have to fetch their history.
+    if outcome.waits_for_leaders:
+        return f"do not merge, since the earlier stage may have reverted this version; {why}"
+    return why
 
 
 def _sibling_note(branch: UpdateBranch, group: Sequence[UpdateBranch]) -> str:

@@ -349,7 +349,8 @@ def _description(target: Target) -> Description:
     else:
         assert request
         base, title, text = request.base, request.title, without_record(request.body)
-    return Description(base, title, with_record(with_notice(text, target.notice), target.record))
+    text = with_notice(text, target.notice, is_outdated=target.record.status is Status.PAUSED)
+    return Description(base, title, with_record(text, target.record))
 
 
 def _has_description(request: PullRequest, wanted: Description) -> bool:

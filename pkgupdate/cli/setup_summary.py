@@ -56,14 +56,16 @@ def _tracked(result: SetupResult, is_dry_run: bool) -> Iterator[str]:
     yield _title(f"{title} ({new} new)" if 0 < new < len(result.packages) else title)
     rows = [("PACKAGE", "VERSION", "FIRST UPDATE"), *map(_package_row, result.packages)]
     yield from _indented(align_columns([[printable(cell) for cell in row] for row in rows]))
-    yield from _indented(_archived_notes(result.packages))
+    yield from _indented(_package_notes(result.packages))
 
 
-def _archived_notes(packages: Iterable[TrackedPackage]) -> Iterator[str]:
+def _package_notes(packages: Iterable[TrackedPackage]) -> Iterator[str]:
     for package in packages:
         if archived := package.archived:
             last = f"; its last release is {archived.last_release}" if archived.last_release else ""
             yield f"note: the upstream of {package.folder}, {archived.repo}, is archived{last}"
+        if package.choice and package.choice.remedy:
+            yield f"note: {package.folder} is held back; {package.choice.remedy}"
 
 
 def _package_row(package: TrackedPackage) -> tuple[str, str, str]:

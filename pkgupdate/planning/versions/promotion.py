@@ -172,6 +172,11 @@ class LeaderReleases(ReleaseDates):
             if order == 0 and version.kind == "tag":
                 why = f"{version.ref} has changed upstream since {name} took it"
                 return why, f"update {name} to it again"
+            # An urgent patch may overtake a leader; a minor version suggests that it is abandoned.
+            is_same_minor = minor_version(lock.ref) == minor_version(self._lock.ref)
+            if not is_same_minor and self._is_below(lock, self._lock):
+                why = f"{version.ref} waits for {name}, which is still at {lock.ref}"
+                return why, f"update {name}, or remove it from `follows` if it is no longer in use"
         names = abbreviate_names([leader.address for leader in lacking])
         return f"{version.ref} waits for {names}", ""
 

@@ -47,6 +47,21 @@ def test_a_revert_in_staging_withdraws_auto_merge(team):
     team.git("revert", "--no-edit", "HEAD")
     assert not any(request.may_auto_merge for request in team.run_bot().values())
     assert f"| v1.0.0; {WAITS} |" in team.dashboard
+    team.release("1.0.2")
+    team.take(STAGING, "1.0.2")
+    notice = team.run_bot()[f"{PROD}@1.0.1"].body.splitlines()[0]
+    assert "may have reverted" in notice and "Do not rely on the report" in notice
+
+
+def test_a_leader_on_an_earlier_minor_version_may_be_abandoned(team):
+    team.release("1.1.0", "1.1.1")
+    team.take(PROD, "1.1.0")
+    assert not any(PROD in update for update in team.run_bot())
+    summary = team.copies.ok(
+        "setup", "--dry-run", "--host=gitea", "--install-from=git+https://example.com/p.git@v1"
+    )
+    for text in (team.needs_a_person, " ".join(summary.split())):
+        assert "which is still at v1.0.0" in text and "if it is no longer in use" in text
 
 
 @pytest.mark.parametrize("how", ["--no-ff", "--ff-only"])
